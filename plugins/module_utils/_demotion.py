@@ -30,11 +30,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
     failure,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._fence import Fence, fence_of
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import (
-    MIN_REPLICAS_FENCE,
-    SENTINEL_HEALS_MS,
-    Plan,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import MIN_REPLICAS_FENCE, Plan
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address, Position, Replication
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait, each
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._steps import (
@@ -269,7 +265,7 @@ def _demote_once(run: Run, plan: Plan, fence: Fence) -> Position:
 
 
 def _in_doubt(plan: Plan, message: str) -> FailoverError:
-    return failure("demotion_in_doubt", message, heals_s=(plan.down_after_ms + SENTINEL_HEALS_MS) // 1000)
+    return failure("demotion_in_doubt", message, if_left_alone=plan.if_left_alone)
 
 
 def _look_after_doubt(run: Run, plan: Plan, doubt: LinkError) -> Replication:
@@ -302,6 +298,8 @@ def roll_back(run: Run, plan: Plan) -> None:
         client.order("REPLICAOF", "NO", "ONE")
     except (LinkError, ReplyError) as error:
         raise failure(
-            "roll_back_failed", f"{plan.old_master} could not be made a master again: {error.message}"
+            "roll_back_failed",
+            f"{plan.old_master} could not be made a master again: {error.message}",
+            if_left_alone=plan.if_left_alone,
         ) from error
     run.timeline.add(ROLLED_BACK, plan.old_master, f"{plan.old_master} is the master again")

@@ -84,7 +84,6 @@ _REPORT = (
     "This is a fault of the program, not of the servers: please report it with this message. Look at the deployment with topology_info, and run"
     " again: the next run puts right what this one has begun."
 )
-_WAIT_OR_RUN = "Run again: the run finishes the move. Otherwise Sentinel promotes a replica by itself."
 
 ERRORS: dict[str, Kind] = {
     "contact_lost": Kind(RefusedError, _LOOK),
@@ -141,18 +140,18 @@ ERRORS: dict[str, Kind] = {
     "writes_missing": Kind(
         UnknownOutcomeError,
         "Start this Sentinel, or mend the way to it, and run again at once: the run makes {old_master} the master again, and nothing is lost. If the"
-        " process of this Sentinel has certainly ended, REPLICAOF NO ONE on {old_master} does the same. If nobody does either, Sentinel promotes the"
-        " replica by itself, within {heals_s} s of the interruption, and the writes that only {old_master} has are lost.",
+        " process of this Sentinel has certainly ended, REPLICAOF NO ONE on {old_master} does the same. If nobody does either, {if_left_alone}."
+        " Then the writes that only {old_master} has are lost.",
     ),
     "demotion_refused": Kind(AbortedError, "Nothing was moved; writes go on. Look at this node."),
     "demotion_not_sent": Kind(AbortedError, "Nothing was moved; writes go on when the pause ends."),
     "demotion_lost": Kind(AbortedError, "Nothing was moved; writes go on. Run again."),
     "demotion_in_doubt": Kind(
         UnknownOutcomeError,
-        "If the old master is still a master, writes go on. If not, run again: the run finishes the move. Otherwise Sentinel promotes a replica by itself"
-        " within {heals_s} s. No write is lost either way.",
+        "If the old master is still a master, writes go on. If not, run again: the run finishes the move. Otherwise {if_left_alone}."
+        " No write is lost either way.",
     ),
-    "roll_back_failed": Kind(UnknownOutcomeError, _WAIT_OR_RUN),
+    "roll_back_failed": Kind(UnknownOutcomeError, "Run again: the run finishes the move. Otherwise {if_left_alone}."),
     "rival_failover": Kind(
         AbortedError, "Nothing was moved by this run. Look with topology_info where that failover led, and run again."
     ),

@@ -20,7 +20,14 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import (
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._identity import is_foreign, known_replicas, other_names
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._leaders import find_promoter, fit_leaders
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._news import PROGRAM
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import FINISH, JOIN, Plan, Repair, refuse
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import (
+    FINISH,
+    JOIN,
+    Plan,
+    Repair,
+    heals_after_ms,
+    refuse,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._request import FENCED, Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._snapshot import SentinelView, Snapshot
@@ -272,6 +279,7 @@ def plan_to_finish_move(
         promotion_reason=promoter.reason,
         promoted=candidate.is_master,
         down_after_ms=snapshot.down_after_ms,
+        heals_ms=heals_after_ms(node, snapshot.down_after_ms),
         repairs=repairs,
         notes=(f"{who} had demoted {old_master} to make {shown} the master; this run finishes that move",),
     )

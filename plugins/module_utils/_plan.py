@@ -17,6 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import R
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._news import PROGRAM
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._request import COORDINATED, FENCED
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._snapshot import NodeView
 
 MOVE = "move"
 FINISH = "finish"
@@ -30,6 +31,9 @@ SENTINEL_WRITE_STOP_MS = 1_400
 SENTINEL_HEALS_MS = 30_000
 """How long Sentinel takes, beyond down-after, to replace a master that has become a replica: 10 s until INFO shows the new role, and 20 s until
 Sentinel calls that master down (``sentinel.c``)."""
+LEAST_HEALING_DOWN_AFTER_MS = 4_000
+"""Before Redis 7.0, a master that is demoted drops its replicas. Sentinel promotes no replica whose link went down more than ten times down-after before
+it called the master down (``sentinelSelectSlave``). With a down-after below this value, that may be true of every replica."""
 
 
 @dataclass(frozen=True)
@@ -86,6 +90,7 @@ class Plan:
         fence: ``pause`` or ``min_replicas``; empty without a fence.
         lease_ms: How long a pause lasts if it is not renewed.
         fence_budget_ms: How long the fence may stand before it is given up.
+        heals_ms: When Sentinel promotes a replica by itself if nobody goes on after the demotion. ``None`` if it may never do so.
         repairs: What to repair after an interrupted run.
         notes: What the caller should know.
     """
@@ -109,6 +114,7 @@ class Plan:
     lease_ms: int = 0
     fence_budget_ms: int = 0
     down_after_ms: int = 0
+    heals_ms: int | None = None
     write_stop_ms: int = 0
     repairs: tuple[Repair, ...] = ()
     notes: tuple[str, ...] = ()
@@ -124,6 +130,13 @@ class Plan:
         if self.new_master is None:
             raise ValueError(f"a plan to {self.action} promotes nobody")
         return self.new_master
+
+    @property
+    def if_left_alone(self) -> str:
+        """What Sentinel does if nobody goes on after the demotion, as a part of a sentence."""
+        if self.heals_ms is None:
+            return "writes may stand still for good, unless Sentinel promotes a replica by itself"
+        return f"Sentinel promotes a replica by itself within {self.heals_ms // 1000} s"
 
     def as_result(self) -> dict[str, Any]:
         """The plan as the result carries it."""
@@ -150,9 +163,17 @@ class Plan:
                 worst_case_write_stop_ms=self.fence_budget_ms + SENTINEL_WRITE_STOP_MS
                 if self.strategy == FENCED
                 else None,
-                write_stop_if_killed_ms=self.down_after_ms + SENTINEL_HEALS_MS if self.strategy == FENCED else None,
+                # A fence by settings does not end by itself.
+                write_stop_if_killed_ms=self.heals_ms if self.fence == PAUSE_FENCE else None,
             )
         return result
+
+
+def heals_after_ms(old_master: NodeView, down_after_ms: int) -> int | None:
+    """How long after its demotion Sentinel replaces a master by itself, in milliseconds at most. ``None`` if Sentinel may never do so."""
+    if old_master.compatible_version < (7, 0, 0) and down_after_ms < LEAST_HEALING_DOWN_AFTER_MS:
+        return None
+    return down_after_ms + SENTINEL_HEALS_MS
 
 
 def refuse(checks: Sequence[Check]) -> RefusedError:

@@ -46,7 +46,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._follow import (
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._leftovers import COORDINATED_MS, is_fence
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._news import PROGRAM, routes
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import FINISH, SENTINEL_HEALS_MS, Plan
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import FINISH, Plan
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._prepare import (
     Raised,
     lock,
@@ -371,7 +371,7 @@ def _returned_to_old_master(run: Run, plan: Plan, lacking: Address) -> FailoverE
                 "writes_missing",
                 f"{missing}, and it is not known whether a Sentinel promotes {lacking}: {each(seen.silent, 'Sentinel ')}",
                 old_master=plan.old_master,
-                heals_s=(plan.down_after_ms + SENTINEL_HEALS_MS) // 1000,
+                if_left_alone=plan.if_left_alone,
             )
         wait.tell(functools.partial(each, seen.silent, "Sentinel "))
         run.clock.sleep(LOOK_AROUND_S)

@@ -39,6 +39,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import (
     Plan,
     Repair,
     Steering,
+    heals_after_ms,
     refuse,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
@@ -247,6 +248,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         lease_ms=min(LONGEST_LEASE_MS, snapshot.down_after_ms // 4),
         fence_budget_ms=min(int(move.request.catch_up_timeout_s * 1000), snapshot.down_after_ms // 2),
         down_after_ms=snapshot.down_after_ms,
+        heals_ms=heals_after_ms(node, snapshot.down_after_ms),
         write_stop_ms=_write_stop_ms(snapshot, target.address, promoter.by),
         notes=tuple(
             f"Sentinel could choose {it.address}, and the run does not wait for it: {it.why_not}"

@@ -279,7 +279,11 @@ plan:
       returned: when the master is to be moved
       type: int
     write_stop_if_killed_ms:
-      description: The time after which Sentinel heals by itself if the program is killed at the worst moment, in milliseconds. Null without a fence.
+      description:
+        - The longest time that writes stand still if the program is killed at the worst moment and nobody runs it again, in milliseconds.
+        - Null without a fence.
+        - Also null if writes may stand still until the next run. That is so with the fence V(min_replicas), and before Redis 7.0 if
+          C(down-after-milliseconds) is below 4000.
       returned: when the master is to be moved
       type: int
   sample: {action: move, strategy: fenced}

@@ -422,8 +422,9 @@ def _writes_stood(run: Run, traced: Trace | None) -> Fact | None:
             return None
         explanation = f"{duration(worst)} at worst" if worst is not None else ""
         killed = run.plan.write_stop_if_killed_ms
-        if killed is not None:
-            explanation += f"; up to {duration(killed)} if the run is killed at the worst moment"
+        if killed is not None or run.plan.fence:
+            longest = "until the next run" if killed is None else f"up to {duration(killed)}"
+            explanation += f"; {longest} if the run is killed at the worst moment"
         return Fact("Writes would stand still", f"about {duration(expected)}", explanation.strip("; "), NEUTRAL)
     if run.write_gap_ms is not None:
         since = f"from {run.fenced_at} " if run.fenced_at else ""

@@ -752,3 +752,23 @@ def test_a_run_needs_connections(used: str, expected: str | None) -> None:
         refused = refusal(nodes(full))
         assert refused.code == expected
         assert "up to 3 at a time" in refused.remedy
+
+
+@pytest.mark.parametrize(
+    ("version", "down_after_ms", "if_killed_ms", "if_left_alone"),
+    [
+        ((7, 0, 0), 1000, 31_000, "Sentinel promotes a replica by itself within 31 s"),
+        ((6, 2, 6), 4000, 34_000, "Sentinel promotes a replica by itself within 34 s"),
+        ((6, 2, 6), 3999, None, "writes may stand still for good"),
+        ((6, 0, 16), 5000, None, "Sentinel promotes a replica by itself within 35 s"),
+    ],
+)
+def test_a_plan_promises_no_end_of_a_write_stop_that_only_the_next_run_ends(
+    version: tuple[int, int, int], down_after_ms: int, if_killed_ms: int | None, if_left_alone: str
+) -> None:
+    """Before 6.2.6 Sentinel replaces a demoted master, too. But a run that is killed before the demotion leaves its fence."""
+    same: dict[str, Any] = {"version": version, "compatible_version": version, "write_pause": version >= (6, 2, 6)}
+    seen = views(lambda view: replace(view, master=master_entry(down_after_ms=down_after_ms)))
+    made = plan(replace(seen, nodes=(master_node(**same), replica_node(R, **same), replica_node(S, **same))))
+    assert made.as_result()["write_stop_if_killed_ms"] == if_killed_ms
+    assert made.if_left_alone.startswith(if_left_alone)
