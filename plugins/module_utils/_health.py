@@ -28,6 +28,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._health_after im
     check_resyncs,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health_before import (
+    check_clocks,
     check_config_files,
     check_hidden,
     check_logins,
@@ -94,6 +95,7 @@ BEFORE_CHECKS: tuple[CheckFunction, ...] = (
     check_sentinel_user,
     check_modules,
     check_pause_budget,
+    check_clocks,
     check_config_files,
     check_node_files,
     check_no_fence_before,

@@ -56,6 +56,9 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._snapshot import
 LEAST_DOWN_AFTER_MS = 2_000
 """Writes may stand still for half of ``down-after-milliseconds``. Below this value, that is less than the default ``catch_up_timeout`` of 1 s."""
 
+CLOCKS_APART_MS = 1_000
+"""Clocks that differ by this much get a warning. Most applications give the life of a key in whole seconds."""
+
 RECONNECT_S = 2.0
 """How long Sentinel takes to lead one replica, or as many at once as parallel-syncs allows, to the new master."""
 
@@ -465,6 +468,30 @@ def check_pause_budget(s: Situation) -> list[Check]:
             f"Raise it to {LEAST_DOWN_AFTER_MS} or more (SENTINEL SET on every Sentinel): a replica needs that time to catch up under load.",
         )
     ]
+
+
+def check_clocks(s: Situation) -> list[Check]:
+    """``clocks``: every replica has the time of the master. A key expires by the clock of the node that is the master."""
+    found = s.evidence.clocks_ahead_ms
+    apart = [
+        Check(
+            "clocks",
+            WARNING,
+            f"the clock of {address} is {abs(ahead_ms) / 1000:.1f} s {'ahead of' if ahead_ms > 0 else 'behind'} the master's: "
+            f"if it is promoted, keys expire that much too {'early' if ahead_ms > 0 else 'late'}",
+            "Synchronise the clocks of the hosts (NTP) before the move. A Sentinel whose clock jumps does nothing for 30 s.",
+        )
+        for address, ahead_ms in found.items()
+        if ahead_ms is not None and abs(ahead_ms) >= CLOCKS_APART_MS
+    ]
+    if apart:
+        return apart
+    unknown = [address for address, ahead_ms in found.items() if ahead_ms is None]
+    if unknown or not found:
+        whose = listed(unknown) or "the replicas"
+        reason = f"the time of {whose} cannot be compared with the master's (INFO has it from Redis 6.2 on)"
+        return [Check("clocks", OK, UNKNOWN + reason)]
+    return [Check("clocks", OK, "every replica that answers has the time of the master")]
 
 
 def check_config_files(s: Situation) -> list[Check]:

@@ -8,7 +8,7 @@ Nothing here changes a role, a setting or a key. This module is private to the c
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
@@ -64,7 +64,7 @@ def gather_evidence(
         fleet: The clients.
         snapshot: What everybody said.
         clock: The clock.
-        moving_soon: Also check what matters before a move: the logins between nodes, and the permissions of Sentinel's user.
+        moving_soon: Also check what matters before a move: the logins between nodes, their clocks, and the permissions of Sentinel's user.
         promoted: The replica that a move would promote. Sentinel may choose one that cannot be asked from here.
     """
     reachable = [node for node in own_nodes(snapshot) if node.reachable]
@@ -91,6 +91,7 @@ def gather_evidence(
     return replace(
         evidence,
         logins=try_logins(fleet, *possible_links(snapshot, promoted)),
+        clocks_ahead_ms=_clocks_ahead_ms(fleet, snapshot, [node.address for node in reachable]),
         sentinel_refused={
             address: None if isinstance(answer, Exception) else answer for address, answer in refused.items()
         },
@@ -171,6 +172,33 @@ def _sentinel_refused(
     answers = {user: dry_run(fleet, address, user, commands) for user in users}
     known = {user: refused for user, refused in answers.items() if refused is not None}
     return known if len(known) == len(answers) else None
+
+
+def _clocks_ahead_ms(fleet: Fleet, snapshot: Snapshot, nodes: Sequence[Address]) -> dict[Address, int | None]:
+    """By how much the clock of each replica is at least ahead of the master's. It is negative for a clock that is behind.
+
+    The master is asked before and after the replicas. A time between its two answers counts as equal, so a slow answer never looks like a wrong clock.
+    """
+    master = snapshot.node(snapshot.master_address)
+    if master is None or not master.reachable:
+        return {}
+    (first_ms,) = _clocks_ms(fleet, [master.address]).values()
+    replicas = _clocks_ms(fleet, [address for address in nodes if address != master.address])
+    (last_ms,) = _clocks_ms(fleet, [master.address]).values()
+    if first_ms is None or last_ms is None:
+        return dict.fromkeys(replicas)
+    return {
+        address: None if at_ms is None else at_ms - min(max(at_ms, first_ms), last_ms)
+        for address, at_ms in replicas.items()
+    }
+
+
+def _clocks_ms(fleet: Fleet, nodes: Iterable[Address]) -> dict[Address, int | None]:
+    """The time of each node, in milliseconds since 1970. INFO has it from Redis 6.2 on. TIME would need one more permission."""
+    answers = fleet.gather(
+        nodes, lambda address: parse_info(fleet.node(address).ask("INFO", "server")).get("server_time_usec")
+    )
+    return {address: int(it) // 1000 if isinstance(it, str) else None for address, it in answers.items()}
 
 
 def look_again(fleet: Fleet, snapshot: Snapshot, clock: Clock) -> tuple[dict[Address, Replication], float | None]:

@@ -37,6 +37,7 @@ class Evidence:
         role_saves: For each node whose role may change or has changed: why CONFIG REWRITE failed; empty if it did not.
         later: A second look at the replication of each node.
         write_rate_bytes_s: How fast the master's offset grew between the two looks.
+        clocks_ahead_ms: For each replica: by how much its clock is at least ahead of the master's. It is negative for a clock that is behind.
     """
 
     held: Mapping[Address, str | None] = field(default_factory=dict)
@@ -46,6 +47,7 @@ class Evidence:
     role_saves: Mapping[Address, str] = field(default_factory=dict)
     later: Mapping[Address, Replication] = field(default_factory=dict)
     write_rate_bytes_s: float | None = None
+    clocks_ahead_ms: Mapping[Address, int | None] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

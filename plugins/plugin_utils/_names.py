@@ -86,6 +86,7 @@ UNNOTICED = frozenset({"validate_certs"})
 CHECKS = frozenset(
     (
         "baseline_read",
+        "clocks",
         "config_file",
         "fit_replicas",
         "foreign_nodes",

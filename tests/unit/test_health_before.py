@@ -597,6 +597,30 @@ NODES = [
         "Raise it to 2000 or more (SENTINEL SET on every Sentinel): a replica needs that time to catch up under load.",
     ),
     Case(
+        "clocks nearly agree",
+        "clocks",
+        before(clocks_ahead_ms={R: 999, S: -999}),
+        "ok",
+        ("every replica that answers has the time of the master",),
+    ),
+    Case(
+        "clocks differ",
+        "clocks",
+        before(clocks_ahead_ms={R: 90_000, S: -1000}),
+        "warning",
+        (
+            "the clock of 10.0.0.2:6379 is 90.0 s ahead of the master's: if it is promoted, keys expire that much too early",
+            "the clock of 10.0.0.3:6379 is 1.0 s behind the master's: if it is promoted, keys expire that much too late",
+        ),
+    ),
+    Case(
+        "a clock cannot be read",
+        "clocks",
+        before(clocks_ahead_ms={R: 0, S: None}),
+        "ok",
+        ("not known: the time of 10.0.0.3:6379 cannot be compared with the master's (INFO has it from Redis 6.2 on)",),
+    ),
+    Case(
         "files",
         "config_file",
         before(nodes=nodes(master_node(info={"config_file": "redis.conf"}))),
