@@ -326,3 +326,10 @@ def test_a_replica_that_was_down_before_is_not_passed_over() -> None:
 )
 def test_durations(ms: float | None, text: str) -> None:
     assert duration(ms) == text
+
+
+@pytest.mark.parametrize(("if_killed_ms", "longest"), [(35_000, "up to 35.0 s"), (None, "until the next run")])
+def test_a_plan_says_what_a_killed_run_would_cost(if_killed_ms: int | None, longest: str) -> None:
+    planned = {**PLANNED, "plan": {**PLANNED["plan"], "write_stop_if_killed_ms": if_killed_ms}}
+    told = fact(words(planned), "Writes would stand still")
+    assert told.explanation.endswith(f"; {longest} if the run is killed at the worst moment")
