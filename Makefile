@@ -74,6 +74,10 @@ rolling: setup  ## Measure rolling maintenance of hosts under write load; ROLLIN
 matrix: setup-run  ## Test with every supported ansible-core, Python and redis-py; ARGS="--only 2.16" or ARGS=--ends for some
 	@python tests/tools/matrix.py $(ARGS)
 
+.PHONY: servers
+servers: setup  ## Test with further versions of Redis and Valkey, from conda-forge; needs micromamba
+	@python tests/tools/check.py servers -- $(ARGS)
+
 .PHONY: killed
 killed: setup  ## Kill a run before and after each message that changes something; KILLED_ARGS goes to the program
 	@python -m bench.killed $(KILLED_ARGS)

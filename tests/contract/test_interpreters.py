@@ -1,10 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The tools that make environments for other Pythons are installed once, even if several callers need them at the same time."""
+"""Where other Pythons come from, and that the tools for their environments are installed once."""
 
 from __future__ import annotations
 
+import sys
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
@@ -13,6 +14,7 @@ from threading import Barrier, BrokenBarrierError
 import pytest
 
 from lab import interpreters, servers
+from lab.errors import NotAvailableError
 
 
 def test_tools_that_two_want_at_once_are_made_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -37,3 +39,15 @@ def test_tools_that_two_want_at_once_are_made_once(tmp_path: Path, monkeypatch: 
         first, second = pool.map(want, range(2))
     assert first == second
     assert made == [tmp_path / "tools"]
+
+
+@pytest.mark.parametrize(("version", "of_debian"), [("3.12", "Debian has no Python 3.12"), ("3.13", "needs apt-get")])
+def test_a_python_of_the_machine_is_not_taken_and_both_sources_are_named(
+    version: str, of_debian: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / f"python{version}").symlink_to(sys.executable)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setenv(servers.CACHE_VARIABLE, str(tmp_path / "servers"))
+    monkeypatch.setattr(interpreters, "CACHE", tmp_path)
+    with pytest.raises(NotAvailableError, match=f"{of_debian}.*; python={version} of conda-forge needs .*micromamba"):
+        interpreters.interpreter(version, tmp_path / "log")

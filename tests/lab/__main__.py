@@ -15,7 +15,7 @@ from types import FrameType
 from lab.deployment import Deployment
 from lab.errors import LabError
 from lab.interruption import wait_until_told_to_end
-from lab.servers import find_server, known_specs, verify
+from lab.servers import find_server, further_specs, known_specs, verify
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -34,7 +34,9 @@ def _parser() -> argparse.ArgumentParser:
 
     servers = commands.add_parser("servers", help="install server binaries, start each once, and list them")
     servers.add_argument(
-        "spec", nargs="*", help=f"one of {', '.join(known_specs())}, or the path of a binary (default: all)"
+        "spec",
+        nargs="*",
+        help=f"{', '.join(further_specs())}, the path of a binary, or by default: {', '.join(known_specs())}",
     )
 
     up = commands.add_parser("up", help="run a deployment until Ctrl-C")

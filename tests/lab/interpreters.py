@@ -3,7 +3,8 @@
 
 """Other Pythons than the one in use, and virtual environments for them.
 
-Debian's interpreters are unpacked below .cache/interpreters. That needs no root, and changes nothing else on the machine.
+The interpreters come from Debian or conda-forge, and are unpacked below .cache/interpreters. That needs no root, and
+changes nothing else on the machine.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from lab.errors import LabError, NotAvailableError
-from lab.servers import download_packages, locked
+from lab.servers import download_packages, install_from_conda_forge, locked
 
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = ROOT / ".cache" / "interpreters"
@@ -50,30 +51,35 @@ def run_logged(
 
 
 def interpreter(version: str, log: Path) -> Path:
-    """Return a Python of this version: Debian's, or one on PATH or of pyenv if Debian has none.
+    """Return a Python of this version: Debian's, or that of conda-forge if Debian's cannot be had.
 
     Raises:
-        NotAvailableError: There is no such Python.
+        NotAvailableError: Neither can be had.
     """
-    if version in SUITES:
-        # Judges and suites run side by side, and may need it at the same moment.
-        with locked(f"python-{version}"):
-            return _debian_python(version, SUITES[version], log)
-    on_path = shutil.which(f"python{version}")
-    candidates: list[Path] = [
-        *([Path(on_path)] if on_path else []),
-        *Path.home().glob(f".pyenv/versions/{version}.*/bin/python"),
-    ]
-    for candidate in candidates:
-        # The program may be a wrapper that chooses an interpreter by its settings, and finds none.
-        if subprocess.run([candidate, "-c", ""], capture_output=True, check=False).returncode == 0:
-            return candidate
-    raise NotAvailableError(
-        f"Debian has no Python {version}, and none is on PATH or below ~/.pyenv: run make matrix ARGS='--only {version}' on a machine that has it"
-    )
+    # Judges and suites run side by side, and may need it at the same moment.
+    with locked(f"python-{version}"):
+        try:
+            return _debian_python(version, log)
+        except NotAvailableError as of_debian:
+            try:
+                return _conda_forge_python(version)
+            except NotAvailableError as of_conda_forge:
+                raise NotAvailableError(f"{of_debian}; {of_conda_forge}") from of_conda_forge
 
 
-def _debian_python(version: str, suite: str, log: Path) -> Path:
+def _conda_forge_python(version: str) -> Path:
+    folder = CACHE / f"conda-forge-python{version}"
+    if not (folder / "ready").exists():
+        shutil.rmtree(folder, ignore_errors=True)
+        install_from_conda_forge(f"python={version}", folder)
+        (folder / "ready").touch()
+    return folder / "bin" / f"python{version}"
+
+
+def _debian_python(version: str, log: Path) -> Path:
+    if version not in SUITES:
+        raise NotAvailableError(f"Debian has no Python {version}")
+    suite = SUITES[version]
     folder = CACHE / f"debian-{suite}-python{version}"
     program = folder / "usr" / "bin" / f"python{version}"
     if (folder / "ready").exists():

@@ -33,6 +33,7 @@ from pathlib import Path
 from lab import compiled
 from lab.engine import lacking
 from lab.errors import LEFT_OUT_FILE
+from lab.servers import SERVERS_VARIABLE, further_specs
 
 ROOT = Path(__file__).resolve().parents[2]
 COLLECTION = ".cache/collections/ansible_collections/redis_ha/sentinel"
@@ -72,6 +73,11 @@ SUITES: dict[str, Command] = {
     # Some of its time is waiting for servers. tests/integration/conftest.py says which tests share a process, and which begin first.
     "integration": ("pytest", "tests/integration", "--numprocesses=6"),
     "molecule": ("python", "tests/tools/scenarios.py"),
+    # The integration tests that can run on any server, on those that `make test` does not use.
+    "servers": (
+        *("env", f"{SERVERS_VARIABLE}={','.join(further_specs())}"),
+        *("pytest", "tests/integration/modules", "--numprocesses=6", "-k", " or ".join(further_specs())),
+    ),
 }
 # What a whole suite needs. Each function says what is missing, or returns an empty text. In the other suites, each test checks for itself.
 NEEDS: dict[str, Callable[[], str]] = {"molecule": lacking}

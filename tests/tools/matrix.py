@@ -14,7 +14,7 @@ cases can be run in parts, and on several machines if one of them cannot have ev
 The oldest and the newest case run the unit tests once more, as others do: by ansible-test units, on what git tracks.
 
 The interpreters are Debian's, unpacked below .cache/interpreters. This needs no root, and changes nothing else on the machine. Debian has
-no Python 3.12: one on PATH or of pyenv is used, and without it its cases are left out.
+no Python 3.12: that of conda-forge is used, which needs micromamba. Without it these cases are left out.
 """
 
 from __future__ import annotations

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import re
 from collections.abc import Iterator
 from typing import Any
@@ -15,9 +14,10 @@ import pytest
 
 from lab import Deployment, Process
 from lab.modules import run_module
+from lab.servers import specs_to_test
 
-SERVERS = os.environ.get("REDIS_HA_LAB_SERVERS", "redis-7.0").split(",")
-"""The versions to test. All of them report a cause alike, so one is enough as a rule; the environment variable names others."""
+SERVERS = specs_to_test("redis-7.0")
+"""The versions to test. All of them report a cause alike, so one is enough as a rule."""
 PASSWORDS: dict[str, Any] = {
     "node_config": ["requirepass of-the-nodes", "masterauth of-the-nodes"],
     "sentinel_master_config": ["sentinel auth-pass {name} of-the-nodes"],

@@ -18,7 +18,7 @@ from lab.background import Background
 from lab.machine import times_slower
 from lab.modules import moved_by_program, run_module
 from lab.recorder import Recorder
-from lab.servers import known_specs
+from lab.servers import known_specs, specs_to_test
 
 LONGEST_GAP_S = 0.4
 """A limit far below the 1.2 s that writes stand still where Sentinel promotes. docs/benchmark.md has the usual figure, which is lower still."""
@@ -32,7 +32,7 @@ def move(deployment: Deployment, old_masters: list[Process]) -> dict[str, Any]:
 
 
 @pytest.mark.timeout(400)
-@pytest.mark.parametrize("server", known_specs())
+@pytest.mark.parametrize("server", specs_to_test(*known_specs()))
 def test_no_acknowledged_write_is_lost(server: str) -> None:
     with Deployment(server, replicas=2, sentinels=3) as deployment:
         nodes = [node.address for node in deployment.nodes()]
@@ -122,7 +122,7 @@ class ScriptWriter(Background):
             return len(set(self.acknowledged) - {int(number) for number in client.smembers(self.KEY)})
 
 
-@pytest.mark.parametrize("server", ["redis-6.0", "redis-7.0"])
+@pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0"))
 def test_what_a_script_has_written_is_not_lost_either(server: str) -> None:
     """Redis 6.0 has no pause of writes. It is fenced by settings, which do not stop a script.
 
@@ -134,6 +134,9 @@ def test_what_a_script_has_written_is_not_lost_either(server: str) -> None:
         before = len(writer.acknowledged)
         deployment.wait_for(lambda: len(writer.acknowledged) > before + 200, 20, "the script to write again")
         lost = writer.lost(deployment.master())
-    given_back = server == "redis-6.0" and (result["outcome"], result["error"]) == ("aborted", "late_writes")
+    given_back = deployment.server.version < (6, 2, 6) and (result["outcome"], result["error"]) == (
+        "aborted",
+        "late_writes",
+    )
     assert given_back or (result["outcome"], result["lossless"]) == ("switched", True), str(result)
     assert lost == 0

@@ -19,7 +19,7 @@ from lab import Deployment, Process
 from lab.machine import times_slower
 from lab.modules import RunningModule, moved_by_program, run_module
 from lab.recorder import Recorder
-from lab.servers import Server, find_server
+from lab.servers import Server, find_server, specs_to_test
 
 MOST_BY_SENTINEL_S = 4.0
 """How long writes may stand still where Sentinel promotes. On an idle machine it is 1.2 s."""
@@ -188,8 +188,8 @@ def test_a_sentinel_upgraded_from_6_0_whose_user_has_no_channels() -> None:
 NAMES = ("db-0.example", "db-1.example", "db-2.example")
 MOST_IN_VAIN_MS = 10_000
 """How long a run may take where one Sentinel never names the new master. The run must not wait for it until its `timeout` of two minutes."""
-SERVERS = os.environ.get("REDIS_HA_LAB_SERVERS", "redis-7.0").split(",")
-"""The versions to test. All of them look up a name after they have taken the epoch, so one is enough; the environment variable names others."""
+SERVERS = specs_to_test("redis-7.0")
+"""The versions to test. All of them look up a name after they have taken the epoch, so one is enough."""
 
 
 def looking_up_in(server: Server, hosts: Path) -> Server:

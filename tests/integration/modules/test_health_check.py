@@ -22,7 +22,7 @@ from lab.deployment import Place
 from lab.documented import mismatches
 from lab.machine import times_slower
 from lab.modules import run_module
-from lab.servers import known_specs
+from lab.servers import known_specs, specs_to_test
 
 OUR_PASSWORD = "our-very-secret-word"
 SENTINELS_PASSWORD = "another-very-secret-word"
@@ -101,7 +101,7 @@ SHAPES: dict[str, tuple[str, dict[str, Any]]] = {
 }
 
 
-@pytest.mark.parametrize("spec", known_specs())
+@pytest.mark.parametrize("spec", specs_to_test(*known_specs()))
 def test_nothing_is_wrong_with_a_healthy_deployment(spec: str) -> None:
     """Nothing is wrong before a move, right after it, and before the next one. Then the servers get a pause, and a file that cannot be written."""
     with Deployment(spec, node_config=prefer_node_1) as deployment:

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
 from collections.abc import Iterator
 from typing import Any
 
@@ -15,9 +14,10 @@ import pytest
 from lab import Deployment, Process
 from lab.modules import run_module
 from lab.recorder import Recorder
+from lab.servers import specs_to_test
 
-SERVERS = os.environ.get("REDIS_HA_LAB_SERVERS", "redis-7.0").split(",")
-"""The versions to test. The modules tell servers apart alike on all of them, so one is enough; the environment variable names others."""
+SERVERS = specs_to_test("redis-7.0")
+"""The versions to test. The modules tell servers apart alike on all of them, so one is enough."""
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
 
 
