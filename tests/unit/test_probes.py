@@ -414,7 +414,7 @@ def test_a_master_that_goes_back_has_no_negative_rate(fleet: ProbedFleet) -> Non
     fleet.servers[OM] = answer
     fleet.nodes[R].lag_s = fleet.nodes[S].lag_s = 1e6
     fleet.nodes[R].link = fleet.nodes[S].link = "down"
-    assert evidence(fleet).write_rate_bytes_s == 0
+    assert evidence(fleet, moving_soon=False).write_rate_bytes_s == 0
 
 
 @pytest.mark.parametrize("master", [unreachable(OM), replica_node(OM)], ids=["cannot be asked", "is none"])
