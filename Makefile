@@ -78,6 +78,10 @@ matrix: setup-run  ## Test with every supported ansible-core, Python and redis-p
 servers: setup  ## Test with further versions of Redis and Valkey, from conda-forge; needs micromamba
 	@python tests/tools/check.py servers -- $(ARGS)
 
+.PHONY: slow
+slow: setup  ## Run the commands of the pages that take minutes: build the image for AWX, upgrade real packages
+	@python tests/tools/check.py slow -- $(ARGS)
+
 .PHONY: killed
 killed: setup  ## Kill a run before and after each message that changes something; KILLED_ARGS goes to the program
 	@python -m bench.killed $(KILLED_ARGS)

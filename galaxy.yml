@@ -37,6 +37,7 @@ build_ignore:
   - tests/integration
   - tests/lab
   - tests/output
+  - tests/slow
   - tests/tools
   - tests/unit
   - "*.tar.gz"

@@ -30,7 +30,7 @@ MADE_FROM = "redis-ha-sentinel.made-from"
 _SOURCES = Path(__file__).resolve().parents[1] / "images"
 _PULL_TIMEOUT_S = 120
 _APT_SETTINGS = Path("/etc/apt/apt.conf.d")
-_CERTIFICATES = Path("/etc/ssl/certs/ca-certificates.crt")
+CERTIFICATES = Path("/etc/ssl/certs/ca-certificates.crt")
 
 
 @dataclass(frozen=True)
@@ -64,7 +64,7 @@ def build(images: Sequence[Image]) -> list[str]:
     stale = [image for image in images if _label(image.tag) != _made_from(image)]
     with ThreadPoolExecutor(max_workers=2) as pool:
         suites = list(dict.fromkeys(image.suite for image in stale))
-        list(pool.map(_ensure_base, suites))
+        list(pool.map(ensure_base, suites))
         # The first image of a suite makes the layers that the others share.
         firsts = [next(image for image in stale if image.suite == suite) for suite in suites]
         list(pool.map(_build, firsts))
@@ -107,11 +107,18 @@ def _build(image: Image) -> None:
         )
 
 
-def _ensure_base(suite: str) -> None:
+def pulled(tag: str) -> bool:
+    """Whether the engine has an image, or can get it from a registry."""
+    return (
+        _docker("image", "inspect", tag, check=False).returncode == 0
+        or _docker("pull", "--quiet", tag, check=False, timeout_s=_PULL_TIMEOUT_S).returncode == 0
+    )
+
+
+def ensure_base(suite: str) -> None:
+    """Let the engine have debian:SUITE-slim."""
     tag = f"debian:{suite}-slim"
-    if _docker("image", "inspect", tag, check=False).returncode == 0:
-        return
-    if _docker("pull", "--quiet", tag, check=False, timeout_s=_PULL_TIMEOUT_S).returncode == 0:
+    if pulled(tag):
         return
     with tempfile.TemporaryDirectory(prefix="redis-ha-base-") as folder:
         archive = Path(folder) / "root.tar"
@@ -127,7 +134,7 @@ def _bootstrap(suite: str, archive: Path) -> None:
     if not mirrors:
         raise LabError("this machine's apt configuration names no Debian mirror to make images from")
     hooks = []
-    for path in (*sorted(_APT_SETTINGS.glob("*")), _CERTIFICATES):
+    for path in (*sorted(_APT_SETTINGS.glob("*")), CERTIFICATES):
         if path.is_file():
             hooks.append(f'--customize-hook=mkdir -p "$1{path.parent}" && cp -n "{path}" "$1{path}"')
     settings = ('--aptopt=Acquire::Check-Valid-Until "false"', '--aptopt=Acquire::Retries "3"')

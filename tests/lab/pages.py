@@ -43,6 +43,11 @@ RUN_ELSEWHERE = {
     "ansible-playbook redis_ha.sentinel.move_back": "tests/integration/roles/test_rolling.py",
     _RESTART: "tests/integration/roles/test_rolling.py",
     f"{_RESTART} --check": "tests/integration/roles/test_rolling.py",
+    _RESTART.replace("=restart", "=upgrade"): "tests/slow/test_upgrade.py",
+    "ansible-builder build": "tests/slow/test_awx_image.py",
+    "docker push": "tests/slow/test_awx_image.py",
+    "ansible-galaxy collection install awx.awx": "tests/slow/test_awx_collection.py",
+    "redis-cli": "tests/integration/pages/test_emergency.py",
 }
 _TYPED = "tests/contract/test_make.py types it, and sees that the program which it reaches understands it"
 # Commands that no test runs as they stand, by how they begin: why not, and what runs instead.
@@ -53,15 +58,6 @@ NOT_RUN = {
     "make setup": f"has made what the tests run in; {_TYPED}",
     "make test": f"is all tests, of which this is one; {_TYPED}",
     "make unit": f"is a suite of its own; {_TYPED}",
-    "ansible-builder build": "makes a container image, which takes minutes and a registry's base image",
-    "docker push": "needs a registry",
-    "redis-cli": "is for a deployment whose master is dead, and the commands of the pages run on one that is well",
-    "ansible-galaxy collection install awx.awx": (
-        "asks Galaxy; tests/integration/awx/test_setup.py runs setup.yml with the modules of that collection"
-    ),
-    "ansible-playbook redis_ha.sentinel.rolling_maintenance": (
-        "brings new packages to the host itself; molecule/rolling_maintenance upgrades hosts of its own, by tasks of its own"
-    ),
 }
 
 

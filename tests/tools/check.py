@@ -73,6 +73,7 @@ SUITES: dict[str, Command] = {
     # Some of its time is waiting for servers. tests/integration/conftest.py says which tests share a process, and which begin first.
     "integration": ("pytest", "tests/integration", "--numprocesses=6"),
     "molecule": ("python", "tests/tools/scenarios.py"),
+    "slow": ("pytest", "tests/slow"),
     # The integration tests that can run on any server, on those that `make test` does not use.
     "servers": (
         *("env", f"{SERVERS_VARIABLE}={','.join(further_specs())}"),

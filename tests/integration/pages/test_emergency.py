@@ -6,13 +6,15 @@
 from __future__ import annotations
 
 import re
+import subprocess
 from collections.abc import Iterator
 
 import pytest
 import redis
 
-from lab import Deployment, Process
+from lab import Deployment, Process, find_server
 from lab.modules import run_module
+from lab.pages import command_of_a_page
 
 KEYS = 100
 
@@ -54,6 +56,26 @@ def test_a_dead_master_that_is_started_takes_the_newer_writes_from_its_replicas(
     deployment.wait_for(
         lambda: [it.command("DBSIZE") for it in replicas] == [0, 0], 30, "the replicas to copy the master"
     )
+
+
+def test_the_last_sentinel_moves_a_dead_master_by_the_command_of_the_page(deployment: Deployment) -> None:
+    old, (last, *others) = deployment.master(), deployment.sentinels
+    for sentinel in others:
+        sentinel.kill()
+    write_and_die(old)
+    _program, *words = (
+        command_of_a_page("redis-cli").replace("192.0.2.11 -p 26379", f"{last.host} -p {last.port}").split()
+    )
+    client = deployment.server.cli_argv or find_server("redis-6.2").cli_argv
+    assert client is not None
+
+    def accepted() -> bool:
+        # On a busy machine the Sentinel may take both replicas for down for a moment.
+        return subprocess.run([*client, *words], capture_output=True, text=True, check=True).stdout == "OK\n"
+
+    deployment.wait_for(accepted, 5, "the Sentinel to accept the command")
+    deployment.wait_for(lambda: named(last) == deployment.master().address, 30, "the Sentinel to name a new master")
+    assert deployment.master().command("DBSIZE") == KEYS
 
 
 def test_a_dead_master_is_moved_by_hand(deployment: Deployment) -> None:

@@ -1,0 +1,70 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The command of docs/awx.md installs every module that awx/setup.yml uses. The collection is real; a stand-in plays Galaxy."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import subprocess
+from http import HTTPStatus
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from lab.awx import need_modules
+from lab.modules import CHECKOUT, COLLECTIONS
+from lab.pages import command_of_a_page
+from lab.web import Answer, Asked, WebServer
+
+
+class Galaxy(WebServer):
+    """Answers as a Galaxy server that has one archive."""
+
+    def __init__(self, archive: Path) -> None:
+        super().__init__(self._answer)
+        namespace, name, version = archive.name.removesuffix(".tar.gz").split("-")
+        collection = f"/api/v3/collections/{namespace}/{name}/"
+        release = {
+            "href": f"{collection}versions/{version}/",
+            "namespace": {"name": namespace},
+            "collection": {"name": name},
+            "version": version,
+            "download_url": f"{self.url}/{archive.name}",
+            "artifact": {"sha256": hashlib.sha256(archive.read_bytes()).hexdigest()},
+            "metadata": {"dependencies": {}},
+        }
+        pages = {
+            "/api/": {"available_versions": {"v3": "v3/"}},
+            collection: {},
+            f"{collection}versions/": {"data": [release], "links": {}},
+            f"{collection}versions/{version}/": release,
+        }
+        self._files = {path: json.dumps(page).encode() for path, page in pages.items()}
+        self._files[f"/{archive.name}"] = archive.read_bytes()
+
+    def _answer(self, asked: Asked) -> Answer:
+        found = self._files.get(urlsplit(asked.path).path)
+        return (HTTPStatus.OK, found) if found else (HTTPStatus.NOT_FOUND, b"{}")
+
+
+def test_the_playbook_is_understood_after_the_command_and_not_before(tmp_path: Path) -> None:
+    need_modules()
+    source = COLLECTIONS / "ansible_collections/awx/awx"
+    version = json.loads((source / "MANIFEST.json").read_text())["collection_info"]["version"]
+    archive = tmp_path / f"awx-awx-{version}.tar.gz"
+    subprocess.run(["tar", "-czf", archive, *os.listdir(source)], cwd=source, check=True)
+    understood = "ansible-playbook --syntax-check awx/setup.yml"
+    with Galaxy(archive) as galaxy:
+        environment = {
+            "PATH": os.environ["PATH"],
+            "LC_ALL": "C.UTF-8",
+            "HOME": str(tmp_path),
+            "ANSIBLE_GALAXY_SERVER": f"{galaxy.url}/api/",
+        }
+        codes = [
+            subprocess.run(["bash", "-c", command], cwd=CHECKOUT, env=environment, check=False).returncode
+            for command in (understood, command_of_a_page("ansible-galaxy collection install awx.awx"), understood)
+        ]
+    assert codes == [4, 0, 0]

@@ -1,0 +1,131 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The commands of docs/awx.md build and push an image, and a job in that image moves a master. Git server and registry are on loopback."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+from collections.abc import Iterator
+from http import HTTPStatus
+from pathlib import Path
+from urllib.parse import urlsplit
+
+import ansible_runner
+import pytest
+import yaml
+
+from lab import Deployment
+from lab.images import CERTIFICATES, Image, build, ensure_base, pulled
+from lab.jobs import survey_answers
+from lab.leftovers import RUN_LABEL, docker
+from lab.modules import CHECKOUT
+from lab.pages import blocks, command_of_a_page
+from lab.playbooks import AWX
+from lab.ports import PortReservation
+from lab.tracked import copy_tracked, git
+from lab.web import Answer, Asked, WebServer
+
+REGISTRY = Image("registry", "bookworm", "docker-registry")
+# The steps of a build must reach the Git server on loopback.
+DOCKER = '#!/bin/sh\n[ "$1" != build ] || {{ shift; set -- build --network=host "$@"; }}\nexec {docker} "$@"\n'
+
+
+@pytest.fixture
+def base_image(docker_host: str, tmp_path: Path) -> Iterator[None]:
+    """Let the engine have the base image. If no registry has it, a stand-in has its name until the test ends."""
+    name = yaml.safe_load((AWX / "execution-environment.yml").read_text())["images"]["base_image"]["name"]
+    if pulled(name):
+        yield
+        return
+    print(f"no registry has {name}: a Debian stands in for it")
+    ensure_base("trixie")
+    context = tmp_path / "base"
+    context.mkdir()
+    shutil.copy(CERTIFICATES, context)
+    shutil.copy(CHECKOUT / "tests/images/for-awx.Dockerfile", context / "Dockerfile")
+    docker(docker_host, "build", "--force-rm", "--network=host", f"--tag={name}", str(context))
+    yield
+    docker(docker_host, "image", "rm", name)
+
+
+@pytest.fixture
+def registry(docker_host: str, run_name: str) -> Iterator[str]:
+    """The address of a registry of images."""
+    build([REGISTRY])
+    with PortReservation() as ports:
+        address = f"127.0.0.1:{ports.take()}"
+        settings = f"{{version: 0.1, storage: {{filesystem: {{rootdirectory: /srv}}}}, http: {{addr: '{address}'}}}}"
+        serve = (
+            "sh",
+            "-c",
+            'echo "$0" >/registry.yml && exec timeout 1800 docker-registry serve /registry.yml',
+            settings,
+        )
+        docker(
+            docker_host, "run", "--detach", "--network=host", f"--label={RUN_LABEL}={run_name}", REGISTRY.tag, *serve
+        )
+        yield address
+
+
+@pytest.fixture
+def checkout(tmp_path: Path) -> Iterator[Path]:
+    """A checkout after step 1 of the page: it names a Git repository of the collection."""
+    folder = tmp_path / "checkout"
+    copy_tracked(folder)
+    git(folder, "-c", "user.name=Somebody", "-c", "user.email=it@example.org", "commit", "--quiet", "--message", "All")
+    git(folder, "branch", "-M", "main")
+    git(folder, "gc", "--quiet")
+
+    def serve(asked: Asked) -> Answer:
+        file = folder / ".git" / urlsplit(asked.path).path.removeprefix("/redis_ha.sentinel.git/")
+        return (HTTPStatus.OK, file.read_bytes()) if file.is_file() else (HTTPStatus.NOT_FOUND, b"")
+
+    (shown,) = (block for block in blocks() if block.text.startswith("# awx/collections/requirements.yml"))
+    with WebServer(serve, "text/plain") as server:
+        (folder / "awx/collections/requirements.yml").write_text(shown.text.replace("https://git.example", server.url))
+        yield folder
+
+
+@pytest.fixture
+def image(base_image: None, docker_host: str, registry: str, checkout: Path, tmp_path: Path) -> Iterator[str]:
+    """The name of the image that the commands of the page have pushed. Only the registry has it."""
+    (tmp_path / "docker").write_text(DOCKER.format(docker=shutil.which("docker")))
+    (tmp_path / "docker").chmod(0o755)
+    environment = {**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}"}
+    for beginning in ("ansible-builder build", "docker push"):
+        command = command_of_a_page(beginning).replace("images.example", registry)
+        subprocess.run(["bash", "-c", command], cwd=checkout, env=environment, check=True)
+    name = command.split()[-1]
+    docker(docker_host, "image", "rm", name)
+    yield name
+    docker(docker_host, "image", "rm", "--force", name)
+
+
+@pytest.mark.timeout(1800)
+def test_a_job_in_the_image_moves_a_master(image: str, run_name: str, tmp_path: Path) -> None:
+    job = tmp_path / "job"
+    shutil.copytree(AWX, job / "project")
+    with Deployment() as deployment:
+        old = deployment.master()
+        run = ansible_runner.run(
+            private_data_dir=str(job),
+            playbook="failover.yml",
+            inventory="localhost ansible_connection=local",
+            extravars=survey_answers("failover", sentinels=deployment.sentinel_addresses[0], master_name="mymaster"),
+            process_isolation=True,
+            process_isolation_executable="docker",
+            container_image=image,
+            container_options=["--network=host", f"--label={RUN_LABEL}={run_name}"],
+            envvars={"DOCKER_HOST": os.environ["DOCKER_HOST"]},
+        )
+        assert run.status == "successful"
+        new = deployment.master()
+    events = list(run.events)
+    (ended,) = (event["event_data"] for event in events if event["event"] == "playbook_on_stats")
+    told = ended["artifact_data"]["redis_ha_failover"]
+    assert (told["outcome"], told["lossless"]) == ("switched", True)
+    assert (told["old_master"], told["new_master"]) == (old.address, new.address)
+    assert [event["stdout"] for event in events if "Warning:" in event.get("stdout", "")] == []
