@@ -26,6 +26,8 @@ build_ignore:
   - "*/.*"
   - "*/__pycache__"
   - Makefile
+  # ansible-builder makes this folder where it is run.
+  - context
   - molecule
   - pyproject.toml
   - requirements

@@ -25,3 +25,6 @@ additional_build_steps:
   # collections/requirements.yml may name a Git repository.
   prepend_galaxy:
     - RUN $PKGMGR install -y git-core
+  # ansible-core imports what cryptography 51 deprecates. Each job would begin with a warning about it.
+  append_final:
+    - ENV PYTHONWARNINGS="ignore:DSA is deprecated"

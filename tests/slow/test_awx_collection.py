@@ -8,6 +8,7 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+import shutil
 import subprocess
 from http import HTTPStatus
 from pathlib import Path
@@ -49,12 +50,20 @@ class Galaxy(WebServer):
         return (HTTPStatus.OK, found) if found else (HTTPStatus.NOT_FOUND, b"{}")
 
 
+def archive_of(installed: Path, folder: Path) -> Path:
+    """Build an archive of an installed collection. Its own list of files will not do: the package `ansible` leaves some of them out."""
+    source = shutil.copytree(installed, folder / "source", ignore=shutil.ignore_patterns("MANIFEST.json", "FILES.json"))
+    told = json.loads((installed / "MANIFEST.json").read_text())["collection_info"]
+    needed = {key: told[key] for key in ("namespace", "name", "version", "readme", "authors")}
+    (source / "galaxy.yml").write_text(json.dumps(needed))
+    subprocess.run(["ansible-galaxy", "collection", "build", source], cwd=folder, check=True)
+    (archive,) = folder.glob("*.tar.gz")
+    return archive
+
+
 def test_the_playbook_is_understood_after_the_command_and_not_before(tmp_path: Path) -> None:
     need_modules()
-    source = COLLECTIONS / "ansible_collections/awx/awx"
-    version = json.loads((source / "MANIFEST.json").read_text())["collection_info"]["version"]
-    archive = tmp_path / f"awx-awx-{version}.tar.gz"
-    subprocess.run(["tar", "-czf", archive, *os.listdir(source)], cwd=source, check=True)
+    archive = archive_of(COLLECTIONS / "ansible_collections/awx/awx", tmp_path)
     understood = "ansible-playbook --syntax-check awx/setup.yml"
     with Galaxy(archive) as galaxy:
         environment = {

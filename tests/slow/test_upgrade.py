@@ -69,7 +69,7 @@ def ports(docker_host: str, run_name: str) -> Iterator[tuple[int, int]]:
 
 def info(host: str, port: int) -> dict[str, str]:
     with redis.Redis(host, port, protocol=2) as client:
-        return client.info()
+        return dict(client.info())
 
 
 def versions(ports: tuple[int, int]) -> set[str]:
