@@ -72,7 +72,7 @@ def _map(reply: Sequence[Any]) -> dict[str, str]:
 
 def _number(fields: Mapping[str, str], name: str, default: int = 0) -> int:
     try:
-        return int(fields.get(name, ""))
+        return int(fields.get(name, default))
     except ValueError:
         return default
 

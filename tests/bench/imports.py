@@ -65,9 +65,9 @@ def main(words: Sequence[str]) -> int:
             return min(taken_ms), statistics.median(taken_ms)
 
         empty = least_and_median_ms(EMPTY)
-        for name in options.modules:
+        for name, module in {"redis-py alone": "redis", **{it: f"{MODULES}.{it}" for it in options.modules}}.items():
             least, median = (
-                taken - bare for taken, bare in zip(least_and_median_ms(f"{MODULES}.{name}"), empty, strict=True)
+                taken - bare for taken, bare in zip(least_and_median_ms(f"{EMPTY}, {module}"), empty, strict=True)
             )
             print(f"{name}: {median:.0f} ms more than an empty module, at least {least:.0f} ms", flush=True)
     return 0

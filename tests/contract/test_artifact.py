@@ -40,6 +40,7 @@ GALAXY = {
 WITHOUT_DOC = "run_ansible_doc = false"
 QUICK_COMMUNITY = replace(COMMUNITY, settings=(*COMMUNITY.settings, WITHOUT_DOC))
 """The rules of the community, without ansible-doc."""
+QUICK_CERTIFICATION = replace(CERTIFICATION, settings=(*CERTIFICATION.settings, WITHOUT_DOC))
 
 
 @pytest.fixture
@@ -70,7 +71,7 @@ def built(folder: Path, environment: Mapping[str, str], without: str, **galaxy: 
         pytest.param(
             "", ["database"], replace(CERTIFICATION, version=""), "to be 1.0.0 or", id="certification, version 0"
         ),
-        pytest.param("", ["database"], CERTIFICATION, "", id="certification, nothing wrong"),
+        pytest.param("", ["database"], QUICK_CERTIFICATION, "", id="certification, nothing wrong"),
     ],
 )
 def test_each_of_galaxy_s_rules_is_applied(

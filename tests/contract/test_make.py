@@ -9,6 +9,7 @@ check these arguments against the real programs: they must know the options, and
 
 from __future__ import annotations
 
+import functools
 import re
 import subprocess
 import sys
@@ -60,12 +61,13 @@ def understood_by_check(words: list[str]) -> None:
         collected(check.command_of(names, words[words.index("--") + 1 :]))
 
 
+@functools.cache
 def collected(command: tuple[str, ...]) -> None:
     """Check that the command selects tests, and only from the files that it names."""
     begun = next(words for words in (("pytest",), ("python", "-m", "tools.newest")) if command[: len(words)] == words)
     words = [word for word in command[len(begun) :] if not word.startswith("--numprocesses")]
     ran = subprocess.run(
-        [sys.executable, "-m", "pytest", *words, "--collect-only", "-qq"],
+        [sys.executable, "-m", "pytest", *words, "--collect-only", "-qq", "--no-cov", "--assert=plain"],
         cwd=CHECKOUT,
         capture_output=True,
         text=True,

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ast
 import builtins
+import functools
 import itertools
 import os
 import re
@@ -174,6 +175,7 @@ def test_modules_are_called_with_options_that_they_have() -> None:
             assert value in known[option].get("choices", [value]), (where, option)
 
 
+@functools.cache
 def role_variables() -> set[str]:
     """The variables of all roles together."""
     files = sorted(CHECKOUT.glob("roles/*/meta/argument_specs.yml"))

@@ -31,6 +31,8 @@ from pathlib import Path
 from typing import Any
 
 from lab.errors import LabError
+from lab.machine import times_slower
+from lab.recorder import Access, Recorder
 
 _PREFIX = "redis-ha-load-"
 _POLL_S = 0.02
@@ -45,10 +47,6 @@ def run(folder: Path, options: Mapping[str, Any]) -> str:
     Raises:
         LabError: The recording failed.
     """
-    # `begin` and `end` do not need redis-py. To import it would take longer than their own work.
-    from lab.machine import times_slower
-    from lab.recorder import Access, Recorder
-
     recorder = Recorder(
         options["sentinels"],
         options["master_name"],

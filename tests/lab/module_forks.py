@@ -18,6 +18,7 @@ This program runs in the Python of the modules, where nothing of the lab can be 
 
 from __future__ import annotations
 
+import atexit
 import contextlib
 import gc
 import importlib
@@ -29,6 +30,7 @@ import select
 import signal
 import socket
 import sys
+import threading
 import types
 import zipimport
 import zlib
@@ -156,6 +158,15 @@ def become_file(request: dict[str, Any], files: list[int]) -> None:
     exec(compile(text, path, "exec", dont_inherit=True), vars(main))
 
 
+def leave(code: int) -> NoReturn:
+    """In the fork: end as Python does, but free no objects. To free them would first copy all the memory that the fork shares."""
+    vars(threading)["_shutdown"]()
+    atexit._run_exitfuncs()
+    sys.stdout.flush()
+    sys.stderr.flush()
+    os._exit(code)
+
+
 class Forks:
     """Forks a process for each request, and tells the clients that wait how their processes ended."""
 
@@ -214,12 +225,17 @@ class Forks:
         self._listener.close()
         for other in self._waiting.values():
             other.close()
-        if "words" in request:
-            connection.close()
-            become_file(request, files)
-        else:
-            become_module(request, connection, files)
-        raise SystemExit(0)
+        try:
+            if "words" in request:
+                connection.close()
+                become_file(request, files)
+            else:
+                become_module(request, connection, files)
+        except SystemExit as end:
+            if not isinstance(end.code, int):
+                raise
+            leave(end.code)
+        leave(0)
 
 
 if __name__ == "__main__":

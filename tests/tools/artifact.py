@@ -27,6 +27,8 @@ from pathlib import Path
 
 import yaml
 
+from lab import compiled
+
 ROOT = Path(__file__).resolve().parents[2]
 PARTS = ("meta", "playbooks", "plugins", "roles")
 """The folders that the collection needs to work."""
@@ -232,6 +234,9 @@ def judge_import(archive: Path, rules: Rules, environment: Mapping[str, str], fo
     settings.write_text("\n".join(["[galaxy-importer]", *rules.settings, ""]))
     its_own = {name: value for name, value in environment.items() if name != "ANSIBLE_COLLECTIONS_PATH"}
     its_own["GALAXY_IMPORTER_CONFIG"] = str(settings)
+    # The importer starts ansible-doc for each kind of plugin.
+    (place / "compiled").mkdir()
+    its_own.update(compiled.environment(place / "compiled"))
     imported = renamed(archive, rules.version, place)
     said = run([sys.executable, "-m", "galaxy_importer.main", imported], its_own, place)
     found = re.findall(r"^(?:WARNING|ERROR|CRITICAL): .*", said, re.MULTILINE)

@@ -154,7 +154,8 @@ class FakeConnection:
         if self._mute or left_s > timeout:
             self._world.advance(timeout)
             return False
-        self._world.advance(max(0.0, left_s))
+        if left_s > 0:
+            self._world.advance(left_s)
         return True
 
     def read_response(self) -> Any:

@@ -601,6 +601,7 @@ def start(scene: Scene) -> State:
     return trigger_rival(state) if scene.rival_is_first else state
 
 
+@functools.cache
 def search(scene: Scene, protocol: Protocol, *, first_only: bool = False) -> Found:
     """Search every state that can be reached; with ``first_only`` only until harm is found."""
     return untraced(functools.partial(_search, scene, protocol, first_only))

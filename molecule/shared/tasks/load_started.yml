@@ -5,7 +5,7 @@
 # applications, and load_pause_ms the pause of each between two writes. They end by themselves after load_for_s.
 ---
 - name: Begin to write
-  ansible.builtin.raw: printf '%s' {{ load_options | to_json | quote }} | {{ controller_python }} -m lab.load begin
+  ansible.builtin.raw: printf '%s' {{ load_options | to_json | quote }} | {{ load_program }} begin
   register: load
   changed_when: false
   delegate_to: localhost

@@ -7,7 +7,7 @@
 # Leaves what became of the writes in the variable `recording`.
 ---
 - name: End the writing, and read everything back
-  ansible.builtin.raw: "{{ controller_python }} -m lab.load end {{ load.stdout | trim }} {{ load_master }} {{ load_name | quote }}"
+  ansible.builtin.raw: "{{ load_program }} end {{ load.stdout | trim }} {{ load_master }} {{ load_name | quote }}"
   register: load_end
   changed_when: false
   delegate_to: localhost

@@ -11,6 +11,7 @@ These processes are short, so they also do without garbage collections.
 
 from __future__ import annotations
 
+import atexit
 import builtins
 import gc
 import marshal
@@ -45,7 +46,8 @@ def kept(path: str) -> Any:
     """Return what is stored in a file, or `None` if there is no such file."""
     try:
         with open(path, "rb") as file:
-            return marshal.load(file)
+            # marshal.load would call the file once for each number and text in it.
+            return marshal.loads(file.read())
     except FileNotFoundError:
         return None
 
@@ -80,17 +82,27 @@ def for_files(module: ModuleType) -> None:
 def for_collections(module: ModuleType) -> None:
     """Compile the files of collections only once, and read only once which parts of Ansible have moved to which collection."""
     for_files(module)
-    read: Callable[[Any, Any], dict[str, Any]] = module._meta_yml_to_dict
+    vars(module)["_meta_yml_to_dict"] = reading_once("meta", module._meta_yml_to_dict)
 
-    def read_once(text: Any, content_id: Any) -> dict[str, Any]:
-        path = path_of("meta", text)
-        found: dict[str, Any] | None = kept(path)
+
+def for_settings(module: ModuleType) -> None:
+    """Read only once which settings Ansible has. Their values are still found in each run."""
+    read = reading_once("settings", module.yaml_load)
+    vars(module)["yaml_load"] = lambda file: read(file.read())
+
+
+def reading_once(kind: str, read: Callable[..., Any]) -> Callable[..., Any]:
+    """Return a function that reads a text of YAML as `read` does, unless the result is stored already."""
+
+    def read_once(text: Any, *more: Any) -> Any:
+        path = path_of(kind, text)
+        found = kept(path)
         if found is None:
-            found = read(text, content_id)
+            found = read(text, *more)
             keep(path, found)
         return found
 
-    vars(module)["_meta_yml_to_dict"] = read_once
+    return read_once
 
 
 def for_templates(module: ModuleType) -> None:
@@ -154,6 +166,7 @@ def for_modules(module: ModuleType) -> None:
 
 
 CHANGES: dict[str, Callable[[ModuleType], None]] = {
+    "ansible.config.manager": for_settings,
     "ansible.constants": for_modules,
     "ansible.utils.collection_loader._collection_finder": for_collections,
     "jinja2.environment": for_templates,
@@ -185,3 +198,5 @@ if FOLDER:
     sys.meta_path.insert(0, Changed)
     # Each task is a fork. A garbage collection there touches all objects, and so copies the memory that the fork shares.
     gc.disable()
+    # Python collects when it ends, even if that is disabled. It passes over what is frozen.
+    atexit.register(gc.freeze)

@@ -31,6 +31,8 @@ ansible_python_interpreter: /usr/bin/python3
 # Modules on this machine run as forks of a process that has already loaded their imports (tests/lab/module_server.py). The modules of the roles do
 # so, too, if a scenario gives them this Python in redis_ha_python_interpreter.
 controller_python: "{{ lookup('ansible.builtin.env', 'LAB_CONTROLLER_PYTHON') }}"
+# Only a program that is named by its file runs as a fork.
+load_program: "{{ controller_python }} {{ lookup('ansible.builtin.env', 'LAB_ROOT') | quote }}/tests/lab/load.py"
 
 # Servers: one node and one Sentinel on each host. The first host of a deployment begins as the master.
 master_name: mymaster
