@@ -157,6 +157,19 @@ def sentinels_wanted(snapshot: Snapshot, min_sentinels: int | None) -> int:
     return len(snapshot.sentinels) if min_sentinels is None else min_sentinels
 
 
+def _why_missing(view: SentinelView) -> Check:
+    # Before 7.0, Sentinel sets the port of another one to 0 if a new run id greets from its address (``+sentinel-invalid-addr``).
+    if view.address.port:
+        return access_check("sentinel", view.address, view.error, view.error_code)
+    return Check(
+        "sentinels_missing",
+        CRITICAL,
+        f"a Sentinel on {view.address.host} came back with another run id, and the others still count the old one (they list it with port 0)",
+        "Let them forget it: SENTINEL RESET on one Sentinel after the other, at least 30 s apart, never during a failover. Or set min_sentinels to "
+        "the number of those that run. A Sentinel keeps its run id if it keeps its configuration file.",
+    )
+
+
 def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]:
     """At least ``min_sentinels`` (all that are known, if it is ``None``) answer."""
     missing = [view for view in snapshot.sentinels if not view.reachable]
@@ -164,7 +177,7 @@ def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> 
     wanted = sentinels_wanted(snapshot, min_sentinels)
     if not missing and answering >= wanted:
         return [Check("sentinels_reachable", OK, f"all {answering} Sentinels answer")]
-    reasons = [access_check("sentinel", view.address, view.error, view.error_code) for view in missing]
+    reasons = [_why_missing(view) for view in missing]
     if answering == 0:
         return reasons
     if answering >= wanted:
@@ -179,7 +192,7 @@ def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> 
                 f"Set min_sentinels to {known} or less. If there should be more, see that they run and watch this master.",
             )
         ]
-    if missing and all(view.error_code != "unreachable" for view in missing):
+    if missing and all(view.error_code != "unreachable" or not view.address.port for view in missing):
         return reasons
     return [
         Check(

@@ -19,6 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import (
     Check,
     check_master_known,
     check_master_node,
+    check_sentinel_ids,
     check_sentinels_reachable,
     critical,
     expected_mismatch,
@@ -49,7 +50,9 @@ def decide(snapshot: Snapshot, request: Request, deaf: Collection[Address] = ())
         RefusedError: Something speaks against the move; the error names every reason.
     """
     reachable = check_sentinels_reachable(snapshot, request.min_sentinels)
-    _require(reachable)
+    if critical(reachable):
+        # A Sentinel that has taken the run id of another one is missed under its old run id.
+        _require([*check_sentinel_ids(snapshot), *reachable])
     notes = tuple(check.detail for check in reachable if check.status != "ok")
     if not snapshot.informed_sentinels:
         _require(check_master_known(snapshot))

@@ -772,3 +772,20 @@ def test_a_plan_promises_no_end_of_a_write_stop_that_only_the_next_run_ends(
     made = plan(replace(seen, nodes=(master_node(**same), replica_node(R, **same), replica_node(S, **same))))
     assert made.as_result()["write_stop_if_killed_ms"] == if_killed_ms
     assert made.if_left_alone.startswith(if_left_alone)
+
+
+REPLACED = SentinelView(Address(L2.host, 0), error="Connection refused", error_code="unreachable")
+
+
+def test_nobody_is_told_to_start_a_sentinel_that_came_back_with_another_run_id() -> None:
+    seen = snapshot([*snapshot().sentinels, REPLACED])
+    refused = refusal(seen)
+    assert refused.code == "sentinels_missing"
+    assert refused.message.startswith(f"a Sentinel on {L2.host} came back with another run id")
+    assert refused.remedy.startswith("Let them forget it")
+    assert plan(seen, min_sentinels=3).action == "move"
+
+
+def test_a_copied_run_id_is_named_before_the_old_one_that_is_missed() -> None:
+    copied = one_view(run_id=sentinel_view(L0).run_id)
+    assert refusal(snapshot([*copied.sentinels, REPLACED])).code == "sentinel_ids"

@@ -120,6 +120,22 @@ def test_sentinels_that_have_one_run_id(server: str) -> None:
         assert first.address in result["checks"]["sentinel_ids"]["detail"]
 
 
+def test_a_sentinel_that_came_back_with_another_run_id_before_redis_7() -> None:
+    with Deployment("redis-6.2") as deployment:
+        first, _second, anew = deployment.sentinels
+        own = anew.command("SENTINEL", "MYID")
+        anew.stop()
+        anew.config_path.write_text(anew.config_path.read_text().replace(own, "a" * 40))
+        anew.start()
+        deployment.wait_for(lambda: "+sentinel-invalid-addr" in first.log_text(), 20, "another one to notice that")
+        result = refused(deployment)
+        assert result["error"] == "sentinels_missing"
+        assert "came back with another run id" in result["msg"]
+        deployment.wait_for(
+            lambda: module("failover", deployment, min_sentinels=3)["outcome"] == "switched", 20, "the remedy to help"
+        )
+
+
 def test_a_sentinel_that_does_not_get_into_the_master(server: str) -> None:
     with Deployment(server, down_after_ms=1000, **PASSWORDS) as deployment:
         wrong = deployment.sentinels[2]
