@@ -115,7 +115,7 @@ ensure_venv_module() {
 ensure_test_tools() {
   local browser=() node=()
   command -v npm >/dev/null || node+=(nodejs npm)
-  command -v chromium >/dev/null || browser+=(chromium fonts-dejavu-core fonts-liberation)
+  command -v chromium-headless-shell chromium >/dev/null || browser+=(chromium-headless-shell fonts-dejavu-core fonts-liberation)
   # Playwright controls the browser with its own Node.js, which needs this library.
   grep -q libatomic.so.1 <(PATH=$PATH:/sbin:/usr/sbin ldconfig -p) || browser+=(libatomic1)
   [ "${#node[@]}" -eq 0 ] || install_or_leave_out 'tests with clients of Node.js' "${node[@]}"
