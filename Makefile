@@ -43,7 +43,7 @@ lab: setup-run  ## Start the same kind of deployment, and leave it running until
 	@python -m lab up $(ARGS)
 
 .PHONY: test
-test: setup  ## Run all judges and all suites, and measure the coverage of the unit tests
+test: setup  ## Run all judges and the four suites, and measure the coverage of the unit tests
 	@python tests/tools/check.py judges $(patsubst unit,coverage,$(SUITES))
 
 .PHONY: judges

@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Debian, which has the interpreters, has no Python 3.12.
+        # Debian, which has the interpreters, has no Python 3.12. weekly.yml tests with that.
         versions:
           - python-3.11 ansible-core-2.16
           - python-3.11 ansible-core-2.17
