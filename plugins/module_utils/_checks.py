@@ -112,6 +112,11 @@ DEAD_MASTER = (
 )
 """What to do about a master that does not answer. It would come back as a master, with old data or none."""
 
+FORGET_REPLACED = (
+    "Let the Sentinels forget the old run ids of those that came back: SENTINEL RESET on one Sentinel after the other, at least 30 s apart, "
+    "never during a failover."
+)
+
 CONNECTIONS_TO_A_NODE = 3
 """A run needs one connection for questions and orders, one for its lock, and one to try a login."""
 
@@ -158,15 +163,13 @@ def sentinels_wanted(snapshot: Snapshot, min_sentinels: int | None) -> int:
 
 
 def _why_missing(view: SentinelView) -> Check:
-    # Before 7.0, Sentinel sets the port of another one to 0 if a new run id greets from its address (``+sentinel-invalid-addr``).
-    if view.address.port:
+    if not view.replaced:
         return access_check("sentinel", view.address, view.error, view.error_code)
     return Check(
         "sentinels_missing",
         CRITICAL,
         f"a Sentinel on {view.address.host} came back with another run id, and the others still count the old one (they list it with port 0)",
-        "Let them forget it: SENTINEL RESET on one Sentinel after the other, at least 30 s apart, never during a failover. Or set min_sentinels to "
-        "the number of those that run. A Sentinel keeps its run id if it keeps its configuration file.",
+        f"{FORGET_REPLACED} Until then, set min_sentinels to the number of those that run.",
     )
 
 
@@ -192,7 +195,7 @@ def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> 
                 f"Set min_sentinels to {known} or less. If there should be more, see that they run and watch this master.",
             )
         ]
-    if missing and all(view.error_code != "unreachable" or not view.address.port for view in missing):
+    if missing and all(view.error_code != "unreachable" or view.replaced for view in missing):
         return reasons
     return [
         Check(
@@ -393,6 +396,8 @@ def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
         )
     if view.master is not None and view.master.quorum > count:
         return f"No number of votes reaches that quorum: SENTINEL SET {snapshot.master_name} quorum {count // 2 + 1} on every Sentinel, or add Sentinels."
+    if {other.replaced for other in snapshot.sentinels if not other.reachable} == {True}:
+        return FORGET_REPLACED
     return "Start the Sentinels that are down, or mend the network between them: without a majority the other Sentinels could not heal a failure."
 
 

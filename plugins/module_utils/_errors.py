@@ -141,7 +141,7 @@ ERRORS: dict[str, Kind] = {
         UnknownOutcomeError,
         "Start this Sentinel, or mend the way to it, and run again at once: the run makes {old_master} the master again, and nothing is lost. If the"
         " process of this Sentinel has certainly ended, REPLICAOF NO ONE on {old_master} does the same. If nobody does either, {if_left_alone}."
-        " Then the writes that only {old_master} has are lost.",
+        " If it promotes one, the writes that only {old_master} has are lost.",
     ),
     "demotion_refused": Kind(AbortedError, "Nothing was moved; writes go on. Look at this node."),
     "demotion_not_sent": Kind(AbortedError, "Nothing was moved; writes go on when the pause ends."),

@@ -488,8 +488,7 @@ def check_clocks(s: Situation) -> list[Check]:
         return apart
     unknown = [address for address, ahead_ms in found.items() if ahead_ms is None]
     if unknown or not found:
-        whose = listed(unknown) or "the replicas"
-        reason = f"the time of {whose} cannot be compared with the master's (INFO has it from Redis 6.2 on)"
+        reason = f"the time of {listed(unknown) or 'the replicas'} cannot be compared with the master's"
         return [Check("clocks", OK, UNKNOWN + reason)]
     return [Check("clocks", OK, "every replica that answers has the time of the master")]
 

@@ -107,7 +107,8 @@ def check_known_sentinels(s: Situation) -> list[Check]:
 
 
 def _dead_peers(snapshot: Snapshot) -> list[Check]:
-    unreachable = {snapshot.identity(view.address) for view in snapshot.sentinels if not view.reachable}
+    # ``sentinels_reachable`` names those that were replaced. Nobody can start them.
+    unreachable = {snapshot.identity(it.address) for it in snapshot.sentinels if not it.reachable and not it.replaced}
     silent_ms: dict[Address, int] = {}
     for view in snapshot.informed_sentinels:
         for entry in view.peers:

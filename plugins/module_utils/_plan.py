@@ -135,8 +135,8 @@ class Plan:
     def if_left_alone(self) -> str:
         """What Sentinel does if nobody goes on after the demotion, as a part of a sentence."""
         if self.heals_ms is None:
-            return "writes may stand still for good, unless Sentinel promotes a replica by itself"
-        return f"Sentinel promotes a replica by itself within {self.heals_ms // 1000} s"
+            return "writes may stand still for good: Sentinel may or may not promote a replica"
+        return f"Sentinel promotes a replica by itself within {self.heals_ms // 1000} s of the demotion"
 
     def as_result(self) -> dict[str, Any]:
         """The plan as the result carries it."""

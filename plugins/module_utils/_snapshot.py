@@ -55,6 +55,11 @@ class SentinelView:
     def reachable(self) -> bool:
         return not self.error
 
+    @property
+    def replaced(self) -> bool:
+        """Whether another run id has taken its address. Before 7.0 the other Sentinels then list it with port 0 (``+sentinel-invalid-addr``)."""
+        return self.address.port == 0
+
     def replica(self, same: Iterable[Address]) -> ReplicaEntry | None:
         """The row of the replica that has one of these addresses."""
         wanted = set(same)

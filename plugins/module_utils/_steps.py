@@ -76,7 +76,8 @@ DEMOTE = Step(
     "demote",
     "Make the old master a replica of the new one, and read the last offset that it acknowledged.",
     "writes that wait are refused with READONLY",
-    "no write is lost; the next run promotes at once; if nobody runs it, Sentinel promotes 20 to 30 s after down-after-milliseconds",
+    "no write is lost; the next run promotes at once; if nobody runs it, Sentinel promotes 20 to 30 s after down-after-milliseconds"
+    " (before Redis 7.0 only if that is at least 4000)",
 )
 TRIGGER = Step(
     "trigger",

@@ -618,7 +618,7 @@ NODES = [
         "clocks",
         before(clocks_ahead_ms={R: 0, S: None}),
         "ok",
-        ("not known: the time of 10.0.0.3:6379 cannot be compared with the master's (INFO has it from Redis 6.2 on)",),
+        ("not known: the time of 10.0.0.3:6379 cannot be compared with the master's",),
     ),
     Case(
         "files",

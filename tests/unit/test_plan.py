@@ -757,7 +757,7 @@ def test_a_run_needs_connections(used: str, expected: str | None) -> None:
 @pytest.mark.parametrize(
     ("version", "down_after_ms", "if_killed_ms", "if_left_alone"),
     [
-        ((7, 0, 0), 1000, 31_000, "Sentinel promotes a replica by itself within 31 s"),
+        ((7, 0, 0), 1000, 31_000, "Sentinel promotes a replica by itself within 31 s of the demotion"),
         ((6, 2, 6), 4000, 34_000, "Sentinel promotes a replica by itself within 34 s"),
         ((6, 2, 6), 3999, None, "writes may stand still for good"),
         ((6, 0, 16), 5000, None, "Sentinel promotes a replica by itself within 35 s"),
@@ -782,7 +782,7 @@ def test_nobody_is_told_to_start_a_sentinel_that_came_back_with_another_run_id()
     refused = refusal(seen)
     assert refused.code == "sentinels_missing"
     assert refused.message.startswith(f"a Sentinel on {L2.host} came back with another run id")
-    assert refused.remedy.startswith("Let them forget it")
+    assert refused.remedy.startswith("Let the Sentinels forget")
     assert plan(seen, min_sentinels=3).action == "move"
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -15,9 +16,11 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._decide import d
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replication import replication_progress
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._returned import everything, missing
-from unit.builders import NAME, OM, master_entry
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._snapshot import SentinelView
+from unit.builders import L2, NAME, OM, master_entry, peer_entry
 from unit.situations import after, before, nodes, unreachable, views
 
 PLUGINS = Path(__file__).resolve().parents[2] / "plugins"
@@ -126,3 +129,12 @@ def test_nobody_is_told_to_start_a_dead_master(flags: tuple[str, ...]) -> None:
     remedies = [remedy for remedy in told_of_a_dead_master(*flags) if remedy]
     assert sum("do not start it yet" in remedy for remedy in remedies) >= 5
     assert [remedy for remedy in remedies if re.search(r"\b[Ss]tart it\b(?! yet)", remedy)] == []
+
+
+def test_no_check_says_to_start_a_sentinel_whose_address_another_run_id_has_taken() -> None:
+    replaced = SentinelView(Address(L2.host, 0), error="Connection refused", error_code="unreachable")
+    row = peer_entry(replaced.address, flags=frozenset({"sentinel", "s_down"}))
+    counting = [replace(view, peers=(*view.peers, row)) for view in views(quorum_ok=False)]
+    wrong = {it.name: it.remedy for it in examine(before([*counting, replaced]), "before") if it.status != "ok"}
+    assert wrong.keys() == {"sentinels_reachable", "quorum"}
+    assert all(remedy.startswith("Let the Sentinels forget the old run ids") for remedy in wrong.values())
