@@ -76,7 +76,7 @@ matrix: setup-run  ## Test with every supported ansible-core, Python and redis-p
 
 .PHONY: servers
 servers: setup  ## Test with further versions of Redis and Valkey, from conda-forge; needs micromamba
-	@python tests/tools/check.py servers -- $(ARGS)
+	@python tests/tools/check.py servers
 
 .PHONY: slow
 slow: setup  ## Run the commands of the pages that take minutes: build the image for AWX, upgrade real packages

@@ -18,7 +18,8 @@ import pytest
 import yaml
 
 from lab import Deployment
-from lab.images import CERTIFICATES, Image, build, ensure_base, pulled
+from lab.errors import NotAvailableError, leave_out
+from lab.images import CERTIFICATES, REPOSITORY, Image, build, ensure_base, pulled
 from lab.jobs import survey_answers
 from lab.leftovers import RUN_LABEL, docker
 from lab.modules import CHECKOUT
@@ -28,27 +29,28 @@ from lab.ports import PortReservation
 from lab.tracked import copy_tracked, git
 from lab.web import Answer, Asked, WebServer
 
+STAND_IN = f"{REPOSITORY}:for-awx"
 REGISTRY = Image("registry", "bookworm", "docker-registry")
-# The steps of a build must reach the Git server on loopback.
-DOCKER = '#!/bin/sh\n[ "$1" != build ] || {{ shift; set -- build --network=host "$@"; }}\nexec {docker} "$@"\n'
+# The steps of a build must reach the Git server on loopback, and the base image may be a stand-in.
+DOCKER = '#!/bin/sh\n[ "$1" != build ] || {{ shift; set -- build --network=host --build-arg EE_BASE_IMAGE={base} "$@"; }}\nexec {docker} "$@"\n'
 
 
 @pytest.fixture
-def base_image(docker_host: str, tmp_path: Path) -> Iterator[None]:
-    """Let the engine have the base image. If no registry has it, a stand-in has its name until the test ends."""
+def base_image(docker_host: str, tmp_path: Path) -> str:
+    """The name of the base image, or of a stand-in if no registry has it. With CI=true no stand-in will do."""
     name = yaml.safe_load((AWX / "execution-environment.yml").read_text())["images"]["base_image"]["name"]
     if pulled(name):
-        yield
-        return
-    print(f"no registry has {name}: a Debian stands in for it")
+        return str(name)
+    missing = NotAvailableError(f"the base image {name}, for which a Debian stood in: open the way to its registry")
+    if not leave_out(missing):
+        raise missing
     ensure_base("trixie")
     context = tmp_path / "base"
     context.mkdir()
     shutil.copy(CERTIFICATES, context)
     shutil.copy(CHECKOUT / "tests/images/for-awx.Dockerfile", context / "Dockerfile")
-    docker(docker_host, "build", "--force-rm", "--network=host", f"--tag={name}", str(context))
-    yield
-    docker(docker_host, "image", "rm", name)
+    docker(docker_host, "build", "--force-rm", "--network=host", f"--tag={STAND_IN}", str(context))
+    return STAND_IN
 
 
 @pytest.fixture
@@ -90,9 +92,9 @@ def checkout(tmp_path: Path) -> Iterator[Path]:
 
 
 @pytest.fixture
-def image(base_image: None, docker_host: str, registry: str, checkout: Path, tmp_path: Path) -> Iterator[str]:
+def image(base_image: str, docker_host: str, registry: str, checkout: Path, tmp_path: Path) -> Iterator[str]:
     """The name of the image that the commands of the page have pushed. Only the registry has it."""
-    (tmp_path / "docker").write_text(DOCKER.format(docker=shutil.which("docker")))
+    (tmp_path / "docker").write_text(DOCKER.format(docker=shutil.which("docker"), base=base_image))
     (tmp_path / "docker").chmod(0o755)
     environment = {**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}"}
     for beginning in ("ansible-builder build", "docker push"):

@@ -17,7 +17,6 @@ from lab.pages import command_of_a_page
 from lab.playbooks import Workspace
 from lab.ports import PortReservation
 from lab.recorder import Recorder
-from lab.servers import debian_mirrors
 
 COMMAND = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=upgrade"
 IMAGE = Image("packages", "bookworm", "redis-server redis-sentinel python3-apt sudo")
@@ -27,7 +26,8 @@ LONGEST_S = 1500
 SET_UP = """
 rm -f /usr/sbin/policy-rc.d
 printf '#!/bin/sh\\necho N 2\\n' >/sbin/runlevel && chmod +x /sbin/runlevel
-echo 'deb {mirror} trixie main' >/etc/apt/sources.list.d/trixie.list
+mirror=$(apt-get update --print-uris | grep -om1 'http.*/dists/bookworm/')
+echo "deb ${{mirror%/dists/*}} trixie main" >/etc/apt/sources.list.d/trixie.list
 put() {{ printf '%s\\n' 'daemonize yes' 'bind {host}' 'bind-source-addr {host}' 'dir /var/lib/redis' 'protected-mode no' "$@"; }}
 put 'port {node_port}' 'pidfile /run/redis/redis-server.pid' 'repl-diskless-sync-delay 0' '{follows}' >/etc/redis/redis.conf
 put 'port {sentinel_port}' 'pidfile /run/sentinel/redis-sentinel.pid' 'sentinel monitor mymaster {first} {node_port} 2' \\
@@ -56,7 +56,6 @@ def ports(docker_host: str, run_name: str) -> Iterator[tuple[int, int]]:
             )
             docker(docker_host, "run", *options, f"--name={name}", IMAGE.tag, "sleep", str(LONGEST_S))
             script = SET_UP.format(
-                mirror=debian_mirrors()[0],
                 host=host,
                 first=HOSTS[0],
                 node_port=node_port,
