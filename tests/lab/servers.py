@@ -335,7 +335,8 @@ def install_from_conda_forge(requirement: str, prefix: Path) -> None:
     # micromamba lists its environments in the home folder. So it gets another one, and still reads the settings of the user.
     private = {**os.environ, "MAMBA_ROOT_PREFIX": str(root), "HOME": str(root)}
     for variable in ("CONDARC", "MAMBARC"):
-        private.setdefault(variable, str(Path.home() / f".{variable.lower()}"))
+        if (settings := Path.home() / f".{variable.lower()}").exists():
+            private.setdefault(variable, str(settings))
     try:
         with locked("conda-forge"):
             _run([*create, "--prefix", str(prefix), requirement], private)
