@@ -331,7 +331,7 @@ def install_from_conda_forge(requirement: str, prefix: Path) -> None:
     if not shutil.which("micromamba"):
         raise NotAvailableError(f"{requirement} of conda-forge needs the program micromamba on PATH")
     root = cache_folder() / ".conda"
-    create = ("micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge")
+    create = ("micromamba", "create", "--yes", "--override-channels", "--channel", "conda-forge")
     # micromamba lists its environments in the home folder. So it gets another one, and still reads the settings of the user.
     private = {**os.environ, "MAMBA_ROOT_PREFIX": str(root), "HOME": str(root)}
     for variable in ("CONDARC", "MAMBARC"):
