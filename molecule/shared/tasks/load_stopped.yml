@@ -35,10 +35,13 @@
   ansible.builtin.assert:
     that:
       - unproven | rejectattr('lossless_reason', 'search', of_a_second_master) == []
-      - recording.resynchronisations.full <= load_moves | map(attribute='notes') | flatten | select('search', 'may resynchronise in full') | length
+      - recording.resynchronisations.full <= announced | length + 2 * with_two_histories | length
     fail_msg: "{{ {'unproven': unproven, 'recording': recording} | to_json }}"
     quiet: true
   vars:
     # On a busy host the leading Sentinel may have promoted another replica, too. The run makes that one a replica again, and says so.
     unproven: "{{ load_moves | rejectattr('lossless') }}"
+    announced: "{{ load_moves | map(attribute='notes') | flatten | select('search', 'may resynchronise in full') }}"
+    # If Sentinel makes it a replica, the result has no such note. Its history is thrown away, on the node that had followed it, too.
+    with_two_histories: "{{ unproven | selectattr('lossless_reason', 'search', 'was made a master too') }}"
   when: load_moves is defined
