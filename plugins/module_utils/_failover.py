@@ -192,6 +192,9 @@ def _go_on(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
         shared=replace(run.shared, snapshot=None),
     )
     second = _result_of_move(further, lambda: _decided_anew(further))
+    if _was_too_slow(run.record):
+        # The plan of the second move would say that the caller had asked for that.
+        second["promotion_reason"] = "Sentinel was faster than this host in the first move, so it made the second one"
     moved_since = moved_on_since(run, here) if here is not None and second["error"] in MOVED_SINCE else None
     both = result_of_both_moves(ended if moved_since is None else _failed(run, moved_since), second)
     if further.record.moved:
