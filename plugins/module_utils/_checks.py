@@ -112,10 +112,8 @@ DEAD_MASTER = (
 )
 """What to do about a master that does not answer. It would come back as a master, with old data or none."""
 
-FORGET_REPLACED = (
-    "Let the Sentinels forget the old run ids of those that came back: SENTINEL RESET on one Sentinel after the other, at least 30 s apart, "
-    "never during a failover."
-)
+RESET = "SENTINEL RESET on one Sentinel after the other, at least 30 s apart, never during a failover"
+FORGET_REPLACED = f"Let the Sentinels forget the old run ids of those that came back: {RESET}."
 
 CONNECTIONS_TO_A_NODE = 3
 """A run needs one connection for questions and orders, one for its lock, and one to try a login."""
@@ -204,8 +202,7 @@ def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> 
             f"{answering} of the {known} known Sentinels answer, {wanted} are wanted; "
             + "; ".join(reason.detail for reason in reasons),
             "Start the others, or open the way to them; behind NAT or a container network set address_map. If one is gone for good, let "
-            "Sentinel forget it (SENTINEL RESET on one Sentinel after the other, at least 30 s apart, never during a failover), or set min_sentinels to "
-            "accept that fewer answer.",
+            f"Sentinel forget it ({RESET}), or set min_sentinels to accept that fewer answer.",
         )
     ]
 

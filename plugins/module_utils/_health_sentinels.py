@@ -13,6 +13,7 @@ from collections.abc import Mapping
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import (
     CRITICAL,
     OK,
+    RESET,
     WARNING,
     Check,
     check_foreign_nodes,
@@ -39,8 +40,6 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._snapshot import
 
 FIRST_WITH_SAVE_ERRORS = (7, 0, 0)
 """Older Sentinels say that they saved their configuration whether they did or not."""
-
-RESET = "SENTINEL RESET on one Sentinel after the other, at least 30 s apart, never during a failover"
 
 
 def check_reachable(s: Situation) -> list[Check]:
@@ -108,7 +107,7 @@ def check_known_sentinels(s: Situation) -> list[Check]:
 
 def _dead_peers(snapshot: Snapshot) -> list[Check]:
     # ``sentinels_reachable`` names those that were replaced. Nobody can start them.
-    unreachable = {snapshot.identity(it.address) for it in snapshot.sentinels if not it.reachable and not it.replaced}
+    unreachable = {snapshot.identity(it.address) for it in snapshot.present_sentinels if not it.reachable}
     silent_ms: dict[Address, int] = {}
     for view in snapshot.informed_sentinels:
         for entry in view.peers:

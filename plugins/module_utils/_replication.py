@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import CRITICAL, DEAD_MASTER, Check
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import CRITICAL, DEAD_MASTER, RESET, Check
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._identity import own_nodes
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._patience import (
     STALLED,
@@ -44,8 +44,7 @@ _WAITS_FOR_SNAPSHOT = {"wait_bgsave"}
 """The states that a master shows for a replica while it is still saving the data for it."""
 
 _REMEDIES = {
-    UNREACHABLE: "Start it, or mend the way to it; it then follows by itself. If it is gone for good, let Sentinel forget it "
-    "(SENTINEL RESET on one Sentinel after the other, at least 30 s apart, never during a failover).",
+    UNREACHABLE: f"Start it, or mend the way to it; it then follows by itself. If it is gone for good, let Sentinel forget it ({RESET}).",
     IS_MASTER: "Sentinel makes it a replica within half a minute, and then the writes that only it has are lost: save them first if they may matter. "
     "If Sentinel does not: "
     "REPLICAOF {master} and CONFIG REWRITE on this node.",
@@ -144,10 +143,10 @@ def replication_progress(snapshot: Snapshot, max_lag_bytes: int, excused: Iterab
     address = snapshot.master_address
     master = snapshot.node(address)
     unsettled = _unsettled_master(snapshot, address, master)
-    sentinels = tuple(_sentinel(snapshot, view) for view in snapshot.sentinels)
+    sentinels = tuple(_sentinel(snapshot, view) for view in snapshot.present_sentinels)
     unsettled += [
         Check("sentinel_agrees", CRITICAL, f"Sentinel {view.address}: {row['detail']}", row["remedy"])
-        for view, row in zip(snapshot.sentinels, sentinels)
+        for view, row in zip(snapshot.present_sentinels, sentinels)
         if row["state"] in (NAMES_ANOTHER, FAILOVER_IN_PROGRESS)
     ]
     followers: list[Follower] = []

@@ -80,7 +80,9 @@ class Missing:
 
 def everything(snapshot: Snapshot) -> Expected:
     """All servers that are known now."""
-    return Expected(tuple(node.address for node in snapshot.nodes), tuple(view.address for view in snapshot.sentinels))
+    return Expected(
+        tuple(node.address for node in snapshot.nodes), tuple(view.address for view in snapshot.present_sentinels)
+    )
 
 
 def no_sentinel(error: LinkError) -> Missing:

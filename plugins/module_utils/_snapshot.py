@@ -220,6 +220,11 @@ class Snapshot:
         return tuple(dict.fromkeys([*sentinels, *nodes]))
 
     @property
+    def present_sentinels(self) -> tuple[SentinelView, ...]:
+        """The Sentinels that may be running. One that was replaced still counts for the majority, but can do nothing and will not come back."""
+        return tuple(view for view in self.sentinels if not view.replaced)
+
+    @property
     def reachable_sentinels(self) -> tuple[SentinelView, ...]:
         return tuple(view for view in self.sentinels if view.reachable)
 

@@ -101,7 +101,7 @@ def _node_rows(snapshot: Snapshot, options: ConnectionOptions) -> Iterable[Row]:
 
 
 def _sentinel_rows(snapshot: Snapshot, options: ConnectionOptions) -> Iterable[Row]:
-    for view in snapshot.sentinels:
+    for view in snapshot.present_sentinels:
         place, listed = (
             _place(address, snapshot, options) for address in (view.address, snapshot.listed(view) or view.address)
         )
@@ -271,7 +271,7 @@ def warnings(snapshots: Mapping[str, Snapshot]) -> list[str]:
         for name, snapshot in snapshots.items()
         for node in foreign_nodes(snapshot)
     ]
-    sentinels = {view.address: view.error for snapshot in snapshots.values() for view in snapshot.sentinels}
+    sentinels = {view.address: view.error for snapshot in snapshots.values() for view in snapshot.present_sentinels}
     nodes = {node.address: node.error for snapshot in snapshots.values() for node in snapshot.nodes}
     return found + [text for text in (_unasked("Sentinels", sentinels), _unasked("nodes", nodes)) if text]
 

@@ -63,6 +63,11 @@ def test_nothing_is_missing_where_all_is_well() -> None:
     assert missing(snapshot(), everything(snapshot()), 0) == []
 
 
+def test_nobody_waits_for_the_old_run_id_of_a_sentinel_that_came_back() -> None:
+    seen = snapshot([*snapshot().sentinels, unasked(Address(L2.host, 0))])
+    assert missing(seen, everything(seen), 0) == []
+
+
 CASES: dict[str, tuple[Snapshot, str]] = {
     "a node is down": (with_node(NodeView(S, error="refused")), f"{S} does not answer (refused)"),
     "nobody lists it": (snapshot(nodes=[master_node(), replica_node(R)]), f"{S} is listed by no Sentinel"),
