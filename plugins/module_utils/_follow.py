@@ -13,6 +13,7 @@ from collections.abc import Mapping, Sequence
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     FAST_ANSWER_S,
+    applied,
     look,
     replication,
     rewrite,
@@ -124,6 +125,10 @@ def _why_not_ours(run: Run, plan: Plan, master: Address, now: Replication) -> st
     histories = {
         replid for node in ours if node.replication for replid in (node.replication.replid, node.replication.replid2)
     }
+    # The demoted master passes the new master's history on. A replica that is promoted after that remembers no older one.
+    new = applied(run, (master,), FAST_ANSWER_S)[master]
+    if isinstance(new, Replication):
+        histories |= {new.replid, new.replid2}
     if not histories.isdisjoint({now.replid, now.replid2} - {NO_HISTORY, ""}):
         return ""
     if any(

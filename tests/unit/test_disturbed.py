@@ -49,6 +49,21 @@ def test_a_second_master_that_nobody_names_becomes_a_replica_and_what_it_had_tak
     assert (f"went on for {written_bytes} bytes" in result["lossless_reason"]) is (written_bytes > 0)
 
 
+def test_a_second_master_that_had_the_history_of_the_new_master_already_is_no_stranger() -> None:
+    """It has got that history through the demoted master. After its own promotion it remembers none that the run had seen at its beginning."""
+    world = World(1)
+
+    def promoted_late() -> None:
+        world.nodes[S].data = list(world.nodes[R].data)
+        world.promote(world.nodes[S])
+
+    world.faults.append(Fault("run", HELLO, L2, skip=1, action=promoted_late))
+    result = run(world)
+    assert STRAY_DEMOTED in kinds(result)
+    assert masters(world) == [R]
+    assert result["timeline"][-1]["at_ms"] < 5000, "Sentinel would need ten seconds"
+
+
 def without_history(world: World, address: Address) -> None:
     """Let a replica need a full synchronisation, which does not come as long as the replica is stuck."""
     world.nodes[address].data = [("history-of-its-own", 5.0)]
