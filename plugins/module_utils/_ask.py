@@ -219,7 +219,7 @@ def wait_applied(
             if cut_short and isinstance(it, LinkError) and behind[address] != NOT_ASKED
             else text
             for address, it in answers.items()
-            if (text := _why_behind(it, wanted))
+            if (text := why_behind(it, wanted))
         }
         if behind:
             wait.tell(functools.partial(each, behind))
@@ -234,7 +234,7 @@ def applied(
     return run.fleet.gather(addresses, lambda address: replication(run, address, timeout_s=timeout_s))
 
 
-def _why_behind(answer: Replication | LinkError | ReplyError, wanted: Position) -> str:
+def why_behind(answer: Replication | LinkError | ReplyError, wanted: Position) -> str:
     """Why a node has not applied a position. Empty if it has."""
     if isinstance(answer, (LinkError, ReplyError)):
         return answer.message

@@ -21,6 +21,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     rivals,
     sentinels_missing,
     wait_applied,
+    why_behind,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import sentinels_wanted
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
@@ -30,6 +31,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
     failure,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._fence import Fence, fence_of
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._identity import has_copied
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import MIN_REPLICAS_FENCE, Plan
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address, Position, Replication
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait, each
@@ -78,11 +80,12 @@ def stop_and_demote(run: Run, plan: Plan, prepare_again: Callable[[Plan], Plan])
     Args:
         run: The run.
         plan: What to do.
-        prepare_again: Returns the plan for a further attempt. There is one if writes came after the fence, and the old master is a master again.
+        prepare_again: Returns the plan for a further attempt. There is one if writes may have come after the fence.
 
     Raises:
         AbortedError: Nothing was moved; the old master is the master.
         UnknownOutcomeError: It is not known whether the old master is still a master.
+        IncompleteError: The old master is the master again, and may have lost writes.
     """
     for attempt in range(ATTEMPTS):
         if attempt:
@@ -97,10 +100,15 @@ def stop_and_demote(run: Run, plan: Plan, prepare_again: Callable[[Plan], Plan])
             raise
         if demotion is not None:
             return demotion
+    if not fence.demoted:
+        raise failure(
+            "fence_lapsed",
+            f"the pause of writes on {plan.old_master} (lease {plan.lease_ms} ms) ran out before the demotion, in the last of {ATTEMPTS} attempts",
+        )
     scripts = " (before Redis 6.2.6 scripts write on behind the fence)" if plan.fence == MIN_REPLICAS_FENCE else ""
     raise failure(
         "late_writes",
-        f"in each of {ATTEMPTS} attempts, {plan.old_master} had acknowledged writes that its replicas had not received{scripts}; "
+        f"in the last of {ATTEMPTS} attempts, {plan.old_master} had acknowledged writes that its replicas had not received{scripts}; "
         f"{plan.old_master} is the master again",
     )
 
@@ -158,19 +166,23 @@ def _demote(run: Run, plan: Plan, fence: Fence) -> Demotion | None:
     """Make the old master a replica.
 
     Returns:
-        ``None`` if the old master had acknowledged more than a candidate has. Then the old master is the master again.
+        ``None`` if the old master may have acknowledged more than a candidate has. Then it is still the master, or the master again.
     """
     with run.step(DEMOTE):
         seen = _look_for_rivals(run, plan, fence)
+        if not fence.stands:
+            # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite the late writes.
+            _record_stop(run, _lift(run, fence), "the pause ran out before the demotion")
+            return None
         final = _demote_once(run, plan, fence)
         behind = _behind(run, plan, fence, final)
         # Behind a fence that stood, what came after the fence's position is no write. A candidate that no longer answers does not show that it has more.
         if behind and not (fence.held and _all_have_applied(run, plan, behind, fence.position)):
             run.timeline.add(LATE_WRITES, plan.old_master, f"{plan.old_master} ended at {final}; {each(behind)}")
             roll_back(run, plan)
-            stood_ms = round((run.clock.now_s() - fence.raised_at_s) * 1000, 1)
-            run.record.earlier_stop_ms = max(run.record.earlier_stop_ms, stood_ms)
-            run.note(f"writes stood still for up to {stood_ms:g} ms, until the attempt was rolled back")
+            _record_stop(run, round((run.clock.now_s() - fence.raised_at_s) * 1000, 1), "the attempt was rolled back")
+            if final != fence.position and not fence.held:
+                require_kept(run, plan, final)
             return None
         if plan.replica_to_promote not in behind:
             proof = (
@@ -194,6 +206,12 @@ def _demote(run: Run, plan: Plan, fence: Fence) -> Demotion | None:
         return Demotion(final, (plan.replica_to_promote, *plan.siblings), proof, seen)
 
 
+def _record_stop(run: Run, stood_ms: float, until: str) -> None:
+    """Record the write stop of an attempt that moved nothing."""
+    run.record.earlier_stop_ms = max(run.record.earlier_stop_ms, stood_ms)
+    run.note(f"writes stood still for up to {stood_ms:g} ms, until {until}")
+
+
 def _all_have_applied(run: Run, plan: Plan, behind: Iterable[Address], wanted: Position) -> bool:
     """Whether the replica to promote shows now that it has applied a position, and no sibling shows that it has not.
 
@@ -211,8 +229,11 @@ def _behind(run: Run, plan: Plan, fence: Fence, final: Position) -> dict[Address
     """
     siblings = () if final == fence.position else plan.siblings
     answers = applied(run, (plan.replica_to_promote, *siblings), FAST_ANSWER_S)
-    late = [address for address, it in answers.items() if not (isinstance(it, Replication) and it.has_applied(final))]
-    return wait_applied(run, late, final, run.clock.now_s() + LATE_BYTES_WAIT_S)
+    late = {address: why for address, it in answers.items() if (why := why_behind(it, final))}
+    if fence.has_ended_early(final):
+        # The old master is asking for a full copy by now. A small one comes within 50 ms (seen on Redis 8.2), so there is no time to wait.
+        return late
+    return wait_applied(run, tuple(late), final, run.clock.now_s() + LATE_BYTES_WAIT_S)
 
 
 def _look_for_rivals(run: Run, plan: Plan, fence: Fence) -> Look:
@@ -261,6 +282,7 @@ def _demote_once(run: Run, plan: Plan, fence: Fence) -> Position:
                 f"the connection to {plan.old_master} was lost during its demotion, and {plan.old_master} now follows {found.master}",
             ) from error
         fence.forget()
+        _require_no_copy(run, plan, found)
         return found.position
 
 
@@ -303,3 +325,45 @@ def roll_back(run: Run, plan: Plan) -> None:
             if_left_alone=plan.if_left_alone,
         ) from error
     run.timeline.add(ROLLED_BACK, plan.old_master, f"{plan.old_master} is the master again")
+
+
+def require_kept(run: Run, plan: Plan, acknowledged: Position) -> None:
+    """After a roll-back, see that the old master still has what it had acknowledged. As a replica it may have copied a node that had less.
+
+    Raises:
+        IncompleteError: It has less, or does not say what it has.
+    """
+    try:
+        now = replication(run, plan.old_master)
+    except (LinkError, ReplyError) as error:
+        raise _writes_lost(
+            run, plan, f"it does not say whether it has kept its last writes ({error.message})"
+        ) from error
+    if not now.continues(acknowledged):
+        how = f"it has copied {plan.replica_to_promote}, or restarted"
+        raise _writes_lost(
+            run, plan, f"it has lost writes that it had acknowledged before offset {acknowledged}: {how}"
+        )
+
+
+def _require_no_copy(run: Run, plan: Plan, now: Replication) -> None:
+    """After a demotion without an answer, see that the offset of the old master is still its own. Otherwise roll back.
+
+    Raises:
+        IncompleteError: It has copied the replica.
+    """
+    before = run.snapshot.node(plan.old_master)
+    if (
+        before is not None
+        and before.replication is not None
+        and has_copied(now, before.replication.backlog_first_offset)
+    ):
+        roll_back(run, plan)
+        raise _writes_lost(
+            run, plan, f"it has copied {plan.replica_to_promote}, and may have lost writes after offset {now.position}"
+        )
+
+
+def _writes_lost(run: Run, plan: Plan, what: str) -> FailoverError:
+    run.record.new_master = plan.old_master
+    return failure("writes_lost", f"{plan.old_master} is the master again, but {what}")

@@ -55,7 +55,7 @@ class AbortedError(FailoverError):
 
 
 class IncompleteError(FailoverError):
-    """The master was moved, and something is left to do."""
+    """Something is left to do. As a rule the master was moved."""
 
     outcome = "incomplete"
 
@@ -125,6 +125,11 @@ ERRORS: dict[str, Kind] = {
     ),
     "fence_failed": Kind(AbortedError, "Nothing was moved. Look at this node and run again."),
     "fence_lost": Kind(AbortedError, "Nothing was moved, and a pause ends by itself. Look at this node and run again."),
+    "fence_lapsed": Kind(
+        AbortedError,
+        "Nothing was moved or lost. Look for pauses of this host and for a slow Sentinel, run the module nearer to the servers, or raise"
+        " down-after-milliseconds: the lease is a quarter of it.",
+    ),
     "fence_left": Kind(
         UnknownOutcomeError,
         "Run again as soon as this node can be asked: the run lifts the fence. By hand: CONFIG SET {settings}",
@@ -143,13 +148,18 @@ ERRORS: dict[str, Kind] = {
         " process of this Sentinel has certainly ended, REPLICAOF NO ONE on {old_master} does the same. If nobody does either, {if_left_alone}."
         " If it promotes one, the writes that only {old_master} has are lost.",
     ),
+    "writes_lost": Kind(
+        IncompleteError,
+        "The master was not moved, and writes go on. Let the applications check their last writes before the demotion. Look for long"
+        " pauses of this host or of the network before you run again.",
+    ),
     "demotion_refused": Kind(AbortedError, "Nothing was moved; writes go on. Look at this node."),
     "demotion_not_sent": Kind(AbortedError, "Nothing was moved; writes go on when the pause ends."),
     "demotion_lost": Kind(AbortedError, "Nothing was moved; writes go on. Run again."),
     "demotion_in_doubt": Kind(
         UnknownOutcomeError,
         "If the old master is still a master, writes go on. If not, run again: the run finishes the move. Otherwise {if_left_alone}."
-        " No write is lost either way.",
+        " No write is lost either way, unless the demotion came after the fence had ended, and the replica was behind.",
     ),
     "roll_back_failed": Kind(UnknownOutcomeError, "Run again: the run finishes the move. Otherwise {if_left_alone}."),
     "rival_failover": Kind(

@@ -25,6 +25,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import
 
 FENCE_SETTINGS = ("min-replicas-to-write", "min-replicas-max-lag")
 CHANGES = ("rdb_changes_since_last_save", "rdb_last_save_time")
+SURE_PART_OF_LEASE = 0.9
+"""The part of a lease in which a demotion may be sent. The rest is for a message that is slower than the one that paused."""
+PING_BYTES = 14
+"""What the ping of a master adds to its offset. Every write is longer."""
 
 
 class Fence(ABC):
@@ -102,6 +106,15 @@ class Fence(ABC):
         """Note that the fence is gone: the transaction that demoted the node has lifted it."""
         self._up = False
 
+    @property
+    @abstractmethod
+    def stands(self) -> bool:
+        """Whether this fence has stood without a break by the clock of this host, and will stand when the next message arrives."""
+
+    @abstractmethod
+    def has_ended_early(self, final: Position) -> bool:
+        """Whether the last position of the demoted node shows that this fence had ended before the demotion."""
+
     @abstractmethod
     def renew_if_due(self) -> None:
         """Prolong the fence if it is of the kind that ends by itself."""
@@ -130,6 +143,14 @@ class PauseFence(Fence):
         super().__init__(client, plan, clock)
         self._renewed_at_s = 0.0
         self._ends_at_s = 0.0
+        self._stands_until_s = 0.0
+
+    @property
+    def stands(self) -> bool:
+        return self._clock.now_s() < self._stands_until_s
+
+    def has_ended_early(self, final: Position) -> bool:
+        return final.offset > self.position.offset + PING_BYTES
 
     def renew_if_due(self) -> None:
         """Prolong the lease when a third of it has passed. A second CLIENT PAUSE can prolong a pause, but never shorten it."""
@@ -137,12 +158,15 @@ class PauseFence(Fence):
         left_s = self.raised_at_s + self._plan.fence_budget_ms / 1000 - now_s
         # A pause also holds up Sentinel's own connection. If it lasted longer than down-after-milliseconds, Sentinel would call this node down.
         lease_ms = min(self._plan.lease_ms, int((self.raised_at_s - now_s) * 1000) + self._plan.down_after_ms // 2)
-        if now_s - self._renewed_at_s > self._plan.lease_ms / 3000 and left_s > 0 and lease_ms > 0:
+        if self.stands and now_s - self._renewed_at_s > self._plan.lease_ms / 3000 and left_s > 0 and lease_ms > 0:
             self._client.order(*_pause(lease_ms), timeout_s=self._plan.lease_ms / 2000)
+            if self.stands:
+                self._stands_until_s = max(self._stands_until_s, now_s + SURE_PART_OF_LEASE * lease_ms / 1000)
             self._renewed_at_s = now_s
             self._ends_at_s = max(self._ends_at_s, self._clock.now_s() + lease_ms / 1000)
 
     def _stop_writes(self) -> str:
+        self._stands_until_s = self._clock.now_s() + SURE_PART_OF_LEASE * self._plan.lease_ms / 1000
         _ok, info = self._client.transact(_pause(self._plan.lease_ms), ("INFO", "replication"))
         self._renewed_at_s = self._clock.now_s()
         self._ends_at_s = self._renewed_at_s + self._plan.lease_ms / 1000
@@ -173,6 +197,13 @@ class SettingsFence(Fence):
         super().__init__(client, plan, clock)
         self._settings: tuple[tuple[str, int], ...] = ()
         self._changes: tuple[str, ...] = ()
+
+    @property
+    def stands(self) -> bool:
+        return self._up
+
+    def has_ended_early(self, final: Position) -> bool:
+        return False
 
     def renew_if_due(self) -> None:
         """Do nothing: the settings stand until they are put back."""

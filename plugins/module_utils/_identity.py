@@ -157,6 +157,19 @@ def written_apart(master: Replication | None, other: Replication) -> int | None:
     return max(0, other.offset - (master.second_offset - 1))
 
 
+def has_copied(old_master: Replication, backlog_first_offset: int = 1) -> bool:
+    """Whether a demoted master has had a full synchronisation. Then its offset no longer shows where it had ended.
+
+    A full synchronisation makes a node forget its earlier history, and begins its backlog anew. Otherwise the beginning moves only in a full backlog.
+
+    Args:
+        old_master: What it says now.
+        backlog_first_offset: Where its backlog began before. If that is not known, a backlog that was enlarged lately looks like a copy, too.
+    """
+    begins_later = old_master.backlog_first_offset > backlog_first_offset
+    return old_master.replid2 == NO_HISTORY and begins_later and old_master.backlog_bytes < old_master.backlog_size
+
+
 # ---- replicas that Sentinel does not show -----------------------------------------------------------------------------
 
 

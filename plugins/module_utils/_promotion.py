@@ -227,7 +227,7 @@ def by_news(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
     """
     candidate = plan.replica_to_promote
     ways = routes(run.snapshot, candidate)
-    if len(ways) < len(run.snapshot.sentinels):
+    if len(ways) < len(run.snapshot.present_sentinels):
         return None
     with run.step(TEACH):
         epoch = 1 + max((said.entry.config_epoch for said in look(run).said.values()), default=0)
@@ -605,8 +605,7 @@ def _by_another_holder(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
 
 def _kept(said: Replication, final: Position) -> bool:
     """Whether a node still has what the old master had at its last position."""
-    goes_on = said.replid2 == final.replid and said.second_offset > final.offset
-    return said.is_master or said.has_applied(final) or goes_on
+    return said.is_master or said.has_applied(final) or said.continues(final)
 
 
 def _wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotion | None) -> Promotion | None:

@@ -150,8 +150,10 @@ def failed_result(record: Record, timeline: list[dict[str, Any]], error: Failove
     changed = record.moved or outcome in ("incomplete", "unknown") or bool(record.repaired) or record.altered
     if error.code not in NAME_WHAT_IS_LEFT:
         record.notes += record.left
+    lost = {"lossless": False, "lossless_reason": error.message} if error.code == "writes_lost" else {}
     return {
         **result_of(record, timeline, outcome, changed),
+        **lost,
         "failed": True,
         "msg": error.sentence,
         "phase": error.phase or record.step,

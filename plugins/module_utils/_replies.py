@@ -306,6 +306,10 @@ class Replication:
         """Whether this replica has applied everything up to a position of its master."""
         return self.replid == wanted.replid and self.applied_offset >= wanted.offset
 
+    def continues(self, wanted: Position) -> bool:
+        """Whether the present history of this node began at this position of the earlier history, or later."""
+        return self.replid2 == wanted.replid and self.second_offset > wanted.offset
+
     @property
     def is_master(self) -> bool:
         return self.role == "master"

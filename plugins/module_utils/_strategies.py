@@ -28,6 +28,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import a
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._demotion import (
     LATE_BYTES_WAIT_S,
     Demotion,
+    require_kept,
     roll_back,
     stop_and_demote,
 )
@@ -44,6 +45,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._follow import (
     follow,
     follow_in_turn,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._identity import has_copied
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._leftovers import COORDINATED_MS, is_fence
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._news import PROGRAM, routes
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import FINISH, Plan
@@ -70,7 +72,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._promotion impor
     teach_ahead,
     tell_all,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address, Position, Replication
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import (
+    Address,
+    Position,
+    Replication,
+    parse_info,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._request import COORDINATED, FENCED
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait, each
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._settle import settle
@@ -280,10 +287,9 @@ def _demotion_found(run: Run, plan: Plan) -> Demotion:
         raise failure("node_unreachable", str(error)) from error
     if _has_everything(found, final):
         if behind := _preferred_and_behind(run, plan, found, final.position):
-            raise _returned_to_old_master(run, plan, behind)
-        known = run.snapshot.node(plan.old_master)
-        if known is not None and known.was_never_followed:
-            # It does not show where it had ended as a master.
+            raise _returned_to_old_master(run, plan, behind, final.position)
+        if why := _why_end_is_unknown(run, plan, final):
+            run.note(f"{plan.old_master} does not show where it had ended as a master: {why}")
             return Demotion(final.position, (), "", seen, found.is_master)
         proof = f"{candidate} has everything up to offset {final.offset}, where {plan.old_master} ended"
         return Demotion(final.position, (candidate,), proof, seen, found.is_master)
@@ -296,8 +302,24 @@ def _demotion_found(run: Run, plan: Plan) -> Demotion:
                 "master_changed",
                 f"{plan.old_master} is a replica of {candidate} and has another history of writes; it may have restarted without its data",
             )
-        raise _returned_to_old_master(run, plan, candidate)
+        raise _returned_to_old_master(run, plan, candidate, final.position)
     return Demotion(final.position, (), "", seen, candidate_is_master=True)
+
+
+def _why_end_is_unknown(run: Run, plan: Plan, old_master: Replication) -> str:
+    """Why the old master may have acknowledged more than it has now. Empty if nothing points to that."""
+    if has_copied(old_master):
+        return f"its backlog suggests that it has copied {plan.replica_to_promote} since"
+    try:
+        calls = parse_info(run.fleet.node(plan.old_master).ask("INFO", "commandstats"))
+    except (LinkError, ReplyError) as error:
+        return error.message
+    # A node that was started as a replica serves the other replicas, too. Only the count of commands shows that nobody has demoted it.
+    was_demoted = "cmdstat_replicaof" in calls or "cmdstat_slaveof" in calls
+    known = run.snapshot.node(plan.old_master)
+    if not was_demoted or (known is not None and known.was_never_followed):
+        return "it has restarted, or its statistics were reset"
+    return ""
 
 
 def _continues(old_master: Replication, candidate: Replication) -> bool:
@@ -344,7 +366,7 @@ def _has_everything(candidate: Replication, old_master: Replication) -> bool:
     return old_master.replid == candidate.replid2 and old_master.offset < candidate.second_offset
 
 
-def _returned_to_old_master(run: Run, plan: Plan, lacking: Address) -> FailoverError:
+def _returned_to_old_master(run: Run, plan: Plan, lacking: Address, final: Position) -> FailoverError:
     """A replica lacks acknowledged writes: make the old master the master again, if certainly no Sentinel promotes that replica.
 
     A Sentinel that does not answer may be about to promote it. No Sentinel is told to, because then the writes would be lost.
@@ -353,7 +375,7 @@ def _returned_to_old_master(run: Run, plan: Plan, lacking: Address) -> FailoverE
         The error that says what became of the old master.
     """
     missing = f"{lacking} lacks writes that {plan.old_master} had acknowledged before an interrupted run demoted {plan.old_master}"
-    everyone = [view.address for view in run.snapshot.sentinels]
+    everyone = [view.address for view in run.snapshot.present_sentinels]
     deadline_s = run.clock.now_s() + LEADER_SILENCE_S
     wait = Wait(run)
     while True:
@@ -365,6 +387,7 @@ def _returned_to_old_master(run: Run, plan: Plan, lacking: Address) -> FailoverE
             roll_back(run, plan)
             run.record.new_master = plan.old_master
             run.record.repaired.append(f"{plan.old_master} made the master again")
+            require_kept(run, plan, final)
             return failure("late_writes", f"{missing}; {plan.old_master} is the master again")
         if run.clock.now_s() >= deadline_s:
             return failure(

@@ -114,7 +114,8 @@ outcome:
     - V(unchanged), the master was already where it should be, or the run only put back what an interrupted run had left.
     - V(planned), check mode.
     - V(refused), the move did not begin; a priority that was raised for it was put back. V(aborted), the move began and was rolled back.
-    - V(incomplete), the master was moved and something is left to do. V(unknown), how the move ended could not be established; it may still finish.
+    - V(incomplete), something is left to do; as a rule the master was moved.
+    - V(unknown), how the move ended could not be established; it may still finish.
     - The last four fail the task.
   returned: always
   type: str
@@ -290,7 +291,7 @@ plan:
 lossless:
   description:
     - Whether no acknowledged write was lost. True only where the new master is shown to have applied the offset at which the old one stopped being a master.
-    - Null if nothing was moved.
+    - Null if nothing was moved, except with the error V(writes_lost).
   returned: always
   type: bool
   sample: true

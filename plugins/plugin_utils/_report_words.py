@@ -184,7 +184,7 @@ def _word(run: Run) -> str:
 
 def _loss(run: Run, traced: Trace | None) -> tuple[str, str]:
     """The tone and the sentence for a possible loss of writes; both empty if no write can be lost."""
-    if not run.moved or run.lossless:
+    if run.lossless or not (run.moved or run.lossless is False):
         return "", ""
     if run.strategy == "coordinated":
         return ATTENTION, "The servers handed over by themselves; it is not proven that no write was lost."
@@ -403,7 +403,7 @@ def _writes_lost(run: Run, traced: Trace | None) -> Fact | None:
     label = "Acknowledged writes lost"
     if run.moved and run.lossless:
         return Fact(label, "none", run.lossless_reason, GOOD)
-    if run.moved:
+    if run.moved or run.lossless is False:
         both_ms = traced.two_masters_ms if traced is not None else 0.0
         value = f"all that the old master took in {duration(both_ms)}" if both_ms else "not ruled out"
         return Fact(label, value, run.lossless_reason, _loss(run, traced)[0])

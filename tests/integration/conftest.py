@@ -26,6 +26,7 @@ FOR_ANY_PROCESS = tuple(
         "lab/test_deployment.py",
         "modules/test_causes.py",
         "modules/test_failover.py",
+        "modules/test_failover_chains.py",
         "modules/test_failover_interrupted.py",
         "modules/test_failover_news.py",
         "modules/test_failover_states.py",

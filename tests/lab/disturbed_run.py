@@ -14,7 +14,7 @@ import os
 import signal
 import sys
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -156,23 +156,26 @@ def main(disturbance: Disturbance, options: dict[str, Any]) -> None:
 
 def attempt(disturbance: Disturbance, options: dict[str, Any]) -> tuple[bool, dict[str, Any]]:
     """Run a failover once. Return whether it was disturbed in time, and its result."""
+    in_time: list[bool] = []
+    result = run_with({disturbance.step: lambda run: in_time.append(disturbance.strike(run))}, options)
+    return any(in_time), result
+
+
+def run_with(actions: Mapping[str, Callable[[Run], object]], options: Mapping[str, Any]) -> dict[str, Any]:
+    """Run a failover in this process, and return its result. Each action is called when its moment comes first, and the run waits for it."""
     defaults = {name: spec.get("default") for name, spec in {**CONNECTION, **FAILOVER}.items()}
     params = {**defaults, **options}
     clock = Clock()
     fleet = Fleet(connection_options(params))
-    runs: list[Run] = []
+    to_come = dict(actions)
 
-    def disturb(entry: Entry) -> None:
-        if is_moment(entry, disturbance.step) and not moments:
-            moments.append(entry)
-            in_time.append(disturbance.strike(runs[0]))
+    def act(entry: Entry) -> None:
+        for moment in [moment for moment in actions if moment in to_come and is_moment(entry, moment)]:
+            to_come.pop(moment)(run)
 
-    moments: list[Entry] = []
-    in_time: list[bool] = []
-    runs.append(Run(fleet, failover_request(params), clock, Timeline(clock, disturb)))
+    run = Run(fleet, failover_request(params), clock, Timeline(clock, act))
     try:
-        result = fail_over(runs[0])
-        return any(in_time), result
+        return fail_over(run)
     finally:
         fleet.close()
 

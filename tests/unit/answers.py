@@ -43,6 +43,9 @@ class NodeAnswers:
         """Execute one command."""
         line = " ".join(words).upper()
         commands = {
+            "INFO COMMANDSTATS": lambda _words: (
+                "cmdstat_replicaof:calls=1\r\n" if self._node.was_told_to_follow else ""
+            ),
             "INFO": lambda _words: self._info(),
             "ROLE": lambda _words: self._role(),
             "MODULE LIST": lambda _words: [],
@@ -157,6 +160,9 @@ class NodeAnswers:
             f"master_replid2:{before[0]}",
             f"master_repl_offset:{int(node.offset)}",
             f"second_repl_offset:{int(before[1]) + 1}",
+            "repl_backlog_size:1000000000",
+            f"repl_backlog_first_byte_offset:{int(node.backlog_from) + 1}",
+            f"repl_backlog_histlen:{int(node.offset - node.backlog_from)}",
         ]
         return "\r\n".join(lines) + "\r\n"
 

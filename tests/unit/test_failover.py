@@ -1280,6 +1280,18 @@ def killed_with_writes_behind_its_fence() -> World:
     return world
 
 
+def test_a_sentinel_that_was_replaced_does_not_make_the_next_run_throw_those_writes_away() -> None:
+    world = killed_with_writes_behind_its_fence()
+    gone = Address(L2.host, 0)
+    world.sentinels[gone] = FakeSentinel(world, gone, OM, [])
+    world.sentinels[gone].alive = False
+    for sentinel in world.sentinels.values():
+        sentinel.peers["an old run id"] = gone
+    assert run(world, target=R, min_sentinels=3)["error"] == "late_writes"
+    assert masters(world) == [OM]
+    assert world.lost() == 0
+
+
 @pytest.mark.parametrize("times", [0, 1, 3])
 def test_one_slow_answer_does_not_make_the_next_run_throw_those_writes_away(times: int) -> None:
     world = killed_with_writes_behind_its_fence()
@@ -1583,8 +1595,11 @@ def test_what_it_took_is_told_where_sentinel_has_made_it_a_replica_before_the_ru
     """A Sentinel that does not hear of the new master is waited for. Meanwhile another Sentinel finds two masters."""
     world = World(1)
     world.sentinels[L2].deaf = True
+    # If it stayed deaf, it would make the new master a replica of the old one.
+    world.at(world.now_s + 30.0, lambda: setattr(world.sentinels[L2], "deaf", False))
     result = run_with_a_stuck_leader(world, go_on)
-    assert (result["outcome"], result["new_master"], result["lossless"]) == ("incomplete", R.as_result(), False)
+    assert (result["outcome"], result["new_master"], result["lossless"]) == ("switched", R.as_result(), False)
+    assert "stray_demoted" not in [entry["kind"] for entry in result["timeline"]]
     assert str(OM) in result["lossless_reason"]
     assert world.lost() > 0, "not by this run"
 

@@ -13,6 +13,7 @@ from __future__ import annotations
 import bisect
 import heapq
 import itertools
+import math
 import random
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
@@ -69,6 +70,10 @@ class Node:
     """Connections that are younger than a second."""
     held: list[str] = field(default_factory=list)
     """Commands of Sentinels that a pause holds up."""
+    wants_copy_since_s: float = math.inf
+    backlog_from: float = 0.0
+    """The offset of its last full synchronisation."""
+    was_told_to_follow: bool = False
     sync_full: int = 0
     sync_partial: int = 0
     changes: float = 0.0
@@ -133,6 +138,8 @@ class World:
         """Whether a proxy sends writers to every node that says that it is a master, and not to the one that a Sentinel names."""
         self.bytes_per_s = bytes_per_s
         self.latency_s = 0.0002
+        self.copy_of_replica_s = 5.0
+        """How long a full synchronisation takes that a replica serves. This is the default of repl-diskless-sync-delay."""
         self._behind_s: float | None = None
         self._events: list[tuple[float, int, Callable[[], None]]] = []
         self._sequence = itertools.count()
@@ -265,9 +272,11 @@ class World:
         if not node.alive or master is None or not master.alive:
             node.linked = False
             return
-        if master.is_master and not node.linked and not node.stuck:
+        # A replica passes on what it gets. So the other replicas get the history of a new master through the demoted one.
+        serves = master.is_master or master.linked
+        if serves and not node.linked and not node.stuck:
             self._synchronise(node, master)
-        if node.linked and not node.stuck and (master.is_master or master.feeds):
+        if node.linked and not node.stuck and (serves or master.feeds):
             offset = min(master.offset, master.offset_at(self.now_s - node.delay_s))
             if offset > node.offset:
                 node.data = _up_to(master.data, offset)
@@ -278,26 +287,36 @@ class World:
         if node.offset <= held:
             master.sync_partial += 1
         else:
+            node.wants_copy_since_s = min(node.wants_copy_since_s, self.now_s)
+            if not master.is_master and self.now_s < node.wants_copy_since_s + self.copy_of_replica_s:
+                return
             master.sync_full += 1
-            node.data = list(master.data)
+            node.data, node.backlog_from = list(master.data), master.offset
+            self._drop_replicas(node)
+        node.wants_copy_since_s = math.inf
         node.linked = True
         node.feeds = False
+
+    def _drop_replicas(self, node: Node) -> None:
+        for other in self.nodes.values():
+            if other.master == node.address:
+                other.linked = False
 
     # -- roles --
 
     def follow(self, node: Node, shown: Address) -> None:
         """Make a node follow another one, as REPLICAOF does."""
         master = self.real(shown)
+        node.was_told_to_follow = True
         if node.master == master:
             return
         if node.is_master:
             self.demotions.append((self.now_s, node.offset, self.nodes[master].offset))
             node.feeds = node.modern
             if not node.modern:
-                for other in self.nodes.values():
-                    if other.master == node.address:
-                        other.linked = False
+                self._drop_replicas(node)
         node.master, node.shown_master = master, shown
+        node.wants_copy_since_s = math.inf
         node.linked = False
         node.has_writers = False
 
@@ -333,9 +352,8 @@ class World:
         if shown is None:
             self._begin_history(node)
         node.alive, node.linked, node.feeds = True, False, False
-        for other in self.nodes.values():
-            if other.master == node.address:
-                other.linked = False
+        node.was_told_to_follow, node.wants_copy_since_s = False, math.inf
+        self._drop_replicas(node)
 
     def lost(self) -> float:
         """How many bytes of acknowledged writes the present master does not have."""

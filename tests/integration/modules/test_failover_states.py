@@ -296,6 +296,9 @@ def test_a_coordinated_failover_is_shown_by_a_flag_for_as_long_as_it_lasts() -> 
 
 def test_a_host_that_is_far_away_leaves_the_promotion_to_sentinel(deployment: Deployment) -> None:
     """It would promote too late, and Sentinel might choose another replica than the target. Then writes stood still twice."""
+    # The lease of the pause is a quarter of this. It has to last for four round trips.
+    for sentinel in deployment.sentinels:
+        sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", "5000")
     target = max(replica.address for replica in deployment.replicas())
     with Distance([process.address for process in deployment.processes], round_trip_ms=60) as distance:
         far = distance.address_map

@@ -1,0 +1,124 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A demoted master stays in the chain of replication: it serves the other replicas, and it takes a full copy from its own replica."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import Any
+
+import pytest
+import redis
+
+from lab import Deployment, Process
+from lab.disturbed_run import run_with
+from lab.modules import run_module
+from lab.servers import specs_to_test
+
+
+@pytest.fixture(params=specs_to_test("redis-7.0"))
+def deployment(request: pytest.FixtureRequest) -> Iterator[Deployment]:
+    with Deployment(request.param, down_after_ms=20_000) as running:
+        yield running
+
+
+@pytest.fixture
+def copying() -> Iterator[Deployment]:
+    """Servers whose demoted master takes a copy from its replica. Before 7.0 it drops its replicas first, so they refuse to give one."""
+    with Deployment("redis-7.0", down_after_ms=20_000) as running:
+        yield running
+
+
+def options(deployment: Deployment, **more: Any) -> dict[str, Any]:
+    return {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **more}
+
+
+def history(node: Process) -> str:
+    return str(node.client().info("replication")["master_replid"])
+
+
+def write_ahead(master: Process, replicas: list[Process]) -> None:
+    """Let the master acknowledge a write that its replicas do not apply. Under a fence this waits until the pause has ended."""
+    for replica in replicas:
+        replica.command("CLIENT", "PAUSE", "60000", "WRITE")
+    with redis.Redis(master.host, master.port, socket_timeout=60) as client:
+        client.set("late", "acknowledged")
+
+
+def let_go(replicas: list[Process]) -> None:
+    for replica in replicas:
+        replica.command("CLIENT", "UNPAUSE")
+
+
+def wait_until_overwritten(deployment: Deployment, master: Process) -> None:
+    def overwritten() -> bool:
+        with suppress(redis.BusyLoadingError):
+            return master.command("GET", "late") is None
+        return False
+
+    deployment.wait_for(overwritten, 60, "the old master to copy its replica")
+
+
+def test_a_write_after_the_lease_is_kept(copying: Deployment) -> None:
+    master, replicas = copying.master(), copying.replicas()
+    result = run_with(
+        {"demote": lambda _run: write_ahead(master, replicas), "fence_lifted": lambda _run: let_go(replicas)},
+        options(copying),
+    )
+    assert result["outcome"] == "switched", str(result)
+    assert "rolled_back" not in [entry["kind"] for entry in result["timeline"]]
+    assert copying.master().command("GET", "late") == "acknowledged"
+
+
+def test_a_write_that_the_copy_has_overwritten_is_told(copying: Deployment) -> None:
+    """Somebody ends the pause, which no clock shows. Then this host stands still until the copy has come."""
+    master, replicas = copying.master(), copying.replicas()
+
+    def break_the_fence(_run: object) -> None:
+        master.command("CLIENT", "UNPAUSE")
+        write_ahead(master, replicas)
+
+    result = run_with(
+        {"demote": break_the_fence, "late_writes": lambda _run: wait_until_overwritten(copying, master)},
+        options(copying),
+    )
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "writes_lost", False), str(result)
+    assert copying.master() is master
+
+
+def test_the_next_run_does_not_take_the_copy_for_a_proof(copying: Deployment) -> None:
+    master, replicas = copying.master(), copying.replicas()
+    copying.wait_for(lambda: master.client().info()["uptime_in_seconds"] > 2, 30, "the master not to seem restarted")
+    write_ahead(master, replicas)
+    master.command("REPLICAOF", replicas[0].host, replicas[0].port)
+    wait_until_overwritten(copying, master)
+    let_go(replicas)
+    result = run_module("failover", **options(copying))
+    assert (result["outcome"], result["lossless"]) == ("switched", False), str(result)
+    assert any("it has copied" in note for note in result["notes"]), str(result)
+
+
+def test_a_replica_that_was_promoted_after_the_new_master_is_made_a_replica_again(deployment: Deployment) -> None:
+    target, sibling = deployment.replicas()
+
+    def promote_the_other(_run: object) -> None:
+        deployment.wait_for(lambda: history(sibling) == history(target), 30, "the new history to reach both")
+        deployment.replicas()[-1].command("REPLICAOF", "NO", "ONE")
+
+    result = run_with({"follow": promote_the_other}, options(deployment))
+    assert "stray_demoted" in [entry["kind"] for entry in result["timeline"]], str(result)
+
+
+def test_a_master_that_was_started_as_a_replica_shows_no_end(deployment: Deployment) -> None:
+    """It has crashed, and somebody has moved the master by hand. The other replica still follows it, so it looks like a demoted master."""
+    master, (promoted, other) = deployment.master(), deployment.replicas()
+    master.command("SAVE")
+    master.kill()
+    promoted.command("REPLICAOF", "NO", "ONE")
+    master.config_path.write_text(f"{master.config_path.read_text()}replicaof {promoted.host} {promoted.port}\n")
+    master.start()
+    deployment.wait_for(lambda: history(other) == history(promoted), 30, "the new history to reach the other replica")
+    result = run_module("failover", **options(deployment))
+    assert (result["outcome"], result["lossless"]) == ("switched", False), str(result)
