@@ -12,7 +12,13 @@ import functools
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import Look, look
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
+    FAST_ANSWER_S,
+    Look,
+    applied,
+    has_restarted,
+    look,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import skipped_writes
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._demotion import Demotion
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
@@ -28,6 +34,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._promotion impor
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import (
     Address,
     MasterEntry,
+    Replication,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait, each
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._snapshot import runs_older_version
@@ -71,6 +78,8 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
         )
     elif skipped := skipped_writes(run.snapshot.node(promotion.master)):
         record.deny_lossless(f"{promotion.master} may lack writes: as a replica {skipped}")
+    elif promotion.by == SENTINEL and (source := _restarted_source(run, promotion.master, demotion)):
+        record.deny_lossless(f"{promotion.master} may have copied what {source} had after a restart")
     elif any(run.same_now(promotion.master, holder) for holder in demotion.holders):
         record.lossless = True
         record.lossless_reason = demotion.proof
@@ -78,6 +87,14 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
         chosen = f"Sentinel chose {promotion.master}, which" if promotion.by == SENTINEL else str(promotion.master)
         record.deny_lossless(f"{chosen} was not seen to have everything that the old master acknowledged")
     record.beside = promotion.beside
+
+
+def _restarted_source(run: Run, master: Address, demotion: Demotion) -> Address | None:
+    """A restarted node whose data the new master may have copied before its promotion. The old master passes on what it gets from that node."""
+    said = applied(run, (master,), FAST_ANSWER_S)[master]
+    if isinstance(said, Replication) and said.continues(demotion.final):
+        return None
+    return next((it for it in demotion.holders if not run.same_now(it, master) and has_restarted(run, it)), None)
 
 
 def agree(run: Run, promotion: Promotion) -> Promotion:

@@ -8,7 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
@@ -74,32 +74,32 @@ class Demotion:
     candidate_is_master: bool = False
 
 
-def stop_and_demote(run: Run, plan: Plan, prepare_again: Callable[[Plan], Plan]) -> Demotion:
+def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
     """Stop writes, wait until the candidates have caught up, and make the old master a replica of the replica to promote.
 
     Args:
         run: The run.
         plan: What to do.
-        prepare_again: Returns the plan for a further attempt. There is one if writes may have come after the fence.
+        attempt: The number of this attempt, from 1 to ``ATTEMPTS``.
+
+    Returns:
+        ``None`` if a further attempt is to be made, because writes may have come after the fence. The old master is the master then.
 
     Raises:
         AbortedError: Nothing was moved; the old master is the master.
         UnknownOutcomeError: It is not known whether the old master is still a master.
         IncompleteError: The old master is the master again, and may have lost writes.
     """
-    for attempt in range(ATTEMPTS):
-        if attempt:
-            plan = prepare_again(plan)
-        fence = fence_of(run.fleet.node(plan.old_master), plan, run.clock)
-        try:
-            _raise(run, fence)
-            _catch_up(run, plan, fence)
-            demotion = _demote(run, plan, fence)
-        except BaseException:
-            fence.lift_if_up()
-            raise
-        if demotion is not None:
-            return demotion
+    fence = fence_of(run.fleet.node(plan.old_master), plan, run.clock)
+    try:
+        _raise(run, fence)
+        _catch_up(run, plan, fence)
+        demotion = _demote(run, plan, fence)
+    except BaseException:
+        fence.lift_if_up()
+        raise
+    if demotion is not None or attempt < ATTEMPTS:
+        return demotion
     if not fence.demoted:
         raise failure(
             "fence_lapsed",
@@ -181,8 +181,7 @@ def _demote(run: Run, plan: Plan, fence: Fence) -> Demotion | None:
             run.timeline.add(LATE_WRITES, plan.old_master, f"{plan.old_master} ended at {final}; {each(behind)}")
             roll_back(run, plan)
             _record_stop(run, round((run.clock.now_s() - fence.raised_at_s) * 1000, 1), "the attempt was rolled back")
-            if final != fence.position and not fence.held:
-                require_kept(run, plan, final)
+            require_kept(run, plan, fence.position if fence.held else final)
             return None
         if plan.replica_to_promote not in behind:
             proof = (
@@ -230,7 +229,8 @@ def _behind(run: Run, plan: Plan, fence: Fence, final: Position) -> dict[Address
     siblings = () if final == fence.position else plan.siblings
     answers = applied(run, (plan.replica_to_promote, *siblings), FAST_ANSWER_S)
     late = {address: why for address, it in answers.items() if (why := why_behind(it, final))}
-    if fence.has_ended_early(final):
+    followed = answers[plan.replica_to_promote]
+    if fence.has_ended_early(final) or (isinstance(followed, Replication) and followed.replid != final.replid):
         # The old master is asking for a full copy by now. A small one comes within 50 ms (seen on Redis 8.2), so there is no time to wait.
         return late
     return wait_applied(run, tuple(late), final, run.clock.now_s() + LATE_BYTES_WAIT_S)
@@ -319,9 +319,11 @@ def roll_back(run: Run, plan: Plan) -> None:
         client.ask("ROLE")
         client.order("REPLICAOF", "NO", "ONE")
     except (LinkError, ReplyError) as error:
+        loads = "is loading" in error.message
+        lost = "; its data are being replaced, and writes that only it had are lost" if loads else ""
         raise failure(
             "roll_back_failed",
-            f"{plan.old_master} could not be made a master again: {error.message}",
+            f"{plan.old_master} could not be made a master again: {error.message}{lost}",
             if_left_alone=plan.if_left_alone,
         ) from error
     run.timeline.add(ROLLED_BACK, plan.old_master, f"{plan.old_master} is the master again")
@@ -341,9 +343,7 @@ def require_kept(run: Run, plan: Plan, acknowledged: Position) -> None:
         ) from error
     if not now.continues(acknowledged):
         how = f"it has copied {plan.replica_to_promote}, or restarted"
-        raise _writes_lost(
-            run, plan, f"it has lost writes that it had acknowledged before offset {acknowledged}: {how}"
-        )
+        raise _writes_lost(run, plan, f"it no longer has all that it had at offset {acknowledged}: {how}")
 
 
 def _require_no_copy(run: Run, plan: Plan, now: Replication) -> None:

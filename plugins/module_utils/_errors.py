@@ -150,8 +150,8 @@ ERRORS: dict[str, Kind] = {
     ),
     "writes_lost": Kind(
         IncompleteError,
-        "The master was not moved, and writes go on. Let the applications check their last writes before the demotion. Look for long"
-        " pauses of this host or of the network before you run again.",
+        "The master was not moved, and writes go on. Check its data: the last writes before the demotion may be missing, or all data if a node has"
+        " restarted. Look for long pauses of this host or of the network before you run again.",
     ),
     "demotion_refused": Kind(AbortedError, "Nothing was moved; writes go on. Look at this node."),
     "demotion_not_sent": Kind(AbortedError, "Nothing was moved; writes go on when the pause ends."),

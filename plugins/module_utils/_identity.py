@@ -167,7 +167,9 @@ def has_copied(old_master: Replication, backlog_first_offset: int = 1) -> bool:
         backlog_first_offset: Where its backlog began before. If that is not known, a backlog that was enlarged lately looks like a copy, too.
     """
     begins_later = old_master.backlog_first_offset > backlog_first_offset
-    return old_master.replid2 == NO_HISTORY and begins_later and old_master.backlog_bytes < old_master.backlog_size
+    # If the replica was promoted after the copy, there is an earlier history again. The backlog holds nothing of it.
+    has_forgotten = old_master.replid2 == NO_HISTORY or old_master.backlog_first_offset >= old_master.second_offset
+    return has_forgotten and begins_later and old_master.backlog_bytes < old_master.backlog_size
 
 
 # ---- replicas that Sentinel does not show -----------------------------------------------------------------------------

@@ -193,7 +193,7 @@ def by_program(
     """
     led = _trigger(run, plan, leaders, demotion.seen, demotion)
     if led is None:
-        raise _rolled_back(run, plan, (), demotion.candidate_is_master)
+        return _without_a_leader(run, plan, (), demotion)
     epoch = _epoch(run, led) if led.ours else None
     if epoch is None:
         begun = f"Sentinel {led.leader} leads a failover that may not be of this run"
@@ -299,7 +299,7 @@ def _promote(run: Run, plan: Plan, led: LedFailover) -> bool | None:
         _leave_to_sentinel(run, f"{candidate} refused to be promoted by the program")
         return False
     except LinkError as error:
-        if role(run, candidate) != "master":
+        if role(run, candidate) != "master" or has_restarted(run, candidate):
             run.note(
                 f"the connection to {candidate} was lost during its promotion ({error.message}); Sentinel decides which replica becomes the master"
             )
@@ -568,9 +568,14 @@ def by_sentinel(
             # Either the old master is still a master, and nothing is urgent. Or a replica may have lost its data, and Sentinel could choose it.
             break
         led, seen = None, None
+    return _without_a_leader(run, plan, told, demotion)
+
+
+def _without_a_leader(run: Run, plan: Plan, told: Sequence[Address], demotion: Demotion | None) -> Promotion:
+    """No Sentinel promotes. Promote another replica if the old master has lost its data. Otherwise raise the error of :func:`_rolled_back`."""
     if demotion is not None and _has_lost_data(run, plan, demotion):
         return _by_another_holder(run, plan, demotion)
-    raise _rolled_back(run, plan, told, candidate_is_master)
+    raise _rolled_back(run, plan, told, demotion is not None and demotion.candidate_is_master)
 
 
 def _has_lost_data(run: Run, plan: Plan, demotion: Demotion) -> bool:

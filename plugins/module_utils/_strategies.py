@@ -113,21 +113,15 @@ def fenced(run: Run, plan: Plan) -> None:
         with _write_stop(run, plan):
             seen = recheck(run, plan, leaders[0])
             taught = _teach_ahead(run, plan, leaders[0], seen)
-            demotion = stop_and_demote(run, plan, lambda last: _prepare_again(run, last, leaders[0], raised))
+            attempt = 1
+            while (demotion := stop_and_demote(run, plan, attempt)) is None:
+                attempt += 1
+                # After a roll-back the replicas may need a second to connect again. If one lags now, the plan may name another replica to promote.
+                plan, leaders = steer(run, probe(run, plan), raised)
+                recheck(run, plan, leaders[0])
             promotion = _promote(run, plan, leaders, demotion, taught)
             promotion = _establish(run, promotion, demotion)
         _complete(run, plan, promotion, demotion, raised)
-
-
-def _prepare_again(run: Run, plan: Plan, leader: Address, raised: Raised) -> Plan:
-    """Prepare a further attempt after a roll-back. Before 7.0 the replicas have lost their links, and need up to a second to connect again.
-
-    Returns:
-        The plan without the replicas that lag now.
-    """
-    plan, _leaders = steer(run, probe(run, plan), raised)
-    recheck(run, plan, leader)
-    return plan
 
 
 def _write_stop(run: Run, plan: Plan) -> AbstractContextManager[object]:
@@ -286,13 +280,7 @@ def _demotion_found(run: Run, plan: Plan) -> Demotion:
     except (LinkError, ReplyError) as error:
         raise failure("node_unreachable", str(error)) from error
     if _has_everything(found, final):
-        if behind := _preferred_and_behind(run, plan, found, final.position):
-            raise _returned_to_old_master(run, plan, behind, final.position)
-        if why := _why_end_is_unknown(run, plan, final):
-            run.note(f"{plan.old_master} does not show where it had ended as a master: {why}")
-            return Demotion(final.position, (), "", seen, found.is_master)
-        proof = f"{candidate} has everything up to offset {final.offset}, where {plan.old_master} ended"
-        return Demotion(final.position, (candidate,), proof, seen, found.is_master)
+        return _demotion_in_step(run, plan, seen, final, found)
     if not found.is_master:
         # An old master that has come back without its data has no offset to speak of.
         has_the_data = final.offset > found.applied_offset and _started_later(run, candidate, plan.old_master)
@@ -306,16 +294,29 @@ def _demotion_found(run: Run, plan: Plan) -> Demotion:
     return Demotion(final.position, (), "", seen, candidate_is_master=True)
 
 
+def _demotion_in_step(run: Run, plan: Plan, seen: Look, final: Replication, found: Replication) -> Demotion:
+    """The demotion, if the candidate has all that the old master has now. That is a proof only if the old master has kept all that it had."""
+    candidate = plan.replica_to_promote
+    if why := _why_end_is_unknown(run, plan, final):
+        run.note(f"{plan.old_master} does not show where it had ended as a master: {why}")
+    if behind := _preferred_and_behind(run, plan, found, final.position):
+        raise _returned_to_old_master(run, plan, behind, final.position)
+    if why:
+        return Demotion(final.position, (), "", seen, found.is_master)
+    proof = f"{candidate} has everything up to offset {final.offset}, where {plan.old_master} ended"
+    return Demotion(final.position, (candidate,), proof, seen, found.is_master)
+
+
 def _why_end_is_unknown(run: Run, plan: Plan, old_master: Replication) -> str:
     """Why the old master may have acknowledged more than it has now. Empty if nothing points to that."""
     if has_copied(old_master):
-        return f"its backlog suggests that it has copied {plan.replica_to_promote} since"
+        return f"its backlog suggests that it has copied {plan.replica_to_promote} since, or restarted"
     try:
         calls = parse_info(run.fleet.node(plan.old_master).ask("INFO", "commandstats"))
     except (LinkError, ReplyError) as error:
         return error.message
     # A node that was started as a replica serves the other replicas, too. Only the count of commands shows that nobody has demoted it.
-    was_demoted = "cmdstat_replicaof" in calls or "cmdstat_slaveof" in calls
+    was_demoted = any(f"cmdstat_{command}" in calls for command in ("replicaof", "slaveof", "failover"))
     known = run.snapshot.node(plan.old_master)
     if not was_demoted or (known is not None and known.was_never_followed):
         return "it has restarted, or its statistics were reset"

@@ -117,7 +117,8 @@ masters:
         - V(unchanged), it is on none of the hosts, or only what an interrupted run had left was put back.
         - V(planned), check mode.
         - V(refused), its move did not begin. V(aborted), the move began and was rolled back.
-        - V(incomplete), it was moved and something is left to do. V(unknown), how the move ended could not be established; it may still finish.
+        - V(incomplete), something is left to do; as a rule it was moved.
+        - V(unknown), how the move ended could not be established; it may still finish.
         - V(not_begun), its turn did not come.
         - The last five fail the task.
       type: str

@@ -53,6 +53,19 @@ def test_the_master_is_not_demoted_after_the_lease_but_fenced_again() -> None:
     assert_never_split(world)
 
 
+def test_if_the_second_attempt_chooses_another_replica_that_one_is_promoted() -> None:
+    world = World(1)
+
+    def fall_behind() -> None:
+        world.nodes[R].stuck = True
+        world.advance(PAST_THE_LEASE_S)
+
+    world.faults.append(Fault("run", DEMOTE, OM, action=fall_behind))
+    result = run(world, timeout_s=20)
+    assert (result["new_master"], result["lossless"]) == (S.as_result(), True)
+    assert_truthful(world, result)
+
+
 def test_a_host_that_is_too_slow_each_time_demotes_nothing() -> None:
     world = world_with_quick_copies()
     stall_at_the_last_look(world, times=9)
@@ -93,7 +106,7 @@ def test_a_copy_that_came_before_the_roll_back_is_told_as_a_loss() -> None:
     assert_truthful(world, result)
     pages = render(read_run(result, {}, {}))
     for page in (pages.html, pages.markdown):
-        assert "it has lost writes" in page
+        assert "it no longer has all" in page
         assert "Acknowledged writes may be lost." in page
 
 
@@ -107,8 +120,16 @@ def test_a_master_that_does_not_say_what_it_has_kept_is_not_moved() -> None:
     assert "does not say" in result["msg"]
 
 
-@pytest.mark.parametrize("fault", ["hang_after", "kill_after"])
-def test_the_offset_of_a_copy_is_not_taken_for_the_end_of_the_old_master(fault: str) -> None:
+def test_a_master_that_is_loading_the_copy_cannot_be_rolled_back_and_the_loss_is_told() -> None:
+    world = world_with_quick_copies()
+    world.faults.append(Fault("stall", DEMOTE, OM, delay_s=PAST_THE_LEASE_S))
+    world.faults.append(Fault("refuse", "REPLICAOF NO ONE", OM, alone=True, error="LOADING Redis is loading"))
+    assert "writes that only it had are lost" in run(world)["msg"]
+    assert run(world)["lossless"] is False
+
+
+@pytest.mark.parametrize(("fault", "promoted"), [("hang_after", False), ("kill_after", False), ("kill_after", True)])
+def test_the_offset_of_a_copy_is_not_taken_for_the_end_of_the_old_master(fault: str, promoted: bool) -> None:
     """No run has read the answer to the demotion. After the copy both nodes have the same offset."""
     world = world_with_quick_copies()
 
@@ -121,6 +142,9 @@ def test_the_offset_of_a_copy_is_not_taken_for_the_end_of_the_old_master(fault: 
     if fault == "kill_after":
         killed(world, target=R)
         world.advance(1.0)
+    if promoted:
+        world.promote(world.nodes[R])
+        world.nodes[OM].data = list(world.nodes[R].data)
     result = run(world, target=R)
     assert world.lost() > 0
     assert result["lossless"] is False

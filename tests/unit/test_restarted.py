@@ -195,6 +195,38 @@ def test_where_a_replica_dies_while_the_leader_waits_for_its_promotion_nothing_i
     assert world.lost() == 0
 
 
+def test_a_master_that_has_copied_an_empty_replica_at_its_demotion_is_not_called_unharmed() -> None:
+    world = World()
+    world.faults.append(Fault("run", "REPLICAOF 10.", OM, action=lambda: world.restart(world.nodes[R], None, NOTHING)))
+    result = run(world, target=R)
+    assert (result["error"], result["lossless"]) == ("writes_lost", False)
+
+
+def test_a_replica_that_came_back_as_an_empty_master_is_not_taken_for_promoted() -> None:
+    world = World()
+    world.faults.append(Fault("run", TRIGGER, action=lambda: world.restart(world.nodes[R], None, NOTHING)))
+    result = run(world)
+    assert result["new_master"] == S.as_result(), result
+    world.advance(60)
+    assert world.lost() == 0
+
+
+@pytest.mark.parametrize("promotion", ["program", "sentinel"])
+@pytest.mark.parametrize("after_s", [0.0, 0.05, 0.1, 0.15, 0.2, 0.3])
+def test_a_replica_that_has_copied_the_empty_one_through_the_old_master_is_not_called_lossless(
+    promotion: str, after_s: float
+) -> None:
+    world = World()
+    world.copy_of_replica_s = 0.0
+
+    def restart_soon() -> None:
+        world.at(world.now_s + after_s, lambda: world.restart(world.nodes[R], None, NOTHING))
+
+    world.faults.append(Fault("run", TRIGGER, action=restart_soon))
+    result = run(world, promotion=promotion)
+    assert not result["lossless"] or world.lost() == 0, result["lossless_reason"]
+
+
 def kill_leader(world: World) -> None:
     next(it for it in world.sentinels.values() if it.state).alive = False
 
