@@ -71,8 +71,8 @@ rolling: setup  ## Measure rolling maintenance of hosts under write load; ROLLIN
 	@python -m bench.rolling $(ROLLING_ARGS)
 
 .PHONY: matrix
-matrix: setup-run  ## Test with every supported ansible-core, Python and redis-py; ARGS="--only 2.16" or ARGS=--ends for some
-	@python tests/tools/matrix.py $(ARGS)
+matrix: setup-matrix  ## Test with every supported ansible-core, Python and redis-py; ARGS="-t 2.16" or ARGS="-t ends" goes to nox
+	@python -m nox --noxfile tests/tools/noxfile.py $(ARGS)
 
 .PHONY: servers
 servers: setup  ## Test with further versions of Redis and Valkey, from conda-forge; needs micromamba
@@ -106,9 +106,9 @@ site: setup  ## Make the documentation site in .cache/site/html, without a netwo
 setup:  ## Make the private Python environment, or bring it up to date
 	@tests/tools/setup.sh dev
 
-.PHONY: setup-run
-setup-run:
-	@tests/tools/setup.sh run
+.PHONY: setup-run setup-matrix
+setup-run setup-matrix:
+	@tests/tools/setup.sh $(@:setup-%=%)
 
 .PHONY: clean
 clean:  ## Remove everything that set-up and the tools made

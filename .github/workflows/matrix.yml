@@ -18,14 +18,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Debian, which has the interpreters, has no Python 3.12. weekly.yml tests with that.
+        # Python and ansible-core. Debian, which has the interpreters, has no Python 3.12. weekly.yml tests with that.
         versions:
-          - python-3.11 ansible-core-2.16
-          - python-3.11 ansible-core-2.17
-          - python-3.11 ansible-core-2.18
-          - python-3.11 ansible-core-2.19
-          - python-3.13 ansible-core-2.20
-          - python-3.14 ansible-core-2.21
+          - 3.11-2.16
+          - 3.11-2.17
+          - 3.11-2.18
+          - 3.11-2.19
+          - 3.13-2.20
+          - 3.14-2.21
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:
@@ -37,7 +37,7 @@ jobs:
       - name: Let root work in what the runner checked out
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Test with each redis-py that belongs to them
-        run: make matrix ARGS='--only "${{ matrix.versions }}"'
+        run: make matrix ARGS='-t ${{ matrix.versions }}'
       - name: Show what was tested
         if: always()
         run: sed -n '/^| ansible-core/,$p' docs/versions.md >> "$GITHUB_STEP_SUMMARY"

@@ -18,7 +18,7 @@ jobs:
         target:
           - servers
           - slow
-          - matrix ARGS='--only python-3.12'
+          - matrix ARGS='-t 3.12'
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:

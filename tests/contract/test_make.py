@@ -10,6 +10,7 @@ check these arguments against the real programs: they must know the options, and
 from __future__ import annotations
 
 import functools
+import json
 import re
 import subprocess
 import sys
@@ -17,7 +18,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 
 import pytest
-from tools import check, matrix
+from tools import check
 
 from bench.__main__ import _parser as bench_parser
 from bench.clients import _parser as clients_parser
@@ -80,11 +81,15 @@ def collected(command: tuple[str, ...]) -> None:
     assert not named or files == named
 
 
-def understood_by_matrix(words: list[str]) -> None:
-    if words and words != ["--ends"]:
-        option, text = words
-        assert option == "--only"
-        assert any(text in case.label for case in matrix.CASES)
+def understood_by_nox(words: list[str]) -> None:
+    listed = subprocess.run(
+        [sys.executable, "-m", "nox", *words, "--list", "--json"],
+        cwd=CHECKOUT,
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    assert json.loads(listed.stdout)
 
 
 def understood_by_bench(words: list[str]) -> None:
@@ -96,7 +101,7 @@ def understood_by_bench(words: list[str]) -> None:
 
 UNDERSTOOD_BY: Mapping[tuple[str, ...], Callable[[list[str]], object]] = {
     ("tests/tools/check.py",): understood_by_check,
-    ("tests/tools/matrix.py",): understood_by_matrix,
+    ("-m", "nox"): understood_by_nox,
     ("-m", "bench"): understood_by_bench,
     ("-m", "bench.clients"): lambda words: clients_parser().parse_args(words),
     ("-m", "lab"): lambda words: lab_parser().parse_args(words),
@@ -114,16 +119,17 @@ def test_it_reaches_a_program_that_understands_it(command: str, typed: Mapping[s
         return
     setup, *calls = typed[command]
     assert setup[0] == "setup.sh", "set-up comes first"
-    assert setup[1:] in (["run"], ["dev"])
+    assert setup[1:] in (["run"], ["matrix"], ["dev"])
     if command == "make setup":
         assert calls == []
         return
     (call,) = calls
     program = program_of(call)
-    path = Path("tests", *program[-1].split("."))
-    assert any((CHECKOUT / file).exists() for file in (program[-1], path, path.with_suffix(".py"))), call
     if program in UNDERSTOOD_BY:
         UNDERSTOOD_BY[program](call[1 + len(program) :])
+    else:
+        path = Path("tests", *program[-1].split("."))
+        assert any((CHECKOUT / file).exists() for file in (program[-1], path, path.with_suffix(".py"))), call
 
 
 def test_the_demonstration_needs_no_more_than_what_runs_it(typed: Mapping[str, list[list[str]]]) -> None:

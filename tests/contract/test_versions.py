@@ -8,10 +8,11 @@ from __future__ import annotations
 import os
 import sys
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 import yaml
-from tools import matrix
+from tools import matrix, noxfile
 from tools.matrix import CASES, ENDS, MARK, PAGE, Case, Outcome, commit_here, counted, run_units, table
 
 from lab.interpreters import SUITES
@@ -75,23 +76,38 @@ def test_the_commit_that_is_tested_is_named_and_what_has_changed_since_but_for_t
     assert commit_here() == f"{commit} and changes"
 
 
-def test_the_ends_are_the_oldest_and_the_newest_that_are_supported(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_ends_are_the_oldest_and_the_newest_that_are_supported() -> None:
     oldest, newest = ENDS
     promised = yaml.safe_load((CHECKOUT / "meta/runtime.yml").read_text())["requires_ansible"]
     assert promised == f">={oldest.core}.0"
     assert newest.core == max(
         (case.core for case in CASES if not case.information), key=lambda core: [int(part) for part in core.split(".")]
     )
-    run: list[Case] = []
+    assert [case for case in CASES if "ends" in noxfile.tags_of(case)] == [oldest, newest]
 
-    def judged(case: Case) -> Outcome:
-        run.append(case)
-        return Outcome(case, "passed", "1 passed")
 
-    monkeypatch.setattr(matrix, "judge", judged)
-    monkeypatch.setattr(matrix, "write_page", lambda outcomes: None)
-    assert matrix.main(["--ends"]) == 0
-    assert run == [oldest, newest]
+@pytest.mark.parametrize(
+    ("case", "ended", "ci", "called"),
+    [
+        (FIRST, "passed", "true", "log"),
+        (FIRST, "failed", "", "error"),
+        (FIRST, "left out", "", "skip"),
+        (FIRST, "left out", "true", "error"),
+        (CASES[-1], "failed", "true", "skip"),
+    ],
+)
+def test_a_supported_case_fails_its_session_and_one_for_information_does_not(
+    case: Case, ended: str, ci: str, called: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    outcome = Outcome(case, ended, "why")
+    written: list[Outcome] = []
+    monkeypatch.setenv("CI", ci)
+    monkeypatch.setattr(noxfile, "judge", lambda _case: outcome)
+    monkeypatch.setattr(noxfile, "write_page", written.extend)
+    session = Mock()
+    noxfile.versions(session, case)
+    assert session.method_calls == [(called, (f"{ended}: why",), {})]
+    assert written == [outcome]
 
 
 def test_ansible_test_finds_the_unit_tests_and_runs_them(tmp_path: Path) -> None:
@@ -105,7 +121,7 @@ def test_ansible_test_finds_the_unit_tests_and_runs_them(tmp_path: Path) -> None
 def test_every_supported_ansible_core_is_tested_with_each_change() -> None:
     workflow = yaml.safe_load((CHECKOUT / ".github/workflows/matrix.yml").read_text())
     tested = workflow["jobs"]["versions"]["strategy"]["matrix"]["versions"]
-    run = [case for case in CASES if any(versions in case.label for versions in tested)]
+    run = [case for case in CASES if any(versions in noxfile.tags_of(case) for versions in tested)]
     assert {case.core for case in run} == {case.core for case in CASES if not case.information}
-    assert all(any(versions in case.label for case in run) for versions in tested)
+    assert all(any(versions in noxfile.tags_of(case) for case in run) for versions in tested)
     assert {case.python for case in run} <= set(SUITES)

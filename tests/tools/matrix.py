@@ -1,12 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the collection with every ansible-core, Python and redis-py that it supports, and write down the results.
-
-    make matrix                       all cases
-    make matrix ARGS="--only 2.16"    the cases whose label holds this text
-    make matrix ARGS=--ends           the oldest and the newest case that is supported
-    make matrix ARGS=--list           the labels of all cases
+"""The cases of the version matrix, how one is tested, and how its result is written down. noxfile.py makes a session of each case.
 
 Each case has a line on docs/versions.md, which names the commit that was tested. A new run replaces only the lines of its own cases. So the
 cases can be run in parts, and on several machines if one of them cannot have every version.
@@ -19,10 +14,8 @@ no Python 3.12: that of conda-forge is used, which needs micromamba. Without it 
 
 from __future__ import annotations
 
-import argparse
 import os
 import re
-import sys
 import tempfile
 import time
 from collections import Counter
@@ -52,6 +45,7 @@ TEST_TOOLS = (
     "ansible-runner",
     "jinja2",
     "markdown-it-py",
+    "nox",
     "pip>=25",  # The tests download servers with it.
 )
 # These integration tests are enough to see that modules and plugins work with real servers.
@@ -129,7 +123,6 @@ class Outcome:
     case: Case
     ended: str
     detail: str
-    seconds: float = 0.0
     commit: str = ""
 
 
@@ -178,7 +171,7 @@ def judge(case: Case) -> Outcome:
     log = CACHE / "logs" / f"{case.label.replace(' ', '_')}.log"
     log.parent.mkdir(parents=True, exist_ok=True)
     log.unlink(missing_ok=True)
-    started, commit = time.monotonic(), commit_here()
+    commit = commit_here()
     try:
         tests, modules = environment_of(case, log)
     except NotAvailableError as error:
@@ -191,8 +184,7 @@ def judge(case: Case) -> Outcome:
         by_others = log.with_suffix(".units.log")
         codes.append(run_units(case.python, tests, by_others))
         detail += f"; by ansible-test units {counted(by_others.read_text()) or f'no test ran, see {by_others.relative_to(ROOT)}'}"
-    seconds = time.monotonic() - started
-    return Outcome(case, "failed" if any(codes) else "passed", detail, seconds, commit)
+    return Outcome(case, "failed" if any(codes) else "passed", detail, commit)
 
 
 def run_units(python: str, tests: Path, log: Path, *words: str) -> int:
@@ -259,31 +251,3 @@ def write_page(outcomes: Sequence[Outcome]) -> None:
     """Write the table below its mark on the page."""
     head, _mark, older = PAGE.read_text().partition(MARK)
     PAGE.write_text(f"{head}{MARK}\n\n" + "\n".join(table(outcomes, older)) + "\n")
-
-
-def main(words: Sequence[str]) -> int:
-    """Run the cases one after the other. Return 0 if each case that could run has passed. Cases for information do not count."""
-    parser = argparse.ArgumentParser(prog="matrix.py", description="Tests the collection with every supported version.")
-    parser.add_argument("--only", metavar="TEXT", help="run only the cases whose label contains this text")
-    parser.add_argument("--ends", action="store_true", help="run only the oldest and the newest supported versions")
-    parser.add_argument("--list", action="store_true", help="only list the cases")
-    options = parser.parse_args(words)
-    cases = [case for case in (ENDS if options.ends else CASES) if options.only is None or options.only in case.label]
-    if options.list or not cases:
-        print("\n".join(case.label for case in CASES))
-        return 0 if options.list else 2
-    outcomes = []
-    for case in cases:
-        outcomes.append(judge(case))
-        print(
-            f"{outcomes[-1].ended:9} {case.label:55} {outcomes[-1].seconds:6.1f} s  {outcomes[-1].detail}", flush=True
-        )
-        # If this program is ended, the cases that have run are on the page.
-        write_page(outcomes)
-    missing_counts = os.environ.get("CI") == "true"
-    bad = {"failed", "left out"} if missing_counts else {"failed"}
-    return int(any(outcome.ended in bad and not outcome.case.information for outcome in outcomes))
-
-
-if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))

@@ -2,15 +2,15 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# setup.sh run|dev: makes the private environment of this checkout under .cache/, or brings it up to date.
+# setup.sh run|matrix|dev: makes the private environment of this checkout under .cache/, or brings it up to date.
 #
-#   .cache/venv                                              Python environment: requirements/run.txt, or dev.txt on top of it
+#   .cache/venv                                              Python environment: the file of that name in requirements/
 #   .cache/collections/ansible_collections/redis_ha/sentinel symlink to the checkout, so that Ansible finds the collection
 #
 # It prints nothing if everything is in place. PYTHON=/path/to/python chooses the interpreter of a new environment.
 set -euo pipefail
 
-requirement_set=${1:?usage: setup.sh run|dev}
+requirement_set=${1:?usage: setup.sh run|matrix|dev}
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/../.." && pwd -P)
 cache=$root/.cache
 venv=$cache/venv
@@ -154,9 +154,7 @@ fingerprint() {
   { printf '%s\n' "$root" && cat -- "$@"; } | sha256sum | cut -d ' ' -f 1
 }
 
-requirements=("$root/requirements/run.txt")
-[ "$requirement_set" = run ] || requirements+=("$root/requirements/$requirement_set.txt")
-wanted=$(fingerprint "${requirements[@]}")
+wanted=$(fingerprint "$root"/requirements/*.txt)
 stamp=$venv/.made-from-$requirement_set
 collection=$cache/collections/ansible_collections/redis_ha/sentinel
 
@@ -169,9 +167,9 @@ fi
 : >"$log"
 
 [ -e "$collection/galaxy.yml" ] || ln -sfn ../../../.. "$collection"
-[ "$requirement_set" = run ] || ensure_test_tools
+[ "$requirement_set" != dev ] || ensure_test_tools
 if [ "$(cat -- "$stamp" 2>/dev/null)" = "$wanted" ] && "$venv/bin/python" -c '' 2>/dev/null; then
-  [ "$requirement_set" = run ] || ensure_collections "$venv/bin/python"
+  [ "$requirement_set" != dev ] || ensure_collections "$venv/bin/python"
   exit 0
 fi
 
@@ -186,4 +184,4 @@ fi
 logged "$venv/bin/python" -m pip install --disable-pip-version-check --no-input --no-compile --progress-bar off \
   -r "$root/requirements/$requirement_set.txt"
 printf '%s\n' "$wanted" >"$stamp"
-[ "$requirement_set" = run ] || ensure_collections "$venv/bin/python"
+[ "$requirement_set" != dev ] || ensure_collections "$venv/bin/python"
