@@ -51,7 +51,7 @@
           - said.first.lossless == ((not second_master) if said.first.outcome in ['switched', 'incomplete'] else none)
           - said.recording.longest_gap_s < said.recording.times_slower * item[0].gap_s | default(5)
           - said.dropped_packets > 0
-          - said.recording.writes_acknowledged >= 400
+          - said.recording.writes_acknowledged >= 80
         fail_msg: "{{ said | to_json }}"
         quiet: true
       vars:

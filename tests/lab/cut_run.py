@@ -166,6 +166,8 @@ class Lab:
         self.master_name = str(description["master_name"])
         self.hosts = [Host(container, address) for container, address in description["hosts"].items()]
         self.dropped_packets = 0
+        self.was_whole = False
+        """Whether the last wait ended with nothing wrong. Each case ends with such a wait, so the next one needs none."""
 
     def __enter__(self) -> Self:
         return self
@@ -247,6 +249,7 @@ class Lab:
         while (found := self.ailments()) and time.monotonic() < deadline_s:
             # Each check starts dozens of redis-cli processes.
             time.sleep(0.4)
+        self.was_whole = not found
         return found
 
     def _sentinel(self, host: Host, question: str) -> list[str]:
@@ -331,7 +334,7 @@ def wait_until_nothing_is_on_its_way(lab: Lab) -> None:
             return
         if time.monotonic() > deadline_s:
             raise LabError(f"still on its way: {waiting}")
-        time.sleep(0.05)
+        time.sleep(0.2)
 
 
 def program(lab: Lab, options: Mapping[str, Any], hook: Callable[[Run, Entry], None] | None = None) -> dict[str, Any]:
@@ -461,7 +464,7 @@ def cut_and_mend(lab: Lab, writers: Writers, case: Case) -> dict[str, Any]:
     Raises:
         LabError: The case did not come about.
     """
-    if ill := lab.wait_until_whole():
+    if not lab.was_whole and (ill := lab.wait_until_whole()):
         raise LabError(f"the deployment was not whole before {case.name}: {ill}")
     lab.dropped_packets = 0
     old = lab.by_node(next(iter(lab.named().values())))

@@ -36,8 +36,6 @@ from lab.recorder import Access, Recorder
 
 _PREFIX = "redis-ha-load-"
 _POLL_S = 0.02
-_ENOUGH_WRITES = 200
-_ENOUGH_S = 60
 _END_S = 120
 
 
@@ -59,14 +57,14 @@ def run(folder: Path, options: Mapping[str, Any]) -> str:
         address_map=options.get("address_map"),
     )
     with recorder:
-        recorder.wait_for_writes(_ENOUGH_WRITES, timeout_s=_ENOUGH_S)
+        recorder.wait_until_all_write()
         (folder / "writing").touch()
         deadline = time.monotonic() + options["max_s"]
         while not (folder / "stop").exists():
             if time.monotonic() > deadline:
                 raise LabError(f"nobody ended the load within {options['max_s']} s")
             time.sleep(_POLL_S)
-        recorder.wait_for_writes(_ENOUGH_WRITES, timeout_s=_ENOUGH_S)
+        recorder.wait_until_all_write()
         master = (folder / "stop").read_text().strip()
         recording = recorder.finish(master)
         recorder.cleanup(master)

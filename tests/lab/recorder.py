@@ -61,6 +61,7 @@ _CHECKOUT = Path(__file__).resolve().parents[2]
 _NODE_SOURCES = Path(__file__).resolve().parent / "recorder_node"
 _START_TIMEOUT_S = 120
 _READ_TIMEOUT_S = 10.0
+_WRITES_OF_EACH = 10
 _POLL_S = 0.02
 _READ_BATCH = 1000
 _UNLINK_BATCH = 200
@@ -253,6 +254,15 @@ class Recorder:
             if time.monotonic() > deadline:
                 raise RecorderError(f"{wanted - acknowledged} of {count} writes were not acknowledged in {timeout_s} s")
             time.sleep(_POLL_S)
+
+    def wait_until_all_write(self) -> None:
+        """Wait until each writer has had further writes acknowledged, before or after a move.
+
+        Raises:
+            RecorderError: A writer has had none for a minute.
+        """
+        if not all(self.wait_for_every_writer(60.0) for _write in range(_WRITES_OF_EACH)):
+            raise RecorderError("a writer has had no write acknowledged in 60 s")
 
     def wait_for_every_writer(self, timeout_s: float = 10.0) -> bool:
         """Wait until each writer has had a further write acknowledged. Return whether all had in time."""

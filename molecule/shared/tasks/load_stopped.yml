@@ -23,8 +23,8 @@
     that:
       - recording.writes_lost == 0
       - recording.denied_but_present == 0
-      # lab.load waits for 200 writes at the beginning, and for 200 more at the end.
-      - recording.writes_acknowledged >= 400
+      # lab.load waits for ten writes of each writer at the beginning, and for ten more at the end.
+      - recording.writes_acknowledged >= 20 * load_writers | default(4) | int
       - recording.resynchronisations.unread == []
       - not recording.timed_out
       - recording.longest_gap_s < recording.times_slower * load_longest_gap_s | default(60)

@@ -88,12 +88,12 @@ def writers(deployment: Deployment) -> Iterator[Recorder]:
     with Recorder(
         deployment.sentinel_addresses, "mymaster", nodes=nodes, pause_ms=PAUSE_MS, backoff_ms=BACKOFF_MS
     ) as recorder:
-        recorder.wait_for_writes(300)
+        recorder.wait_until_all_write()
         yield recorder
 
 
 def recording_after(deployment: Deployment, recorder: Recorder) -> Recording:
-    recorder.wait_for_writes(300)
+    recorder.wait_until_all_write()
     deployment.wait_ready(timeout_s=60)
     return recorder.finish(deployment.master().address)
 
@@ -119,7 +119,7 @@ def test_killed_before_the_demotion_nothing_is_lost_and_the_next_run_cleans_up(
         with disturbed_run(deployment, {"step": step, "signal": "KILL"}) as process:
             assert process.wait(timeout=240) == -signal.SIGKILL
         # A pause that the killed run has left ends by itself, and the writers go on.
-        recorder.wait_for_writes(300)
+        recorder.wait_until_all_write()
         assert deployment.master().address == old_master
         result = run_module("failover", **options(deployment))
         if result["outcome"] == "unchanged":
@@ -284,7 +284,7 @@ def test_suspended_behind_the_fence_until_the_pause_has_ended(deployment: Deploy
         with disturbed_run(deployment, {"step": "demote", "signal": "STOP"}) as process:
             deployment.wait_for(lambda: _is_stopped(process.pid), 60, "the run to suspend itself")
             # The writers can go on only when the pause has ended by itself.
-            recorder.wait_for_writes(300)
+            recorder.wait_until_all_write()
             process.send_signal(signal.SIGCONT)
             result = result_of(process)
         assert result["outcome"] in {"switched", "aborted"}, str(result)
@@ -322,7 +322,7 @@ def test_a_replica_that_stops_behind_the_fence_costs_no_longer_than_the_bound(de
             result = result_of(process)
         for replica in target:
             replica.resume()
-        recorder.wait_for_writes(300)
+        recorder.wait_until_all_write()
         recording = recording_after(deployment, recorder)
     assert (result["outcome"], result["error"], result["changed"]) == ("aborted", "catch_up_timeout", False), str(
         result

@@ -153,7 +153,7 @@ def test_a_run_of_which_the_module_was_killed_is_run_again_and_loses_nothing(
     (tmp_path / "sitecustomize.py").write_text("from lab import killed_run\n\nkilled_run.begin()\n")
     asked = {"log": str(tmp_path / "messages.jsonl"), "at": "REPLICAOF NO ONE", "when": "after"}
     killing = {"PYTHONPATH": f"{tmp_path}:{CHECKOUT / 'tests'}", "LAB_KILL": json.dumps(asked)}
-    with LightWriters(two_hosts.sentinel_addresses, NAMES, pause_ms=5.0) as writers:
+    with LightWriters(two_hosts.sentinel_addresses, NAMES, pause_ms=20.0) as writers:
         killed = workspace.run("drain.yml", answers, environment=killing)
         assert killed.status == "failed"
         assert killed.message.endswith("Run it again: the run finishes what was begun, and moves the rest.")

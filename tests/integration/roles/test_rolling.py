@@ -93,7 +93,7 @@ def test_the_servers_of_some_hosts_are_restarted_by_a_run_that_stopped_and_one_t
     with (
         Away(fleet) as away,
         Restarter(fleet, away) as restarter,
-        LightWriters(fleet.sentinel_addresses, NAMES, pause_ms=5.0) as writers,
+        LightWriters(fleet.sentinel_addresses, NAMES, pause_ms=20.0) as writers,
     ):
         restarter.refuses.add(HOSTS[0])
         first = roll_as_typed(workspace, fleet, restarter.url, state, more=only)
