@@ -10,7 +10,6 @@ check these arguments against the real programs: they must know the options, and
 from __future__ import annotations
 
 import functools
-import json
 import re
 import subprocess
 import sys
@@ -83,13 +82,13 @@ def collected(command: tuple[str, ...]) -> None:
 
 def understood_by_nox(words: list[str]) -> None:
     listed = subprocess.run(
-        [sys.executable, "-m", "nox", *words, "--list", "--json"],
+        [sys.executable, "-m", "nox", *words, "--list"],
         cwd=CHECKOUT,
         capture_output=True,
         text=True,
         check=True,
     )
-    assert json.loads(listed.stdout)
+    assert "* versions(" in listed.stdout
 
 
 def understood_by_bench(words: list[str]) -> None:
