@@ -20,6 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
     ReplyError,
     failure,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._news import LOOK_IS_GOOD_MS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import (
     Address,
     MasterEntry,
@@ -168,6 +169,11 @@ def look(run: Run, tilt: bool = False, of: Iterable[Address] | None = None) -> L
     return Look(sent_at_s, said, silent)
 
 
+def is_young(run: Run, seen: Look) -> bool:
+    """Whether a look is recent enough to act on: no failover that began after it has promoted a replica yet."""
+    return (run.clock.now_s() - seen.sent_at_s) * 1000 <= LOOK_IS_GOOD_MS
+
+
 def rivals(run: Run, seen: Look, old_master: Address, leader: Address | None = None) -> dict[Address, str]:
     """Sentinels that name another master than the old one, or lead a failover and are not ``leader``. Each with a text that says what it does."""
     found = {}
@@ -177,6 +183,11 @@ def rivals(run: Run, seen: Look, old_master: Address, leader: Address | None = N
         elif said.entry.failover_in_progress and address != leader:
             found[address] = f"has begun a failover of its own ({said.entry.failover_state})"
     return found
+
+
+def sentinels_in_words(found: Mapping[Address, str]) -> str:
+    """What :func:`rivals` has found, as one text."""
+    return "; ".join(f"Sentinel {address} {text}" for address, text in found.items())
 
 
 def sentinels_missing(seen: Look) -> FailoverError:

@@ -19,6 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     look,
     replication,
     rivals,
+    sentinels_in_words,
     sentinels_missing,
     wait_applied,
     why_behind,
@@ -34,6 +35,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._fence import Fe
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._identity import has_copied
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import MIN_REPLICAS_FENCE, Plan
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address, Position, Replication
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._roll_back import roll_back, writes_lost
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait, each
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._steps import (
     CATCH_UP,
@@ -44,7 +46,6 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._steps import (
     FENCE_LIFTED,
     FENCE_RAISED,
     LATE_WRITES,
-    ROLLED_BACK,
 )
 
 LATE_BYTES_WAIT_S = 0.05
@@ -174,14 +175,13 @@ def _demote(run: Run, plan: Plan, fence: Fence) -> Demotion | None:
             # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite the late writes.
             _record_stop(run, _lift(run, fence), "the pause ran out before the demotion")
             return None
-        final = _demote_once(run, plan, fence)
+        final = _demote_once(run, plan, fence, seen)
         behind = _behind(run, plan, fence, final)
         # Behind a fence that stood, what came after the fence's position is no write. A candidate that no longer answers does not show that it has more.
         if behind and not (fence.held and _all_have_applied(run, plan, behind, fence.position)):
             run.timeline.add(LATE_WRITES, plan.old_master, f"{plan.old_master} ended at {final}; {each(behind)}")
-            roll_back(run, plan)
+            roll_back(run, plan, seen, fence.position if fence.held else final)
             _record_stop(run, round((run.clock.now_s() - fence.raised_at_s) * 1000, 1), "the attempt was rolled back")
-            require_kept(run, plan, fence.position if fence.held else final)
             return None
         if plan.replica_to_promote not in behind:
             proof = (
@@ -245,15 +245,14 @@ def _look_for_rivals(run: Run, plan: Plan, fence: Fence) -> Look:
     seen = look(run)
     if found := rivals(run, seen, plan.old_master):
         _lift(run, fence)
-        said = "; ".join(f"Sentinel {address} {text}" for address, text in found.items())
-        raise failure("rival_failover", f"right before the demotion, {said}")
+        raise failure("rival_failover", f"right before the demotion, {sentinels_in_words(found)}")
     if len(seen.said) < sentinels_wanted(run.snapshot, run.request.min_sentinels):
         _lift(run, fence)
         raise sentinels_missing(seen)
     return seen
 
 
-def _demote_once(run: Run, plan: Plan, fence: Fence) -> Position:
+def _demote_once(run: Run, plan: Plan, fence: Fence, seen: Look) -> Position:
     try:
         if plan.fence == MIN_REPLICAS_FENCE:
             # Pings and expired keys still move the offset. Demoted ahead of the candidate, the old master would have to resynchronise in full.
@@ -282,7 +281,7 @@ def _demote_once(run: Run, plan: Plan, fence: Fence) -> Position:
                 f"the connection to {plan.old_master} was lost during its demotion, and {plan.old_master} now follows {found.master}",
             ) from error
         fence.forget()
-        _require_no_copy(run, plan, found)
+        _require_no_copy(run, plan, found, seen)
         return found.position
 
 
@@ -307,46 +306,7 @@ def _look_after_doubt(run: Run, plan: Plan, doubt: LinkError) -> Replication:
             run.clock.sleep(DOUBT_POLL_S)
 
 
-def roll_back(run: Run, plan: Plan) -> None:
-    """Make the old master a master again. Call this only if no Sentinel was told to fail over, or none can still act on it.
-
-    Raises:
-        UnknownOutcomeError: The old master could not be reached, or has refused.
-    """
-    client = run.fleet.node(plan.old_master)
-    try:
-        # The node may have closed the connection, and an order is sent only once. So a question comes first: it reconnects if necessary.
-        client.ask("ROLE")
-        client.order("REPLICAOF", "NO", "ONE")
-    except (LinkError, ReplyError) as error:
-        loads = "is loading" in error.message
-        lost = "; its data are being replaced, and writes that only it had are lost" if loads else ""
-        raise failure(
-            "roll_back_failed",
-            f"{plan.old_master} could not be made a master again: {error.message}{lost}",
-            if_left_alone=plan.if_left_alone,
-        ) from error
-    run.timeline.add(ROLLED_BACK, plan.old_master, f"{plan.old_master} is the master again")
-
-
-def require_kept(run: Run, plan: Plan, acknowledged: Position) -> None:
-    """After a roll-back, see that the old master still has what it had acknowledged. As a replica it may have copied a node that had less.
-
-    Raises:
-        IncompleteError: It has less, or does not say what it has.
-    """
-    try:
-        now = replication(run, plan.old_master)
-    except (LinkError, ReplyError) as error:
-        raise _writes_lost(
-            run, plan, f"it does not say whether it has kept its last writes ({error.message})"
-        ) from error
-    if not now.continues(acknowledged):
-        how = f"it has copied {plan.replica_to_promote}, or restarted"
-        raise _writes_lost(run, plan, f"it no longer has all that it had at offset {acknowledged}: {how}")
-
-
-def _require_no_copy(run: Run, plan: Plan, now: Replication) -> None:
+def _require_no_copy(run: Run, plan: Plan, now: Replication, seen: Look) -> None:
     """After a demotion without an answer, see that the offset of the old master is still its own. Otherwise roll back.
 
     Raises:
@@ -358,12 +318,8 @@ def _require_no_copy(run: Run, plan: Plan, now: Replication) -> None:
         and before.replication is not None
         and has_copied(now, before.replication.backlog_first_offset)
     ):
-        roll_back(run, plan)
-        raise _writes_lost(
-            run, plan, f"it has copied {plan.replica_to_promote}, and may have lost writes after offset {now.position}"
-        )
-
-
-def _writes_lost(run: Run, plan: Plan, what: str) -> FailoverError:
-    run.record.new_master = plan.old_master
-    return failure("writes_lost", f"{plan.old_master} is the master again, but {what}")
+        copied = f"has copied {plan.replica_to_promote}, and may have lost writes after offset {now.position}"
+        # That is so even if the roll-back fails.
+        run.record.loss = f"{plan.old_master} {copied}"
+        roll_back(run, plan, seen)
+        raise writes_lost(run, plan, f"it {copied}")

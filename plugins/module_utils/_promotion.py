@@ -21,6 +21,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     Look,
     applied,
     has_restarted,
+    is_young,
     look,
     look_questions,
     named_master,
@@ -35,7 +36,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._dead_servers im
     is_gone,
     make_leader_give_up,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._demotion import Demotion, roll_back
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._demotion import Demotion
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
     FailoverError,
     LinkError,
@@ -52,8 +53,9 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._news import (
     routes,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import Plan
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address, Position, Replication
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address, Replication
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._request import COORDINATED, FENCED
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._roll_back import roll_back
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._steps import (
     AGREE,
@@ -366,7 +368,7 @@ def look_around(run: Run, found: Callable[[Look], str], since_s: float) -> str:
         seen = look(run)
         if words := found(seen):
             return words
-        if _is_young(run, seen):
+        if is_young(run, seen):
             return ""
         if run.clock.now_s() - since_s > MOST_LOOKING_S:
             return f"each look at all Sentinels took longer than {LOOK_IS_GOOD_MS:g} ms"
@@ -419,7 +421,7 @@ def _recent_look(run: Run, plan: Plan, seen: Look | None, demotion: Demotion | N
     Raises:
         UnknownOutcomeError: The old master is a master again, or does not say what it is.
     """
-    if seen is not None and _is_young(run, seen):
+    if seen is not None and is_young(run, seen):
         return seen
     if demotion is not None:
         _require_demotion_stands(run, plan, demotion)
@@ -449,10 +451,6 @@ def _require_demotion_stands(run: Run, plan: Plan, demotion: Demotion) -> None:
 
 def _nobody_told(why: str) -> FailoverError:
     return failure("promotion_in_doubt", f"{why}; no Sentinel was told to fail over after that")
-
-
-def _is_young(run: Run, seen: Look) -> bool:
-    return (run.clock.now_s() - seen.sent_at_s) * 1000 <= LOOK_IS_GOOD_MS
 
 
 # ---- trigger ---------------------------------------------------------------------------------------------------------
@@ -581,7 +579,7 @@ def _without_a_leader(run: Run, plan: Plan, told: Sequence[Address], demotion: D
 def _has_lost_data(run: Run, plan: Plan, demotion: Demotion) -> bool:
     """Whether the old master has copied what a replica had after a restart. Then it must not become the master again."""
     said = applied(run, (plan.old_master,), FAST_ANSWER_S)[plan.old_master]
-    replaced = isinstance(said, Replication) and not _kept(said, demotion.final)
+    replaced = isinstance(said, Replication) and not said.is_master and not said.holds(demotion.final)
     return replaced and any(has_restarted(run, holder) for holder in demotion.holders)
 
 
@@ -593,7 +591,7 @@ def _by_another_holder(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
     """
     copied = f"{plan.old_master} has copied what {plan.replica_to_promote} had after a restart"
     answers = applied(run, demotion.holders, FAST_ANSWER_S)
-    kept = [it for it, said in answers.items() if isinstance(said, Replication) and _kept(said, demotion.final)]
+    kept = [it for it, said in answers.items() if isinstance(said, Replication) and said.holds(demotion.final)]
     have = [address for address in kept if has_restarted(run, address) is False]
     if not have:
         raise failure("promotion_in_doubt", f"{copied}, and no other replica was seen to have the writes before that")
@@ -606,11 +604,6 @@ def _by_another_holder(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
         )
     run.note(f"{copied}. So {have[0]}, which still had every write, became the master")
     return promotion
-
-
-def _kept(said: Replication, final: Position) -> bool:
-    """Whether a node still has what the old master had at its last position."""
-    return said.is_master or said.has_applied(final) or said.continues(final)
 
 
 def _wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotion | None) -> Promotion | None:
@@ -830,7 +823,7 @@ def _rolled_back(run: Run, plan: Plan, told: Sequence[Address], candidate_was_ma
     detail = "; ".join(note for note in run.record.notes if "Sentinel" in note) or "no Sentinel could be reached"
     if plan.strategy != FENCED:
         return failure("trigger_refused", detail)
-    roll_back(run, plan)
+    roll_back(run, plan, seen)
     return failure("trigger_refused", f"{detail}; {plan.old_master} is the master again")
 
 

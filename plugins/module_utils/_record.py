@@ -37,6 +37,7 @@ class Record:
         demoted_first: Whether the old master was demoted before any replica was promoted. It has acknowledged nothing since.
         healed: Whether Sentinels that named two masters were told of one. Their failovers have ended then, and no Sentinel leads the replicas.
         lossless: Whether the new master is shown to have every acknowledged write.
+        loss: Why acknowledged writes may be lost although this run has not moved the master. Empty if nothing points to that.
         beside: A replica that this run or an earlier one promoted, and that did not stay the master. It is removed once it is shown that nothing was
             written there.
         repaired: What an interrupted run had left and this run put back.
@@ -67,6 +68,7 @@ class Record:
     healed: bool = False
     lossless: bool = False
     lossless_reason: str = ""
+    loss: str = ""
     beside: Address | None = None
     repaired: list[str] = field(default_factory=list)
     altered: bool = False
@@ -82,8 +84,12 @@ class Record:
         self.lossless_reason = reason
 
     @property
-    def proof(self) -> tuple[bool, str]:
-        """Whether it is shown that nothing was lost, and what shows it, or why it is not shown."""
+    def proof(self) -> tuple[bool | None, str]:
+        """Whether it is shown that nothing was lost, and what shows it, or why it is not shown. ``None`` if nothing was moved or put at risk."""
+        if self.loss:
+            return False, self.loss
+        if not self.moved:
+            return None, "nothing was moved"
         if self.lossless and self.beside is not None:
             return False, second_master(self.beside)
         return self.lossless, self.lossless_reason
@@ -123,8 +129,8 @@ def result_of(record: Record, timeline: list[dict[str, Any]], outcome: str, chan
         "new_master": record.new_master.as_result() if record.new_master else None,
         "leader": str(record.leader) if record.leader else None,
         "plan": record.plan.as_result() if record.plan else None,
-        "lossless": lossless if record.moved else None,
-        "lossless_reason": lossless_reason if record.moved else "nothing was moved",
+        "lossless": lossless,
+        "lossless_reason": lossless_reason,
         "write_gap_ms": record.write_gap_ms,
         "started_at": record.started_at,
         "fenced_at": record.fenced_at,
@@ -150,10 +156,8 @@ def failed_result(record: Record, timeline: list[dict[str, Any]], error: Failove
     changed = record.moved or outcome in ("incomplete", "unknown") or bool(record.repaired) or record.altered
     if error.code not in NAME_WHAT_IS_LEFT:
         record.notes += record.left
-    lost = {"lossless": False, "lossless_reason": error.message} if error.code == "writes_lost" else {}
     return {
         **result_of(record, timeline, outcome, changed),
-        **lost,
         "failed": True,
         "msg": error.sentence,
         "phase": error.phase or record.step,

@@ -310,6 +310,10 @@ class Replication:
         """Whether the present history of this node began at this position of the earlier history, or later."""
         return self.replid2 == wanted.replid and self.second_offset > wanted.offset
 
+    def holds(self, wanted: Position) -> bool:
+        """Whether this node has everything up to a position, in its present history or in the one before."""
+        return self.has_applied(wanted) or self.continues(wanted)
+
     @property
     def is_master(self) -> bool:
         return self.role == "master"

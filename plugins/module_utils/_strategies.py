@@ -22,14 +22,13 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     replication,
     rivals,
     role,
+    sentinels_in_words,
     wait_applied,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import assess_replicas
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._demotion import (
     LATE_BYTES_WAIT_S,
     Demotion,
-    require_kept,
-    roll_back,
     stop_and_demote,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
@@ -79,6 +78,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import 
     parse_info,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._request import COORDINATED, FENCED
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._roll_back import roll_back
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait, each
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._settle import settle
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._steps import ANNOUNCE, JOIN
@@ -364,7 +364,7 @@ def _has_everything(candidate: Replication, old_master: Replication) -> bool:
         # After a full copy the old master knows no earlier history, so nothing can be shown.
         return old_master.replid2 == candidate.replid2 and -1 < old_master.second_offset <= candidate.second_offset
     # The offset of the candidate also counts its writes as a master. What it had before them ends at its second offset.
-    return old_master.replid == candidate.replid2 and old_master.offset < candidate.second_offset
+    return candidate.continues(old_master.position)
 
 
 def _returned_to_old_master(run: Run, plan: Plan, lacking: Address, final: Position) -> FailoverError:
@@ -382,13 +382,12 @@ def _returned_to_old_master(run: Run, plan: Plan, lacking: Address, final: Posit
     while True:
         seen = look(run, of=everyone)
         if found := rivals(run, seen, plan.old_master):
-            said = "; ".join(f"Sentinel {address} {text}" for address, text in found.items())
-            return failure("promotion_in_doubt", f"{missing}, and {said}")
+            run.record.loss = f"{missing}, and {sentinels_in_words(found)}"
+            return failure("promotion_in_doubt", run.record.loss)
         if not seen.silent:
-            roll_back(run, plan)
+            roll_back(run, plan, seen, final)
             run.record.new_master = plan.old_master
             run.record.repaired.append(f"{plan.old_master} made the master again")
-            require_kept(run, plan, final)
             return failure("late_writes", f"{missing}; {plan.old_master} is the master again")
         if run.clock.now_s() >= deadline_s:
             return failure(

@@ -291,7 +291,7 @@ plan:
 lossless:
   description:
     - Whether no acknowledged write was lost. True only where the new master is shown to have applied the offset at which the old one stopped being a master.
-    - Null if nothing was moved, except with the error V(writes_lost).
+    - Null if nothing was moved. But it is false if a move was given up and may have cost writes, for example with the error V(writes_lost).
   returned: always
   type: bool
   sample: true

@@ -201,6 +201,14 @@ def moved(seen: Seen) -> dict[str, Any]:
     """The result of the module. If it has run twice, this is the second result, with a note about the first run."""
     if not is_interrupted(seen.move) or not seen.again:
         return dict(seen.move)
+    result = _after_second_run(seen)
+    if seen.move.get("lossless") is False:
+        # The second run sees only what is left. It cannot take back what the first one has seen.
+        result.update(lossless=False, lossless_reason=seen.move["lossless_reason"])
+    return result
+
+
+def _after_second_run(seen: Seen) -> dict[str, Any]:
     first = str(seen.move.get("msg") or NOT_KNOWN_WHY).strip().partition("\n")[0]
     note = f"the first run ended without a known outcome ({first}); this is the result of the second run"
     again = {**NOTHING, **seen.again} if seen.again.get("outcome") else dict(seen.again)
@@ -415,7 +423,7 @@ def _loss(result: Result) -> str:
         return ""
     if result["lossless"]:
         return f"none, shown: {result['lossless_reason']}"
-    return f"NOT RULED OUT: {result['lossless_reason']}" if result.get("outcome") in MOVED else ""
+    return f"NOT RULED OUT: {result['lossless_reason']}"
 
 
 def _writes(result: Result) -> str:

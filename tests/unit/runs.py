@@ -67,6 +67,10 @@ def late(world: World, then: Callable[[], None] = lambda: None) -> None:
     world.faults.append(Fault("stall", f"SENTINEL FAILOVER {NAME}", L0, delay_s=0.15))
 
 
+def kinds(result: dict[str, Any]) -> list[str]:
+    return [entry["kind"] for entry in result["timeline"]]
+
+
 def masters(world: World) -> list[Address]:
     return [node.address for node in world.nodes.values() if node.alive and node.is_master]
 

@@ -365,6 +365,12 @@ def test_the_second_run_has_the_last_word_and_a_note() -> None:
     ]
 
 
+def test_the_second_run_does_not_hide_a_loss_that_the_first_one_has_seen() -> None:
+    first = {**SWITCHED, "failed": True, "outcome": "unknown", "lossless": False, "lossless_reason": "it was copied"}
+    result = run(first=first, move=SWITCHED, wait={"settled": True}, postcheck={"checks": []})["result"]
+    assert (result["outcome"], result["lossless"], result["lossless_reason"]) == ("switched", False, "it was copied")
+
+
 def test_a_master_that_the_killed_run_had_moved_already_is_switched_without_proof() -> None:
     unchanged = {**SWITCHED, "changed": False, "outcome": "unchanged", "old_master": NEW, "lossless": None}
     result = run(first=KILLED, move=unchanged, wait={"settled": True}, postcheck={"checks": []})["result"]

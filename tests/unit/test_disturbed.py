@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import LinkError
@@ -15,15 +14,11 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._steps import EV
 from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.fake_connection import FakeFleet
 from unit.faults import Fault
-from unit.runs import assert_never_split, assert_truthful, masters, run
+from unit.runs import assert_never_split, assert_truthful, kinds, masters, run
 from unit.world import World
 
 HELLO = "PUBLISH __sentinel__:hello 10.0.0."
 TRIGGER = f"SENTINEL FAILOVER {NAME}"
-
-
-def kinds(result: dict[str, Any]) -> list[str]:
-    return [entry["kind"] for entry in result["timeline"]]
 
 
 # ---- replicas --------------------------------------------------------------------------------------------------------

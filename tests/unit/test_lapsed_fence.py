@@ -8,15 +8,13 @@ A master that is demoted then asks its replica for a full copy, which overwrites
 
 from __future__ import annotations
 
-from typing import Any
-
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._course import is_interrupted
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report_pages import render
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report_run import read_run
 from unit.builders import L0, OM, R, S
 from unit.faults import Fault
-from unit.runs import assert_never_split, assert_truthful, killed, masters, run
+from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, run
 from unit.world import World
 
 PAUSE = "CLIENT PAUSE"
@@ -36,10 +34,6 @@ def stall_at_the_last_look(world: World, times: int) -> None:
         world.faults.append(Fault("stall", "GET-MASTER-ADDR-BY-NAME", L0, delay_s=PAST_THE_LEASE_S))
 
     world.faults.append(Fault("run", f"{PAUSE} 1250", OM, times=times, action=arm))
-
-
-def kinds(result: dict[str, Any]) -> list[str]:
-    return [entry["kind"] for entry in result["timeline"]]
 
 
 def test_the_master_is_not_demoted_after_the_lease_but_fenced_again() -> None:
@@ -124,7 +118,9 @@ def test_a_master_that_is_loading_the_copy_cannot_be_rolled_back_and_the_loss_is
     world = world_with_quick_copies()
     world.faults.append(Fault("stall", DEMOTE, OM, delay_s=PAST_THE_LEASE_S))
     world.faults.append(Fault("refuse", "REPLICAOF NO ONE", OM, alone=True, error="LOADING Redis is loading"))
-    assert "writes that only it had are lost" in run(world)["msg"]
+    result = run(world)
+    assert (result["error"], result["lossless"]) == ("roll_back_failed", False)
+    assert "writes that only it had are lost" in result["lossless_reason"]
     assert run(world)["lossless"] is False
 
 

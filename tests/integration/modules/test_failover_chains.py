@@ -47,6 +47,11 @@ def write_ahead(master: Process, replicas: list[Process]) -> None:
         client.set("late", "acknowledged")
 
 
+def break_the_fence(master: Process, replicas: list[Process]) -> None:
+    master.command("CLIENT", "UNPAUSE")
+    write_ahead(master, replicas)
+
+
 def let_go(replicas: list[Process]) -> None:
     for replica in replicas:
         replica.command("CLIENT", "UNPAUSE")
@@ -75,13 +80,11 @@ def test_a_write_after_the_lease_is_kept(copying: Deployment) -> None:
 def test_a_write_that_the_copy_has_overwritten_is_told(copying: Deployment) -> None:
     """Somebody ends the pause, which no clock shows. Then this host stands still until the copy has come."""
     master, replicas = copying.master(), copying.replicas()
-
-    def break_the_fence(_run: object) -> None:
-        master.command("CLIENT", "UNPAUSE")
-        write_ahead(master, replicas)
-
     result = run_with(
-        {"demote": break_the_fence, "late_writes": lambda _run: wait_until_overwritten(copying, master)},
+        {
+            "demote": lambda _run: break_the_fence(master, replicas),
+            "late_writes": lambda _run: wait_until_overwritten(copying, master),
+        },
         options(copying),
     )
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "writes_lost", False), str(result)
@@ -98,6 +101,23 @@ def test_the_next_run_does_not_take_the_copy_for_a_proof(copying: Deployment) ->
     result = run_module("failover", **options(copying))
     assert (result["outcome"], result["lossless"]) == ("switched", False), str(result)
     assert any("it has copied" in note for note in result["notes"]), str(result)
+
+
+def test_nothing_is_rolled_back_after_sentinel_has_failed_over(copying: Deployment) -> None:
+    """This host stands still before its roll-back. An operator does not wait for it."""
+    master, replicas = copying.master(), copying.replicas()
+
+    def fail_over_by_hand(_run: object) -> None:
+        let_go(replicas)
+        leader = copying.sentinels[0]
+        leader.command("SENTINEL", "FAILOVER", "mymaster")
+        copying.wait_for(lambda: any(it.command("ROLE")[0] == "master" for it in replicas), 60, "the promotion")
+
+    result = run_with(
+        {"demote": lambda _run: break_the_fence(master, replicas), "late_writes": fail_over_by_hand}, options(copying)
+    )
+    assert (result["outcome"], result["error"]) == ("unknown", "promotion_in_doubt"), str(result)
+    assert master.command("ROLE")[0] == "slave"
 
 
 def test_a_replica_that_was_promoted_after_the_new_master_is_made_a_replica_again(deployment: Deployment) -> None:
