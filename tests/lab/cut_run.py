@@ -26,18 +26,9 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Any, Self
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._failover import fail_over
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import (
-    CONNECTION,
-    FAILOVER,
-    connection_options,
-    failover_request,
-)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import Clock, Entry, Timeline
 
-from lab.disturbed_run import check_moment, is_moment
+from lab.disturbed_run import check_moment, run_with
 from lab.errors import LabError
 
 NODE_PORT, SENTINEL_PORT = 6379, 26379
@@ -337,19 +328,9 @@ def wait_until_nothing_is_on_its_way(lab: Lab) -> None:
         time.sleep(0.2)
 
 
-def program(lab: Lab, options: Mapping[str, Any], hook: Callable[[Run, Entry], None] | None = None) -> dict[str, Any]:
-    """Run a failover once, with the module's own code. `hook` gets each entry of the timeline."""
-    defaults = {name: spec.get("default") for name, spec in {**CONNECTION, **FAILOVER}.items()}
-    params = {**defaults, "master_name": lab.master_name, "connect_timeout": 1.0, **options}
-    clock = Clock()
-    fleet = Fleet(connection_options(params))
-    runs: list[Run] = []
-    timeline = Timeline(clock, lambda entry: hook(runs[0], entry) if hook else None)
-    runs.append(Run(fleet, failover_request(params), clock, timeline))
-    try:
-        return fail_over(runs[0])
-    finally:
-        fleet.close()
+def program(lab: Lab, options: Mapping[str, Any], actions: Mapping[str, Callable[[Run], None]]) -> dict[str, Any]:
+    """Run a failover once, with the module's own code. Each action is called at its moment."""
+    return run_with(actions, {"master_name": lab.master_name, "connect_timeout": 1.0, **options})
 
 
 def disturbed(lab: Lab, case: Case, options: Mapping[str, Any], places: Mapping[str, Host]) -> dict[str, Any]:
@@ -358,9 +339,7 @@ def disturbed(lab: Lab, case: Case, options: Mapping[str, Any], places: Mapping[
     made = threading.Event()
     timers: list[threading.Timer] = []
 
-    def disturb(run: Run, entry: Entry) -> None:
-        if not is_moment(entry, case.step) or made.is_set():
-            return
+    def disturb(run: Run) -> None:
         made.set()
         host = places.get(case.host)
         if host is None:
@@ -371,7 +350,7 @@ def disturbed(lab: Lab, case: Case, options: Mapping[str, Any], places: Mapping[
             timers.append(threading.Timer(case.heal_s, lab.mend))
             timers[0].start()
 
-    result = program(lab, {**options, **case.options}, disturb)
+    result = program(lab, {**options, **case.options}, {case.step: disturb})
     if not made.is_set():
         raise NeverCameError(f"the run never came to {case.step}: {result['outcome']} {result.get('msg')}")
     for timer in timers:
@@ -387,7 +366,7 @@ def again(lab: Lab, options: Mapping[str, Any]) -> tuple[dict[str, Any], list[st
     errors: list[str] = []
     deadline_s = time.monotonic() + AGAIN_S
     while True:
-        result = program(lab, options)
+        result = program(lab, options, {})
         once_more = result["outcome"] == "refused" or sentinel_was_faster(result)
         if not once_more or time.monotonic() > deadline_s:
             return result, errors
