@@ -107,6 +107,11 @@ ERRORS: dict[str, Kind] = {
         "Wait until the replica has caught up, or raise catch_up_timeout: writes may then stand still for that long.",
     ),
     "interrupted": Kind(RefusedError, "Nothing was moved. Run again when it suits."),
+    "too_far": Kind(
+        RefusedError,
+        "Writes were not stopped. Run the module nearer to the servers, for example on the host of a Sentinel. Or raise down-after-milliseconds:"
+        " the pause lasts for a quarter of it, and 2 s at most.",
+    ),
     "too_late": Kind(RefusedError, "Nothing was moved. Run again in the next window, or with a later not_after."),
     "master_changed": Kind(RefusedError, "Look with topology_info and run again."),
     "master_silent": Kind(

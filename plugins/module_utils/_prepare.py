@@ -14,6 +14,7 @@ from dataclasses import replace
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     FAST_ANSWER_S,
+    SENTINEL_ANSWER_S,
     Look,
     applied,
     has_restarted,
@@ -39,10 +40,19 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
     ReplyError,
     failure,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._fence import SURE_PART_OF_LEASE
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._leftovers import news_under_way
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._logins import try_logins
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._news import LOOK_IS_GOOD_MS, PROGRAM, SENTINEL
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import JOIN, MOVE, Plan, Repair, Steering, refuse
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import (
+    JOIN,
+    MOVE,
+    PAUSE_FENCE,
+    Plan,
+    Repair,
+    Steering,
+    refuse,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import (
     Address,
     ClientRow,
@@ -94,6 +104,7 @@ def prepare(run: Run, listen: bool) -> Plan:
         RefusedError: Something speaks against the request. Every reason is named.
     """
     request = run.request
+    began_s = run.clock.now_s()
     run.record.understood = understood(request)
     with run.step(DISCOVER):
         run.snapshot = _snapshot_when_all_know(run)
@@ -109,6 +120,8 @@ def prepare(run: Run, listen: bool) -> Plan:
             plan = _by_sentinel_if_far(run, plan)
         if plan.action == MOVE and plan.strategy != PLAIN:
             _check_logins(run, plan)
+        if plan.action == MOVE and plan.fence == PAUSE_FENCE:
+            _refuse_if_too_far(run, plan, run.clock.now_s() - began_s)
     _record_plan(run, plan)
     return plan
 
@@ -152,6 +165,46 @@ def _is_near(run: Run, plan: Plan) -> bool:
         if 1000 * (ended_s - asked_s) < LOOK_IS_GOOD_MS and needed_ms <= HAS_MS:
             return True
     return False
+
+
+def _refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
+    """See that the pause lasts for the four round trips from the fence to the demotion. Otherwise writes would stop three times for nothing.
+
+    One slow answer may be due to a busy host, so the quickest of a few counts. If the whole plan was made in less time, nothing is measured.
+
+    Raises:
+        RefusedError: The pause is too short.
+    """
+    has_s = SURE_PART_OF_LEASE * plan.lease_ms / 1000
+    if planned_in_s < has_s:
+        return
+    tries = []
+    for _attempt in range(LOOKS_AT_DISTANCE):
+        if (trips_s := _round_trips_s(run, plan)) is None:
+            return  # A later step names the server that is silent.
+        tries.append(trips_s)
+        master_s, replicas_s, sentinels_s = map(min, zip(*tries))
+        needed_s = 2 * master_s + replicas_s + sentinels_s
+        if needed_s < has_s:
+            return
+    raise failure(
+        "too_far",
+        f"this host needs {1000 * needed_s:.0f} ms from the fence to the demotion, and the pause of writes leaves it {1000 * has_s:.0f} ms"
+        f" (round trips: master {1000 * master_s:.0f} ms, replicas {1000 * replicas_s:.0f} ms, Sentinels {1000 * sentinels_s:.0f} ms;"
+        f" down-after-milliseconds is {plan.down_after_ms})",
+    )
+
+
+def _round_trips_s(run: Run, plan: Plan) -> list[float] | None:
+    """How long the master, the candidates and the Sentinels need to answer. ``None`` if one of them does not."""
+    trips_s = []
+    for nodes in ((plan.old_master,), (plan.replica_to_promote, *plan.siblings)):
+        began_s = run.clock.now_s()
+        if not all(isinstance(it, Replication) for it in applied(run, nodes, SENTINEL_ANSWER_S).values()):
+            return None
+        trips_s.append(run.clock.now_s() - began_s)
+    seen = look(run)
+    return None if seen.silent else [*trips_s, run.clock.now_s() - seen.sent_at_s]
 
 
 def _snapshot_when_all_know(run: Run) -> Snapshot:

@@ -69,6 +69,22 @@ def test_a_host_that_is_too_slow_each_time_demotes_nothing() -> None:
     assert_truthful(world, result)
 
 
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_a_host_that_is_too_far_for_the_lease_stops_no_write(check_mode: bool) -> None:
+    world = World(1)
+    world.latency_s = 0.3
+    result = run(world, check_mode)
+    assert (result["outcome"], result["error"], result["fenced_at"]) == ("refused", "too_far", None)
+    assert "needs 1200 ms from the fence to the demotion, and the pause of writes leaves it 1125 ms" in result["msg"]
+
+
+def test_a_few_slow_answers_are_no_distance() -> None:
+    world = World(1)
+    slow = Fault("stall", "INFO replication", OM, alone=True, times=4, delay_s=PAST_THE_LEASE_S)
+    world.faults += [Fault("stall", "CKQUORUM", delay_s=PAST_THE_LEASE_S), slow]
+    assert (run(world, check_mode=True)["outcome"], slow.struck) == ("planned", 4)
+
+
 def test_a_renewal_that_comes_after_the_lease_does_not_hide_the_break() -> None:
     world = world_with_quick_copies()
     world.nodes[R].delay_s = 0.6

@@ -296,19 +296,19 @@ def test_a_coordinated_failover_is_shown_by_a_flag_for_as_long_as_it_lasts() -> 
 
 def test_a_host_that_is_far_away_leaves_the_promotion_to_sentinel(deployment: Deployment) -> None:
     """It would promote too late, and Sentinel might choose another replica than the target. Then writes stood still twice."""
-    # The lease of the pause is a quarter of this. It has to last for four round trips.
-    for sentinel in deployment.sentinels:
-        sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", "5000")
     target = max(replica.address for replica in deployment.replicas())
     with Distance([process.address for process in deployment.processes], round_trip_ms=60) as distance:
         far = distance.address_map
-        result = run_module(
-            "failover",
-            sentinels=[far[address] for address in deployment.sentinel_addresses],
-            master_name="mymaster",
-            address_map=far,
-            target=target,
-        )
+        sentinels = [far[address] for address in deployment.sentinel_addresses]
+
+        def move(down_after_ms: int) -> dict[str, Any]:
+            for sentinel in deployment.sentinels:
+                sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", str(down_after_ms))
+            return run_module("failover", sentinels=sentinels, master_name="mymaster", address_map=far, target=target)
+
+        # The lease of the pause is a quarter of down-after-milliseconds. It has to last for four round trips.
+        refused, result = move(1000), move(5000)
+    assert (refused["outcome"], refused["error"], refused["fenced_at"]) == ("refused", "too_far", None), str(refused)
     assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "sentinel"), str(result)
     assert "this host is far away" in result["promotion_reason"]
     assert deployment.master().address == target
