@@ -131,8 +131,6 @@ def _bootstrap(suite: str, archive: Path) -> None:
     if not shutil.which("mmdebstrap"):
         raise LabError(f"no registry has debian:{suite}-slim, and mmdebstrap is missing: apt-get install mmdebstrap")
     mirrors = debian_mirrors()
-    if not mirrors:
-        raise LabError("this machine's apt configuration names no Debian mirror to make images from")
     hooks = []
     for path in (*sorted(_APT_SETTINGS.glob("*")), CERTIFICATES):
         if path.is_file():

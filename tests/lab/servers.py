@@ -34,6 +34,7 @@ CACHE_VARIABLE = "REDIS_HA_LAB_CACHE"
 SERVERS_VARIABLE = "REDIS_HA_LAB_SERVERS"
 _CHECKOUT = Path(__file__).resolve().parents[2]
 _KEYRINGS = ("debian-archive-keyring.gpg", "debian-archive-keyring.pgp")
+MIRROR_VARIABLE = "REDIS_HA_LAB_DEBIAN_MIRROR"
 _SUITE_ALIASES = ("stable", "testing", "unstable", "sid")
 
 
@@ -301,18 +302,35 @@ def download_packages(suite: str, package: str, work: Path) -> list[Path]:
         except LabError as error:
             failures.append(str(error))
     raise NotAvailableError(
-        f"{package} of Debian {suite} could not be downloaded from a mirror of this machine's apt configuration"
-        f" (a newer debian-archive-keyring may be needed, or a network): {'; '.join(failures) or 'none is configured'}"
+        f"{package} of Debian {suite} could not be downloaded from a mirror"
+        f" (a newer debian-archive-keyring may be needed, or a network): {'; '.join(failures)}"
     )
 
 
 def debian_mirrors() -> list[str]:
-    """The mirrors that the machine's own apt uses for its own suite. Those that end with `/debian` come first."""
-    release = Path("/etc/os-release").read_text()
+    """The mirror that the variable `MIRROR_VARIABLE` names. Without it, the mirrors of Debian that the machine's own apt uses.
+
+    Raises:
+        NotAvailableError: There is none, as on Ubuntu.
+    """
+    if named := os.environ.get(MIRROR_VARIABLE):
+        return [named]
+    mirrors = mirrors_in(_run(["apt-get", "update", "--print-uris"]), Path("/etc/os-release").read_text())
+    if not mirrors:
+        raise NotAvailableError(
+            f"this machine's apt knows no mirror of Debian: set {MIRROR_VARIABLE} to the URL of one"
+        )
+    return mirrors
+
+
+def mirrors_in(uris: str, release: str) -> list[str]:
+    """The mirrors of Debian in the output of `apt-get update --print-uris`, on a machine with this `os-release`. Those that end with `/debian` come first."""
+    if re.search(r"^UBUNTU_CODENAME=", release, re.MULTILINE):
+        return []
     codename = re.search(r"^VERSION_CODENAME=(\S+)", release, re.MULTILINE)
     suites = {*_SUITE_ALIASES, *([codename[1]] if codename else [])}
     mirrors: list[str] = []
-    for line in _run(["apt-get", "update", "--print-uris"]).splitlines():
+    for line in uris.splitlines():
         found = re.match(r"'(\S+?)/dists/(\S+?)/InRelease'", line)
         if found and found[2] in suites and found[1] not in mirrors:
             mirrors.append(found[1])
