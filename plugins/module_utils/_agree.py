@@ -31,6 +31,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._promotion impor
     Promotion,
     names_everywhere,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._replaced import demote_if_replaced
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import (
     Address,
     MasterEntry,
@@ -222,9 +223,11 @@ def stays(run: Run, entry: MasterEntry, epoch: int | None) -> bool:
 
 
 def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -> FailoverError:
-    """Record that Sentinel has moved the master on after this move. Return the error to raise."""
+    """Record that Sentinel has moved the master on after this move, and demote the master that it has replaced. Return the error to raise."""
+    if run.record.demoted_first:
+        demote_if_replaced(run, master, look(run))
     run.record.deny_lossless(
-        f"after the move to {master}, Sentinel has failed over to {now_master} by itself (epoch {epoch}): the last writes that {master} "
+        f"after the move to {master}, Sentinel has failed over to {now_master} (epoch {epoch}): the last writes that {master} "
         "acknowledged may be lost"
     )
     run.left(f"the master is {now_master} by now")
@@ -232,6 +235,6 @@ def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -
     run.timeline.add(MOVED_ON, now_master, f"Sentinel has failed over to {now_master} (epoch {epoch})")
     return failure(
         "moved_on",
-        f"the master was moved to {master}, and Sentinel has failed over from there to {now_master} by itself (epoch {epoch})",
+        f"the master was moved to {master}, and Sentinel has failed over from there to {now_master} (epoch {epoch})",
         master=master,
     )

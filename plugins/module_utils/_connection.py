@@ -283,8 +283,15 @@ class Client:
         self._raise_first_error(replies)
         return replies
 
-    def transact(self, *commands: tuple[object, ...], timeout_s: float | None = None) -> list[Reply]:
+    def transact(
+        self,
+        *commands: tuple[object, ...],
+        timeout_s: float | None = None,
+        before_sending: Callable[[], None] = lambda: None,
+    ) -> list[Reply]:
         """Run commands in one MULTI/EXEC, and return their replies. The transaction is sent once and never repeated.
+
+        MULTI takes a round trip of its own. ``before_sending`` is called after it. If that raises an error, no command is sent.
 
         Raises:
             LinkError: The server cannot be reached or does not answer in time. ``sent`` tells whether it may have received the command.
@@ -292,6 +299,12 @@ class Client:
         """
         deadline_s = self._deadline_s(timeout_s)
         self._begin(deadline_s)
+        try:
+            before_sending()
+        except BaseException:
+            # That ends the MULTI, even if the server does not answer.
+            self.close()
+            raise
         replies = self._exchange([*commands, ("EXEC",)], deadline_s)
         self._raise_first_error(replies)
         results: list[Reply] = replies[-1]

@@ -19,6 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     look,
     replication,
     rivals,
+    role,
     sentinels_in_words,
     sentinels_missing,
     wait_applied,
@@ -26,14 +27,16 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import sentinels_wanted
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
+    AbortedError,
     FailoverError,
     LinkError,
     ReplyError,
     failure,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._fence import Fence, fence_of
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._fence import Fence, LapsedError, fence_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._identity import has_copied
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import MIN_REPLICAS_FENCE, Plan
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._replaced import give_way
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address, Position, Replication
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._roll_back import roll_back, writes_lost
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait, each
@@ -88,14 +91,21 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
 
     Raises:
         AbortedError: Nothing was moved; the old master is the master.
-        UnknownOutcomeError: It is not known whether the old master is still a master.
+        UnknownOutcomeError: It is not known whether the old master is still a master, or Sentinel has replaced it.
         IncompleteError: The old master is the master again, and may have lost writes.
     """
     fence = fence_of(run.fleet.node(plan.old_master), plan, run.clock)
+    began_s = run.clock.now_s()
     try:
         _raise(run, fence)
         _catch_up(run, plan, fence)
         demotion = _demote(run, plan, fence)
+    except AbortedError:
+        fence.lift_if_up()
+        # The old master may have stood still, too. If it did for so long, Sentinel has replaced it.
+        if 1000 * (run.clock.now_s() - began_s) > plan.down_after_ms and role(run, plan.old_master) == "master":
+            give_way(run, plan.old_master)
+        raise
     except BaseException:
         fence.lift_if_up()
         raise
@@ -171,11 +181,12 @@ def _demote(run: Run, plan: Plan, fence: Fence) -> Demotion | None:
     """
     with run.step(DEMOTE):
         seen = _look_for_rivals(run, plan, fence)
-        if not fence.stands:
+        try:
+            final = _demote_once(run, plan, fence, seen)
+        except LapsedError:
             # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite the late writes.
             _record_stop(run, _lift(run, fence), "the pause ran out before the demotion")
             return None
-        final = _demote_once(run, plan, fence, seen)
         behind = _behind(run, plan, fence, final)
         # Behind a fence that stood, what came after the fence's position is no write. A candidate that no longer answers does not show that it has more.
         if behind and not (fence.held and _all_have_applied(run, plan, behind, fence.position)):

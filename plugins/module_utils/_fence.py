@@ -31,6 +31,10 @@ PING_BYTES = 14
 """What the ping of a master adds to its offset. Every write is longer."""
 
 
+class LapsedError(Exception):
+    """The fence may have ended, so the demotion was not sent."""
+
+
 class Fence(ABC):
     """A fence on one node.
 
@@ -72,6 +76,7 @@ class Fence(ABC):
 
         Raises:
             LinkError, ReplyError: The demotion has failed, or is in doubt.
+            LapsedError: The lease is over. The node is still a master.
         """
         position = self._demote(("REPLICAOF", new_master.host, new_master.port))
         self._up = False
@@ -105,11 +110,6 @@ class Fence(ABC):
     def forget(self) -> None:
         """Note that the fence is gone: the transaction that demoted the node has lifted it."""
         self._up = False
-
-    @property
-    @abstractmethod
-    def stands(self) -> bool:
-        """Whether this fence has stood without a break by the clock of this host, and will stand when the next message arrives."""
 
     @abstractmethod
     def has_ended_early(self, final: Position) -> bool:
@@ -147,6 +147,7 @@ class PauseFence(Fence):
 
     @property
     def stands(self) -> bool:
+        """Whether this fence has stood without a break by the clock of this host, and will stand when the next message arrives."""
         return self._clock.now_s() < self._stands_until_s
 
     def has_ended_early(self, final: Position) -> bool:
@@ -165,15 +166,25 @@ class PauseFence(Fence):
             self._renewed_at_s = now_s
             self._ends_at_s = max(self._ends_at_s, self._clock.now_s() + lease_ms / 1000)
 
-    def _stop_writes(self) -> str:
+    def _begin_lease(self) -> None:
         self._stands_until_s = self._clock.now_s() + SURE_PART_OF_LEASE * self._plan.lease_ms / 1000
-        _ok, info = self._client.transact(_pause(self._plan.lease_ms), ("INFO", "replication"))
+
+    def _require_lease(self) -> None:
+        if not self.stands:
+            raise LapsedError
+
+    def _stop_writes(self) -> str:
+        _ok, info = self._client.transact(
+            _pause(self._plan.lease_ms), ("INFO", "replication"), before_sending=self._begin_lease
+        )
         self._renewed_at_s = self._clock.now_s()
         self._ends_at_s = self._renewed_at_s + self._plan.lease_ms / 1000
         return str(info)
 
     def _demote(self, follow: tuple[object, ...]) -> Position:
-        info, _ok, _unpaused = self._client.transact(("INFO", "replication"), follow, ("CLIENT", "UNPAUSE"))
+        info, _ok, _unpaused = self._client.transact(
+            ("INFO", "replication"), follow, ("CLIENT", "UNPAUSE"), before_sending=self._require_lease
+        )
         self._up, self.demoted = False, True
         return _master_position(self.address, info)
 
@@ -197,10 +208,6 @@ class SettingsFence(Fence):
         super().__init__(client, plan, clock)
         self._settings: tuple[tuple[str, int], ...] = ()
         self._changes: tuple[str, ...] = ()
-
-    @property
-    def stands(self) -> bool:
-        return self._up
 
     def has_ended_early(self, final: Position) -> bool:
         return False

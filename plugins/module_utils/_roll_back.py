@@ -14,10 +14,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     applied,
     has_restarted,
     is_young,
-    look,
     replication,
     rivals,
-    role,
     sentinels_in_words,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
@@ -27,7 +25,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
     failure,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import Plan
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address, Position, Replication
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._replaced import decided_look, give_way, successor
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Position, Replication
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._steps import ROLLED_BACK
 
@@ -35,7 +34,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._steps import RO
 def roll_back(run: Run, plan: Plan, seen: Look, at_risk: Position | None = None) -> None:
     """Make the old master a master again. Call this only if no Sentinel was told to fail over, or none can still act on it.
 
-    This host or the old master may stand still at any moment, and Sentinel may fail over meanwhile. So if the last look is no longer young,
+    This host or the old master may stand still at any moment, and Sentinel may fail over meanwhile. So if the last look is old,
     the Sentinels are asked again, before the order and after it.
 
     Args:
@@ -52,15 +51,15 @@ def roll_back(run: Run, plan: Plan, seen: Look, at_risk: Position | None = None)
     try:
         # The node may have closed the connection, and an order is sent only once. So a question comes first: it reconnects if necessary.
         client.ask("ROLE")
-        # A copy may be on its way, so there is no time to wait for a Sentinel that was silent before.
-        seen = seen if is_young(run, seen) else look(run, of=seen.said)
-        _require_no_rival(run, plan, seen, at_risk)
+        if not _is_good_enough(run, plan, seen, at_risk):
+            seen = decided_look(run, plan.old_master)
+            _require_no_rival(run, plan, seen, at_risk)
         client.order("REPLICAOF", "NO", "ONE")
     except (LinkError, ReplyError) as error:
         raise _failed(run, plan, error, at_risk) from error
     run.timeline.add(ROLLED_BACK, plan.old_master, f"{plan.old_master} is the master again")
     if not is_young(run, seen):
-        _give_way(run, plan, look(run))
+        give_way(run, plan.old_master)
     if why := _why_not_kept(run, plan, at_risk):
         raise writes_lost(run, plan, why)
 
@@ -77,15 +76,18 @@ def _failed(run: Run, plan: Plan, error: LinkError | ReplyError, at_risk: Positi
     if "is loading" in error.message:
         message = run.record.loss = f"{message}; its data are being replaced, and writes that only it had are lost"
     elif at_risk is not None:
-        message += "; if it copies its replica, writes that only it has are lost"
+        message = run.record.loss = f"{message}; if it copies a replica, writes that only it has are lost"
     return failure("roll_back_failed", message, if_left_alone=plan.if_left_alone)
 
 
-def _others_named(run: Run, plan: Plan, seen: Look) -> list[Address]:
-    """The nodes that Sentinels name in place of the old master. The node of the highest epoch comes first."""
-    newest_first = sorted(seen.said.values(), key=lambda said: -said.entry.config_epoch)
-    names = dict.fromkeys(said.named for said in newest_first)
-    return [name for name in names if name is not None and not run.same_now(name, plan.old_master)]
+def _is_good_enough(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> bool:
+    """Whether the order may go out without a new look.
+
+    If writes are at risk, a copy is on its way, and one slow Sentinel would let it win. Then it is enough that no Sentinel can have called the
+    old master down since.
+    """
+    age_ms = 1000 * (run.clock.now_s() - seen.sent_at_s)
+    return is_young(run, seen) or (at_risk is not None and age_ms < plan.down_after_ms)
 
 
 def _require_no_rival(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> None:
@@ -94,33 +96,12 @@ def _require_no_rival(run: Run, plan: Plan, seen: Look, at_risk: Position | None
         return
     message = f"{sentinels_in_words(found)}; {plan.old_master} stays a replica"
     if at_risk is not None:
-        chosen = _others_named(run, plan, seen) or (plan.replica_to_promote, *plan.siblings)
+        other = successor(run, plan.old_master, seen)
+        chosen = (other,) if other is not None else (plan.replica_to_promote, *plan.siblings)
         answers = applied(run, chosen, FAST_ANSWER_S)
         lacking = [str(node) for node, it in answers.items() if not (isinstance(it, Replication) and it.holds(at_risk))]
         if lacking:
             message = run.record.loss = f"{message}, and its last writes may be missing on {', '.join(lacking)}"
-    raise failure("promotion_in_doubt", message)
-
-
-def _give_way(run: Run, plan: Plan, seen: Look) -> None:
-    """Demote the old master again if Sentinel has promoted another node. Sentinel would leave two masters for about ten seconds.
-
-    Raises:
-        UnknownOutcomeError: A Sentinel has begun or made a failover.
-    """
-    found = rivals(run, seen, plan.old_master)
-    if not found:
-        return
-    message = run.record.loss = (
-        f"{plan.old_master} was made a master again, but {sentinels_in_words(found)}; the last writes to {plan.old_master} may be lost"
-    )
-    master = next((name for name in _others_named(run, plan, seen) if role(run, name) == "master"), None)
-    if master is not None:
-        try:
-            run.fleet.node(plan.old_master).order("REPLICAOF", master.host, master.port)
-            message += f"; it follows {master} now"
-        except (LinkError, ReplyError) as error:
-            message += f"; it could not be told to follow {master} ({error.message})"
     raise failure("promotion_in_doubt", message)
 
 

@@ -85,6 +85,14 @@ def test_a_few_slow_answers_are_no_distance() -> None:
     assert (run(world, check_mode=True)["outcome"], slow.struck) == ("planned", 4)
 
 
+def test_a_lease_that_ends_while_the_transaction_is_opened_demotes_nothing() -> None:
+    world = world_with_quick_copies()
+    stall = Fault("stall", "MULTI", OM, delay_s=PAST_THE_LEASE_S)
+    world.faults.append(Fault("run", f"{PAUSE} 1250", OM, action=lambda: world.faults.append(stall)))
+    result = run(world, target=R)
+    assert (result["outcome"], stall.struck, len(world.demotions), world.lost()) == ("switched", 1, 1, 0)
+
+
 def test_a_renewal_that_comes_after_the_lease_does_not_hide_the_break() -> None:
     world = world_with_quick_copies()
     world.nodes[R].delay_s = 0.6

@@ -1,11 +1,12 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Much can happen between a demotion and its roll-back, if this host stands still."""
+"""Much can happen before a move is given up, if this host stands still: Sentinel may fail over, and a node may restart."""
 
 from __future__ import annotations
 
-from unit.builders import NAME, OM, R, S
+import pytest
+from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.faults import Fault
 from unit.runs import kinds, masters, run
 from unit.world import World
@@ -59,7 +60,7 @@ def test_a_roll_back_that_arrives_after_a_failover_is_taken_back() -> None:
     result = run(world)
     assert (result["error"], result["lossless"]) == ("promotion_in_doubt", False)
     (master,) = masters(world)
-    assert f"it follows {master} now" in result["msg"]
+    assert f"{OM} was a second master; this run made it follow {master}" in result["notes"]
 
 
 def test_a_roll_back_that_cannot_be_taken_back_is_told() -> None:
@@ -69,7 +70,7 @@ def test_a_roll_back_that_cannot_be_taken_back_is_told() -> None:
     )
     result = run(world)
     assert (result["outcome"], result["lossless"]) == ("unknown", False)
-    assert "it could not be told to follow" in result["msg"]
+    assert any("could not be told to follow" in note for note in result["notes"])
 
 
 def test_a_master_that_has_restarted_before_the_roll_back_does_not_pass_for_unharmed() -> None:
@@ -80,3 +81,58 @@ def test_a_master_that_has_restarted_before_the_roll_back_does_not_pass_for_unha
     result = run(world)
     assert (result["error"], result["lossless"]) == ("writes_lost", False)
     assert "it has restarted" in result["msg"]
+
+
+def test_a_silent_sentinel_does_not_hold_up_a_roll_back_that_saves_writes() -> None:
+    world = World(1)
+    world.nodes[R].delay_s = world.nodes[S].delay_s = 0.1
+    world.copy_of_replica_s = 0.05
+
+    def be_late() -> None:
+        world.advance(1.5)
+        world.faults.append(Fault("hang_before", "SENTINEL MASTER", L2))
+
+    world.faults.append(Fault("run", DEMOTE, OM, action=be_late))
+    result = run(world, target=R)
+    assert "rolled_back" in kinds(result)
+    assert (result["outcome"], world.lost()) == ("switched", 0)
+
+
+def test_an_election_that_nobody_wins_does_not_prevent_the_roll_back() -> None:
+    world = World(1, quorum=1)
+    world.faults.append(Fault("refuse", f"SENTINEL FAILOVER {NAME}", times=99))
+
+    def begin_an_election() -> None:
+        world.sentinels[L1].tilt = world.sentinels[L2].tilt = True
+        world.sentinels[L0].begin(forced=False)
+        world.advance(1.0)
+
+    after_the_demotion(world, Fault("run", "ROLE", OM, action=begin_an_election))
+    assert (run(world)["error"], masters(world)) == ("trigger_refused", [OM])
+
+
+@pytest.mark.parametrize("modern", [True, False], ids=["pause", "settings"])
+def test_a_master_that_was_replaced_under_its_fence_is_demoted(modern: bool) -> None:
+    """The module runs on the machine of the master, and that machine is frozen."""
+    world = World(1, modern=modern)
+
+    def freeze() -> None:
+        world.nodes[OM].alive = False
+        world._advance(world.now_s + 9.0)
+        world.nodes[OM].alive = True
+
+    frozen = Fault("run", "SENTINEL MASTER", action=freeze)
+    fence = "CLIENT PAUSE 1250" if modern else "INFO persistence"
+    world.faults.append(Fault("run", fence, OM, action=lambda: world.faults.append(frozen)))
+    result = run(world)
+    assert (result["error"], result["lossless"]) == ("promotion_in_doubt", False)
+    assert masters(world) in ([R], [S])
+
+
+@pytest.mark.parametrize("promotion", ["program", "sentinel"])
+def test_a_trigger_that_arrives_after_a_failover_leaves_one_master(promotion: str) -> None:
+    world = World(1)
+    world.faults.append(Fault("stall", f"SENTINEL FAILOVER {NAME}", delay_s=UNTIL_SENTINEL_HAS_PROMOTED_S))
+    result = run(world, promotion=promotion)
+    assert (result["error"], result["lossless"]) == ("moved_on", False)
+    assert [address.as_result() for address in masters(world)] == [result["new_master"]]

@@ -57,6 +57,15 @@ def let_go(replicas: list[Process]) -> None:
         replica.command("CLIENT", "UNPAUSE")
 
 
+def wait_for_a_promotion(deployment: Deployment, old_master: Process) -> None:
+    """Only the Sentinels are asked, because a promotion closes the connections of a node."""
+
+    def names_another(sentinel: Process) -> bool:
+        return int(sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")[1]) != old_master.port
+
+    deployment.wait_for(lambda: any(map(names_another, deployment.sentinels)), 120, "a promotion")
+
+
 def wait_until_overwritten(deployment: Deployment, master: Process) -> None:
     def overwritten() -> bool:
         with suppress(redis.BusyLoadingError):
@@ -103,7 +112,7 @@ def test_the_next_run_does_not_take_the_copy_for_a_proof(copying: Deployment) ->
     assert any("it has copied" in note for note in result["notes"]), str(result)
 
 
-def test_nothing_is_rolled_back_after_sentinel_has_failed_over(copying: Deployment) -> None:
+def test_a_roll_back_gives_way_to_a_failover(copying: Deployment) -> None:
     """This host stands still before its roll-back. An operator does not wait for it."""
     master, replicas = copying.master(), copying.replicas()
 
@@ -111,13 +120,29 @@ def test_nothing_is_rolled_back_after_sentinel_has_failed_over(copying: Deployme
         let_go(replicas)
         leader = copying.sentinels[0]
         leader.command("SENTINEL", "FAILOVER", "mymaster")
-        copying.wait_for(lambda: any(it.command("ROLE")[0] == "master" for it in replicas), 60, "the promotion")
+        wait_for_a_promotion(copying, master)
 
     result = run_with(
         {"demote": lambda _run: break_the_fence(master, replicas), "late_writes": fail_over_by_hand}, options(copying)
     )
     assert (result["outcome"], result["error"]) == ("unknown", "promotion_in_doubt"), str(result)
     assert master.command("ROLE")[0] == "slave"
+
+
+def test_a_master_that_was_replaced_under_its_fence_is_demoted() -> None:
+    """The module runs on the machine of the master, and that machine is frozen."""
+    # After a tied vote the Sentinels wait for twice failover-timeout.
+    with Deployment(failover_timeout_ms=10_000) as running:
+        master = running.master()
+
+        def freeze(_run: object) -> None:
+            master.pause()
+            wait_for_a_promotion(running, master)
+            master.resume()
+
+        result = run_with({"demote": freeze}, options(running))
+        assert (result["error"], result["lossless"]) == ("promotion_in_doubt", False), str(result)
+        assert master.command("ROLE")[0] == "slave"
 
 
 def test_a_replica_that_was_promoted_after_the_new_master_is_made_a_replica_again(deployment: Deployment) -> None:

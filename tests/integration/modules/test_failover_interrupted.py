@@ -611,7 +611,7 @@ def test_a_failover_that_sentinel_makes_by_itself_afterwards_is_not_called_lossl
     assert (result["outcome"], result["error"]) == ("incomplete", "moved_on"), result["msg"]
     assert result["changed"]
     assert result["msg"].startswith(
-        f"the master was moved to {target.address}, and Sentinel has failed over from there to {old_master.address} by itself"
+        f"the master was moved to {target.address}, and Sentinel has failed over from there to {old_master.address} (epoch"
     )
     assert not result["lossless"]
     assert f"the last writes that {target.address} acknowledged may be lost" in result["lossless_reason"]

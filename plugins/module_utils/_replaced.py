@@ -1,0 +1,71 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Gives way to a failover that Sentinel has made while this run stood still.
+
+Sentinel leaves a master that it has replaced writable for about ten seconds. All that this master acknowledges meanwhile is lost.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import Look, look, rivals, role, sentinels_in_words
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import LinkError, ReplyError, failure
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait
+
+DECISION_WAIT_S = 12.0
+"""A Sentinel gives up an election after 10 s (``SENTINEL_ELECTION_TIMEOUT``). One that has won sees its promotion within about a second."""
+DECISION_POLL_S = 0.02
+
+
+def decided_look(run: Run, master: Address) -> Look:
+    """Look at the Sentinels until each failover of this master has promoted a replica or has ended. Return the last look, also if the time is over."""
+    deadline_s = run.clock.now_s() + DECISION_WAIT_S
+    wait = Wait(run)
+    while True:
+        seen = look(run)
+        if not seen.undecided() or run.clock.now_s() >= deadline_s:
+            return seen
+        wait.tell(lambda: f"a Sentinel has begun a failover of {master}, and has promoted no replica yet")
+        run.clock.sleep(DECISION_POLL_S)
+
+
+def successor(run: Run, master: Address, seen: Look) -> Address | None:
+    """The node that all Sentinels of the highest epoch name in place of this master. ``None`` if there is none, or if that may still change."""
+    epoch = max((said.entry.config_epoch for said in seen.said.values()), default=0)
+    names = [said.named for said in seen.said.values() if said.entry.config_epoch == epoch]
+    if not names or seen.undecided() or run.same_now(names[0], master):
+        return None
+    return names[0] if all(run.same_now(names[0], name) for name in names) else None
+
+
+def demote_if_replaced(run: Run, master: Address, seen: Look) -> None:
+    """Make a master follow its successor, if both are masters. A note says what became of that."""
+    other = successor(run, master, seen)
+    if other is None or role(run, master) != "master" or role(run, other) != "master":
+        return
+    try:
+        run.fleet.node(master).order("REPLICAOF", other.host, other.port)
+    except (LinkError, ReplyError) as error:
+        run.note(
+            f"{master} is a second master, and could not be told to follow {other} ({error.message}); Sentinel does it"
+        )
+        return
+    run.note(f"{master} was a second master; this run made it follow {other}")
+
+
+def give_way(run: Run, master: Address) -> None:
+    """After this run has let a master take writes again, see that Sentinel has not replaced it meanwhile. Otherwise demote it.
+
+    Raises:
+        UnknownOutcomeError: A Sentinel has made a failover, or has not ended one.
+    """
+    seen = decided_look(run, master)
+    if found := rivals(run, seen, master):
+        run.record.loss = (
+            f"{master} took writes again, but {sentinels_in_words(found)}; the last writes to {master} may be lost"
+        )
+        demote_if_replaced(run, master, seen)
+        raise failure("promotion_in_doubt", run.record.loss)
