@@ -102,15 +102,16 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         demotion = _demote(run, plan, fence)
     except AbortedError:
         fence.lift_if_up()
-        # The old master may have stood still, too. If it did for so long, Sentinel has replaced it.
-        if 1000 * (run.clock.now_s() - began_s) > plan.down_after_ms and role(run, plan.old_master) == "master":
-            give_way(run, plan.old_master)
+        _give_way_after_a_stall(run, plan, began_s)
         raise
     except BaseException:
         fence.lift_if_up()
         raise
-    if demotion is not None or attempt < ATTEMPTS:
+    if demotion is not None:
         return demotion
+    _give_way_after_a_stall(run, plan, began_s)
+    if attempt < ATTEMPTS:
+        return None
     if not fence.demoted:
         raise failure(
             "fence_lapsed",
@@ -122,6 +123,12 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         f"in the last of {ATTEMPTS} attempts, {plan.old_master} had acknowledged writes that its replicas had not received{scripts}; "
         f"{plan.old_master} is the master again",
     )
+
+
+def _give_way_after_a_stall(run: Run, plan: Plan, began_s: float) -> None:
+    """If an attempt took longer than down-after-milliseconds, the old master may have stood still, too. Then Sentinel may have replaced it."""
+    if 1000 * (run.clock.now_s() - began_s) > plan.down_after_ms and role(run, plan.old_master) == "master":
+        give_way(run, plan.old_master)
 
 
 def _raise(run: Run, fence: Fence) -> None:

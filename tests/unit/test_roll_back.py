@@ -111,8 +111,10 @@ def test_an_election_that_nobody_wins_does_not_prevent_the_roll_back() -> None:
     assert (run(world)["error"], masters(world)) == ("trigger_refused", [OM])
 
 
-@pytest.mark.parametrize("modern", [True, False], ids=["pause", "settings"])
-def test_a_master_that_was_replaced_under_its_fence_is_demoted(modern: bool) -> None:
+@pytest.mark.parametrize(
+    ("modern", "message"), [(True, "SENTINEL MASTER"), (True, "MULTI"), (False, "SENTINEL MASTER")]
+)
+def test_a_master_that_was_replaced_under_its_fence_is_demoted(modern: bool, message: str) -> None:
     """The module runs on the machine of the master, and that machine is frozen."""
     world = World(1, modern=modern)
 
@@ -121,7 +123,7 @@ def test_a_master_that_was_replaced_under_its_fence_is_demoted(modern: bool) -> 
         world._advance(world.now_s + 9.0)
         world.nodes[OM].alive = True
 
-    frozen = Fault("run", "SENTINEL MASTER", action=freeze)
+    frozen = Fault("run", message, action=freeze)
     fence = "CLIENT PAUSE 1250" if modern else "INFO persistence"
     world.faults.append(Fault("run", fence, OM, action=lambda: world.faults.append(frozen)))
     result = run(world)
