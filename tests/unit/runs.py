@@ -14,7 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import Timeline
-from unit.builders import L0, NAME, OM, S
+from unit.builders import L0, NAME, OM, R, S
 from unit.fake_connection import FakeClock, FakeFleet
 from unit.faults import Fault, Killed
 from unit.world import World
@@ -47,6 +47,14 @@ def killed(world: World, **request: Any) -> None:
     """Run the program until a fault of the model kills it."""
     with pytest.raises(Killed):
         run(world, **request)
+
+
+def world_with_quick_copies(copy_s: float = 0.0) -> World:
+    """A model whose replicas lag, and give their demoted master a full copy within `copy_s`."""
+    world = World(1)
+    world.copy_of_replica_s = copy_s
+    world.nodes[R].delay_s = world.nodes[S].delay_s = 0.1
+    return world
 
 
 def prefer(world: World, replica: Address) -> None:

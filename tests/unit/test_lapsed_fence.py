@@ -14,19 +14,12 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report_pages im
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report_run import read_run
 from unit.builders import L0, OM, R, S
 from unit.faults import Fault
-from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, run
+from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, run, world_with_quick_copies
 from unit.world import World
 
 PAUSE = "CLIENT PAUSE"
 DEMOTE = "REPLICAOF 10."
 PAST_THE_LEASE_S = 1.5
-
-
-def world_with_quick_copies(copy_s: float = 0.0) -> World:
-    world = World(1)
-    world.copy_of_replica_s = copy_s
-    world.nodes[R].delay_s = world.nodes[S].delay_s = 0.1
-    return world
 
 
 def stall_at_the_last_look(world: World, times: int) -> None:
@@ -144,6 +137,7 @@ def test_a_master_that_is_loading_the_copy_cannot_be_rolled_back_and_the_loss_is
     world.faults.append(Fault("refuse", "REPLICAOF NO ONE", OM, alone=True, error="LOADING Redis is loading"))
     result = run(world)
     assert (result["error"], result["lossless"]) == ("roll_back_failed", False)
+    assert "writes that only it had are lost" in result["msg"]
     assert "writes that only it had are lost" in result["lossless_reason"]
     assert run(world)["lossless"] is False
 

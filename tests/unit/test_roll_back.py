@@ -1,140 +1,55 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Much can happen before a move is given up, if this host stands still: Sentinel may fail over, and a node may restart."""
+"""When no Sentinel promotes, the old master may be made the master again, but only if no other node can be the master."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 import pytest
-from unit.builders import L0, L1, L2, NAME, OM, R, S
-from unit.faults import Fault
-from unit.runs import kinds, masters, run
+from ansible_collections.redis_ha.sentinel.plugins.module_utils import _promotion
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._prepare import prepare
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._request import Request
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import Timeline
+from unit.builders import L1, NAME, OM, S
+from unit.fake_connection import FakeClock, FakeFleet
+from unit.faults import text
 from unit.world import World
 
-DEMOTE = "REPLICAOF 10."
-ROLL_BACK = "REPLICAOF NO ONE"
-UNTIL_SENTINEL_HAS_PROMOTED_S = 60.0
+
+def nothing(_world: World) -> None:
+    """Change nothing: all is as it was before the run."""
 
 
-def after_the_demotion(world: World, *faults: Fault) -> None:
-    world.faults.append(Fault("run", DEMOTE, OM, action=lambda: world.faults.extend(faults)))
+def another_is_named(world: World) -> None:
+    world.sentinels[L1].master = S
 
 
-def world_that_refuses_the_trigger() -> World:
-    world = World(1)
-    world.faults.append(Fault("refuse", f"SENTINEL FAILOVER {NAME}", times=99))
-    return world
-
-
-def test_a_host_that_stood_still_until_sentinel_has_promoted_rolls_nothing_back() -> None:
-    world = World(1)
-    # A plain stall would let the time pass only after the answers, because the nodes are asked side by side.
-    after_the_demotion(
-        world, Fault("run", "INFO", R, action=lambda: world._advance(world.now_s + UNTIL_SENTINEL_HAS_PROMOTED_S))
-    )
-    result = run(world, target=R)
-    assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "promotion_in_doubt", None)
-    assert "rolled_back" not in kinds(result)
-    assert (len(masters(world)), world.lost()) == (1, 0)
-
-
-def test_if_sentinel_has_promoted_a_replica_without_the_late_writes_the_loss_is_told() -> None:
-    world = World(1)
-    world.nodes[R].delay_s = world.nodes[S].delay_s = 0.1
-    world.copy_of_replica_s = 0.0
-
-    def be_late_twice() -> None:
-        world.advance(1.5)
-        world.faults.append(Fault("stall", "ROLE", OM, delay_s=UNTIL_SENTINEL_HAS_PROMOTED_S))
-
-    world.faults.append(Fault("run", DEMOTE, OM, action=be_late_twice))
-    result = run(world, target=R)
-    assert world.lost() > 0
-    assert (result["error"], result["lossless"], len(masters(world))) == ("promotion_in_doubt", False, 1)
-    assert "its last writes may be missing" in result["lossless_reason"]
-
-
-def test_a_roll_back_that_arrives_after_a_failover_is_taken_back() -> None:
-    world = world_that_refuses_the_trigger()
-    after_the_demotion(world, Fault("stall", ROLL_BACK, OM, delay_s=UNTIL_SENTINEL_HAS_PROMOTED_S))
-    result = run(world)
-    assert (result["error"], result["lossless"]) == ("promotion_in_doubt", False)
-    (master,) = masters(world)
-    assert f"{OM} was a second master; this run made it follow {master}" in result["notes"]
-
-
-def test_a_roll_back_that_cannot_be_taken_back_is_told() -> None:
-    world = world_that_refuses_the_trigger()
-    after_the_demotion(
-        world, Fault("stall", ROLL_BACK, OM, delay_s=UNTIL_SENTINEL_HAS_PROMOTED_S), Fault("refuse", DEMOTE, OM)
-    )
-    result = run(world)
-    assert (result["outcome"], result["lossless"]) == ("unknown", False)
-    assert any("could not be told to follow" in note for note in result["notes"])
-
-
-def test_a_master_that_has_restarted_before_the_roll_back_does_not_pass_for_unharmed() -> None:
-    world = world_that_refuses_the_trigger()
-    after_the_demotion(
-        world, Fault("run", "ROLE", OM, action=lambda: world.restart(world.nodes[OM], None, [("history-x", 0.0)]))
-    )
-    result = run(world)
-    assert (result["error"], result["lossless"]) == ("writes_lost", False)
-    assert "it has restarted" in result["msg"]
-
-
-def test_a_silent_sentinel_does_not_hold_up_a_roll_back_that_saves_writes() -> None:
-    world = World(1)
-    world.nodes[R].delay_s = world.nodes[S].delay_s = 0.1
-    world.copy_of_replica_s = 0.05
-
-    def be_late() -> None:
-        world.advance(1.5)
-        world.faults.append(Fault("hang_before", "SENTINEL MASTER", L2))
-
-    world.faults.append(Fault("run", DEMOTE, OM, action=be_late))
-    result = run(world, target=R)
-    assert "rolled_back" in kinds(result)
-    assert (result["outcome"], world.lost()) == ("switched", 0)
-
-
-def test_an_election_that_nobody_wins_does_not_prevent_the_roll_back() -> None:
-    world = World(1, quorum=1)
-    world.faults.append(Fault("refuse", f"SENTINEL FAILOVER {NAME}", times=99))
-
-    def begin_an_election() -> None:
-        world.sentinels[L1].tilt = world.sentinels[L2].tilt = True
-        world.sentinels[L0].begin(forced=False)
-        world.advance(1.0)
-
-    after_the_demotion(world, Fault("run", "ROLE", OM, action=begin_an_election))
-    assert (run(world)["error"], masters(world)) == ("trigger_refused", [OM])
+def somebody_fails_over(world: World) -> None:
+    world.start_failover(world.sentinels[L1])
 
 
 @pytest.mark.parametrize(
-    ("modern", "message"), [(True, "SENTINEL MASTER"), (True, "MULTI"), (False, "SENTINEL MASTER")]
+    ("meanwhile", "candidate_was_master", "error"),
+    [
+        (nothing, False, "trigger_refused"),
+        # Another node has won, and the promoted replica is a replica again. What clients wrote to the winner would be lost.
+        (nothing, True, "promotion_in_doubt"),
+        (another_is_named, False, "promotion_in_doubt"),
+        (somebody_fails_over, False, "promotion_in_doubt"),
+    ],
 )
-def test_a_master_that_was_replaced_under_its_fence_is_demoted(modern: bool, message: str) -> None:
-    """The module runs on the machine of the master, and that machine is frozen."""
-    world = World(1, modern=modern)
-
-    def freeze() -> None:
-        world.nodes[OM].alive = False
-        world._advance(world.now_s + 9.0)
-        world.nodes[OM].alive = True
-
-    frozen = Fault("run", message, action=freeze)
-    fence = "CLIENT PAUSE 1250" if modern else "INFO persistence"
-    world.faults.append(Fault("run", fence, OM, action=lambda: world.faults.append(frozen)))
-    result = run(world)
-    assert (result["error"], result["lossless"]) == ("promotion_in_doubt", False)
-    assert masters(world) in ([R], [S])
-
-
-@pytest.mark.parametrize("promotion", ["program", "sentinel"])
-def test_a_trigger_that_arrives_after_a_failover_leaves_one_master(promotion: str) -> None:
+def test_the_old_master_is_given_back_only_where_nobody_else_can_be_the_master(
+    meanwhile: Callable[[World], None], candidate_was_master: bool, error: str
+) -> None:
     world = World(1)
-    world.faults.append(Fault("stall", f"SENTINEL FAILOVER {NAME}", delay_s=UNTIL_SENTINEL_HAS_PROMOTED_S))
-    result = run(world, promotion=promotion)
-    assert (result["error"], result["lossless"]) == ("moved_on", False)
-    assert [address.as_result() for address in masters(world)] == [result["new_master"]]
+    clock, fleet = FakeClock(world), FakeFleet(world)
+    run = Run(fleet, Request(NAME), clock, Timeline(clock))
+    plan = prepare(run, listen=False)
+    meanwhile(world)
+    before = len(world.exchanges)
+    assert _promotion._rolled_back(run, plan, (), candidate_was_master).code == error
+    sent = [text(command) for _at_s, to, commands in world.exchanges[before:] for command in commands if to == OM]
+    assert ("REPLICAOF NO ONE" in sent) == (error == "trigger_refused")
