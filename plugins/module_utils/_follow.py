@@ -19,7 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     rewrite,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._commands import is_asked
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Client
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._disconnect import close_connections
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
     LinkError,
     ReplyError,
@@ -30,13 +30,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._identity import
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._news import PROGRAM
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import Plan
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._prepare import LOCK_NAME
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._promotion import Promotion
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import (
     Address,
-    ClientRow,
     Replication,
-    parse_client_list,
     parse_info,
     parse_replication,
 )
@@ -55,15 +52,6 @@ OWN_TRANSACTION_BYTES = (15, 38)
 
 They are no write of a client. A write is longer, or brings a SELECT of its own.
 """
-
-DISCONNECT_POLL_S = 0.003
-MOST_DISCONNECT_WAIT_S = 0.06
-"""How long, at most, the connections of the old master stay open once every Sentinel names the new master.
-
-A client that asked a Sentinel right before that moment may be about to send a write to the old master, on a new connection. It must get its
--READONLY before the connection is closed. Otherwise it cannot know what became of the write.
-"""
-NEW_CONNECTION_AGE_S = 1
 
 
 # ---- follow ----------------------------------------------------------------------------------------------------------
@@ -278,30 +266,9 @@ def disconnect_clients(run: Run, plan: Plan, master: Address) -> None:
             if now.is_master or not run.same_now(now.master, master):
                 let_follow_anew(run, plan, old_master, master)
             rewrite(run, client)
-            _let_the_new_ones_go(run, client)
-            client.transact(("CLIENT", "KILL", "TYPE", "normal"), ("CLIENT", "KILL", "TYPE", "pubsub"))
+            close_connections(run, client)
             run.timeline.add(DISCONNECTED, old_master, f"the connections of {old_master} were closed")
         except (LinkError, ReplyError) as error:
             run.left(
                 f"the connections of {old_master} could not be closed, its configuration not rewritten: {error.message}"
             )
-
-
-def _let_the_new_ones_go(run: Run, client: Client) -> None:
-    """Wait until the old master has no new clients. A client whose write is refused closes its connection, and asks a Sentinel for the master.
-
-    The ids of connections grow. A connection with a lower id than the program's own was there before the run.
-    """
-    deadline_s = run.clock.now_s() + MOST_DISCONNECT_WAIT_S
-    looks_without = 0
-    while looks_without < 2 and run.clock.now_s() < deadline_s:
-        own, listing = client.ask_many([("CLIENT", "ID"), ("CLIENT", "LIST")], timeout_s=FAST_ANSWER_S)
-        new = [row for row in parse_client_list(listing) if _came_lately(row, own)]
-        looks_without = 0 if new else looks_without + 1
-        run.clock.sleep(DISCONNECT_POLL_S)
-
-
-def _came_lately(row: ClientRow, own: int) -> bool:
-    """Whether a connection may belong to a client that has just asked a Sentinel, and not to this program or a Sentinel."""
-    ordinary = row.is_ordinary and not row.is_sentinel and row.name != LOCK_NAME
-    return ordinary and row.id > own and row.age_s <= NEW_CONNECTION_AGE_S

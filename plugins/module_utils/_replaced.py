@@ -10,7 +10,15 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import Look, look, rivals, role, sentinels_in_words
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
+    Look,
+    look,
+    rewrite,
+    rivals,
+    role,
+    sentinels_in_words,
+)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._disconnect import close_connections
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import LinkError, ReplyError, failure
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait
@@ -18,6 +26,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run,
 DECISION_WAIT_S = 12.0
 """A Sentinel gives up an election after 10 s (``SENTINEL_ELECTION_TIMEOUT``). One that has won sees its promotion within about a second."""
 DECISION_POLL_S = 0.02
+HELLO_WAIT_S = 3.0
+"""A Sentinel hears of a new master by the next hello. Each Sentinel sends one every two seconds (``SENTINEL_PUBLISH_PERIOD``)."""
 
 
 def decided_look(run: Run, master: Address) -> Look:
@@ -54,6 +64,23 @@ def demote_if_replaced(run: Run, master: Address, seen: Look) -> None:
         )
         return
     run.note(f"{master} was a second master; this run made it follow {other}")
+    _retire(run, master)
+
+
+def _retire(run: Run, demoted: Address) -> None:
+    """Write the new role to the file, and send the clients away. Sentinel does both only for a master that it demotes itself."""
+    client = run.fleet.node(demoted)
+    try:
+        rewrite(run, client)
+        # A client that is sent away too early asks a Sentinel that leads it back.
+        deadline_s = run.clock.now_s() + HELLO_WAIT_S
+        while run.clock.now_s() < deadline_s and any(run.same_now(it.named, demoted) for it in look(run).said.values()):
+            run.clock.sleep(DECISION_POLL_S)
+        close_connections(run, client)
+    except (LinkError, ReplyError) as error:
+        run.left(
+            f"{demoted}: send CONFIG REWRITE, CLIENT KILL TYPE normal and CLIENT KILL TYPE pubsub ({error.message})"
+        )
 
 
 def give_way(run: Run, master: Address) -> None:

@@ -59,6 +59,19 @@ def test_a_roll_back_that_arrives_after_a_failover_is_taken_back() -> None:
     assert (result["error"], result["lossless"]) == ("promotion_in_doubt", False)
     (master,) = masters(world)
     assert f"{OM} was a second master; this run made it follow {master}" in result["notes"]
+    assert world.nodes[OM].rewritten_master == master
+    assert world.sent("CLIENT KILL TYPE normal")[-1] == OM
+
+
+def test_clients_of_a_replaced_master_that_cannot_be_sent_away_are_told() -> None:
+    world = world_that_refuses_the_trigger()
+    after_the_demotion(
+        world,
+        Fault("stall", ROLL_BACK, OM, delay_s=UNTIL_SENTINEL_HAS_PROMOTED_S),
+        Fault("refuse", "CLIENT KILL", OM),
+    )
+    result = run(world)
+    assert any(note.startswith(f"{OM}: send CONFIG REWRITE, CLIENT KILL") for note in result["notes"])
 
 
 def test_a_roll_back_that_cannot_be_taken_back_is_told() -> None:
@@ -125,6 +138,7 @@ def test_a_master_that_was_replaced_under_its_fence_is_demoted(modern: bool, mes
     result = run(world)
     assert (result["error"], result["lossless"]) == ("promotion_in_doubt", False)
     assert masters(world) in ([R], [S])
+    assert [world.nodes[OM].rewritten_master] == masters(world)
 
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])

@@ -140,9 +140,13 @@ def test_a_master_that_was_replaced_under_its_fence_is_demoted() -> None:
             wait_for_a_promotion(running, master)
             master.resume()
 
-        result = run_with({"demote": freeze}, options(running))
+        with redis.Redis(master.host, master.port, client_name="application") as application:
+            application.ping()
+            result = run_with({"demote": freeze}, options(running))
+            assert "application" not in master.command("CLIENT", "LIST"), str(result)
         assert (result["error"], result["lossless"]) == ("promotion_in_doubt", False), str(result)
         assert master.command("ROLE")[0] == "slave"
+        assert "\nreplicaof " in master.config_path.read_text()
 
 
 def test_a_replica_that_was_promoted_after_the_new_master_is_made_a_replica_again(deployment: Deployment) -> None:
