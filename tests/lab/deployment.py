@@ -13,7 +13,7 @@ import shutil
 import tempfile
 import time
 from collections import Counter
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from types import TracebackType
@@ -33,6 +33,8 @@ if TYPE_CHECKING:
 _Result = TypeVar("_Result")
 _POLL_S, _LATER_POLL_S = 0.05, 0.1
 """The shortest and the longest pause between two checks. The pause grows, because checks use more of the processor than waiting."""
+_READY_POLL_S = 0.2
+"""The pause between two checks of a whole deployment. Servers connect on timers of one second, and each check asks several of them."""
 _HELLO_AGE_MS = 8000
 """The last hello of a healthy Sentinel is younger than this. It sends one every two seconds, but right after a restart it has not sent any."""
 _ASK_TIMEOUT_S = 1.0
@@ -270,39 +272,37 @@ class Deployment:
                 raise LabError(f"waited {timeout_s} s in vain for {what}; seen last: {seen}")
             time.sleep(_pause_s(waited_s))
 
-    def _wait_until(self, find_missing: Callable[[], list[str]], began_s: float, timeout_s: float) -> None:
-        while missing := find_missing():
-            waited_s = time.monotonic() - began_s
-            if waited_s > timeout_s * times_slower():
+    def _wait_until(self, find_missing: Callable[[], Iterator[str]], began_s: float, timeout_s: float) -> None:
+        # A check ends at the first thing that is missing. Only the error needs all of them.
+        while first := next(missing := find_missing(), ""):
+            if time.monotonic() - began_s > timeout_s * times_slower():
                 logs = [
                     f"{process.name} does not run; its log ends:\n{process.log_text(15)}"
                     for process in self.processes
                     if not process.alive
                 ]
-                raise LabError(f"not ready after {timeout_s} s:\n" + "\n".join(missing + logs))
-            time.sleep(_pause_s(waited_s))
+                raise LabError(f"not ready after {timeout_s} s:\n" + "\n".join([first, *missing, *logs]))
+            time.sleep(_READY_POLL_S)
 
-    def _missing(self) -> list[str]:
-        return self._nodes_missing() or self._sentinels_missing()
+    def _missing(self) -> Iterator[str]:
+        yield from list(self._nodes_missing()) or self._sentinels_missing()
 
-    def _nodes_missing(self) -> list[str]:
-        missing = [f"{process.name} does not run" for process in self.processes if not process.alive]
+    def _nodes_missing(self) -> Iterator[str]:
+        yield from (f"{process.name} does not run" for process in self.processes if not process.alive)
         for name in self.master_names:
             answers = self._role_answers(name)
             masters = [node for node, answer in answers.items() if answer and answer[0] == "master"]
             if len(masters) != 1:
-                missing.append(f"{name} has {len(masters)} masters")
+                yield f"{name} has {len(masters)} masters"
                 continue
             (master,) = masters
             online = len(answers[master][2])
             if online != self.replicas_per_master:
-                missing.append(f"{master.name} has {online} replicas online")
+                yield f"{master.name} has {online} replicas online"
             replicas = {node: answer for node, answer in answers.items() if node is not master}
-            missing += filter(None, (_replica_missing(node, answer, master) for node, answer in replicas.items()))
-        return missing
+            yield from filter(None, (_replica_missing(node, answer, master) for node, answer in replicas.items()))
 
-    def _sentinels_missing(self) -> list[str]:
-        missing: list[str] = []
+    def _sentinels_missing(self) -> Iterator[str]:
         for name in self.master_names:
             shown: Counter[str] = Counter()
             for sentinel in self.sentinels:
@@ -310,14 +310,14 @@ class Deployment:
                     with sentinel.client(_ASK_TIMEOUT_S) as client:
                         address = client.sentinel_get_master_addr_by_name(name)
                         shown[_at(*address) if address else "nothing"] += 1
-                        missing += [f"{sentinel.name}: {what}" for what in self._view_missing(client, name)]
+                        missing = self._view_missing(client, name)
                 except (redis.ConnectionError, redis.TimeoutError, redis.ResponseError) as error:
-                    missing.append(f"{sentinel.name}: {error}")
+                    missing = [str(error)]
+                yield from (f"{sentinel.name}: {what}" for what in missing)
             if len(shown) > 1:
-                missing.append(f"the Sentinels name different masters of {name}: {dict(shown)}")
+                yield f"the Sentinels name different masters of {name}: {dict(shown)}"
             stale = [node for node in self.nodes(name) if node.address in shown and node is not self._master_of(name)]
-            missing += [f"the Sentinels name {node.address}, which is not the master of {name}" for node in stale]
-        return missing
+            yield from (f"the Sentinels name {node.address}, which is not the master of {name}" for node in stale)
 
     def _view_missing(self, client: redis.Redis, name: str) -> list[str]:
         master = _fields(_ask(client, "SENTINEL", "MASTER", name))
