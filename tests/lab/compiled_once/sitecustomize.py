@@ -4,9 +4,9 @@
 """Lets many runs of Ansible share compiled code. Python loads this file at its start if this folder is in PYTHONPATH (see lab.compiled).
 
 Ansible starts one process for each task, and another one for each module. Each of them compiles the same texts again: the files of the collection,
-the templates, and the files of the module, which come as text in an archive. This takes most of the time of a short run. Here the compiled code is
-kept in the folder LAB_COMPILED, in files whose names depend on all that the code depends on. What is run, and by which process, stays the same.
-These processes are short, so they also do without garbage collections.
+the templates, the methods of dataclasses, and the files of the module, which come as text in an archive. This takes most of the time of a short run.
+Here the compiled code is kept in the folder LAB_COMPILED, in files whose names depend on all that the code depends on. What is run, and by which
+process, stays the same. These processes are short, so they also do without garbage collections.
 """
 
 from __future__ import annotations
@@ -77,6 +77,15 @@ def compile_file(source: Any, filename: Any, mode: str, flags: int = 0, dont_inh
 def for_files(module: ModuleType) -> None:
     """Make a Python module compile each file only once."""
     vars(module)["compile"] = compile_file
+
+
+def for_dataclasses(module: ModuleType) -> None:
+    """Compile the methods of dataclasses only once. Python writes them as texts, and Ansible and the collection have hundreds."""
+
+    def run(text: str, *namespaces: Any) -> None:
+        exec(compile_file(text, "<string>", "exec", dont_inherit=True), *namespaces)
+
+    vars(module)["exec"] = run
 
 
 def for_collections(module: ModuleType) -> None:
@@ -169,6 +178,7 @@ CHANGES: dict[str, Callable[[ModuleType], None]] = {
     "ansible.config.manager": for_settings,
     "ansible.constants": for_modules,
     "ansible.utils.collection_loader._collection_finder": for_collections,
+    "dataclasses": for_dataclasses,
     "jinja2.environment": for_templates,
 }
 
