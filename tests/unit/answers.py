@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
 from redis import exceptions
@@ -39,34 +40,32 @@ class NodeAnswers:
         self._node = node
         self._connection = connection
 
+    _COMMANDS: ClassVar[Mapping[str, Callable[[NodeAnswers, list[str]], Any]]] = {
+        "INFO COMMANDSTATS": lambda it, _words: "cmdstat_replicaof:calls=1\r\n" if it._node.was_told_to_follow else "",
+        "INFO": lambda it, _words: it._info(),
+        "ROLE": lambda it, _words: it._role(),
+        "MODULE LIST": lambda _it, _words: [],
+        "CLIENT HELP": lambda it, _words: (
+            ["PAUSE <timeout> [WRITE|ALL]", "UNPAUSE"] if it._node.modern else ["PAUSE <timeout>"]
+        ),
+        "CLIENT SETNAME": lambda it, words: it._set_name(words),
+        "CLIENT ID": lambda it, _words: it._connection.id,
+        "CLIENT LIST": lambda it, _words: it._client_list(),
+        "CLIENT PAUSE": lambda it, words: it._pause(words),
+        "CLIENT UNPAUSE": lambda it, _words: it._unpause(),
+        "CLIENT KILL": lambda it, _words: it._kill(),
+        "CONFIG GET": lambda it, words: [words[2], it._node.settings[words[2]]],
+        "CONFIG SET": lambda it, words: it._set(words),
+        "CONFIG REWRITE": lambda it, _words: it._rewrite(),
+        "REPLICAOF": lambda it, words: it._replicaof(words),
+    }
+
     def to(self, words: list[str]) -> Any:
         """Execute one command."""
-        line = " ".join(words).upper()
-        commands = {
-            "INFO COMMANDSTATS": lambda _words: (
-                "cmdstat_replicaof:calls=1\r\n" if self._node.was_told_to_follow else ""
-            ),
-            "INFO": lambda _words: self._info(),
-            "ROLE": lambda _words: self._role(),
-            "MODULE LIST": lambda _words: [],
-            "CLIENT HELP": lambda _words: (
-                ["PAUSE <timeout> [WRITE|ALL]", "UNPAUSE"] if self._node.modern else ["PAUSE <timeout>"]
-            ),
-            "CLIENT SETNAME": self._set_name,
-            "CLIENT ID": lambda _words: self._connection.id,
-            "CLIENT LIST": lambda _words: self._client_list(),
-            "CLIENT PAUSE": self._pause,
-            "CLIENT UNPAUSE": lambda _words: self._unpause(),
-            "CLIENT KILL": lambda _words: self._kill(),
-            "CONFIG GET": lambda words: [words[2], self._node.settings[words[2]]],
-            "CONFIG SET": self._set,
-            "CONFIG REWRITE": lambda _words: self._rewrite(),
-            "REPLICAOF": self._replicaof,
-        }
-        for name, execute in commands.items():
-            if line == name or line.startswith(f"{name} "):
-                return execute(words)
-        raise exceptions.ResponseError(f"unknown command '{line}'")
+        for name in (" ".join(words[:2]).upper(), words[0].upper()):
+            if name in self._COMMANDS:
+                return self._COMMANDS[name](self, words)
+        raise exceptions.ResponseError(f"unknown command '{' '.join(words).upper()}'")
 
     def _set_name(self, words: list[str]) -> str:
         self._connection.name = words[2]

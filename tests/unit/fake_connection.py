@@ -48,7 +48,7 @@ class FakeConnection:
         self._queue: list[Command] | None = None
         self._mute = False
         self._ready_at_s = 0.0
-        self.id = 0
+        self.id: int = 0
         self.name = ""
         self.lost = False
 

@@ -66,4 +66,4 @@ class Fault:
 
 def text(command: Command) -> str:
     """A command as one line."""
-    return " ".join(str(word) for word in command)
+    return " ".join(map(str, command))

@@ -234,17 +234,18 @@ class World:
 
     def _flow(self, until_s: float) -> None:
         """Let clients write until a moment, and let replicas apply what they get."""
-        writing = [node for node in self.nodes.values() if self._takes_writes(node) and self._write(node, until_s)]
+        masters = [node for node in self.nodes.values() if node.master is None]
+        writing = [node for node in masters if self._takes_writes(node) and self._write(node, until_s)]
         if len(writing) > 1:
             self.violations.append(f"{self.now_s:.3f}: {', '.join(str(node.address) for node in writing)} take writes")
         if not writing:
             self.writes_refused_s += until_s - self.now_s
         self.now_s = until_s
         for node in self.nodes.values():
-            if not node.is_master:
+            if node.master is not None:
                 self._replicate(node)
         for node in self.nodes.values():
-            node.path.append((until_s, node.offset))
+            node.path.append((until_s, node.data[-1][1]))
             if node.linked:
                 node.linked_until_s = until_s
 
@@ -262,10 +263,12 @@ class World:
         return True
 
     def _takes_writes(self, node: Node) -> bool:
-        if not node.alive or not node.is_master or node.fenced:
+        """Whether clients write to this master."""
+        if not node.alive or node.fenced:
             return False
-        named = (sentinel.named for sentinel in self.sentinels.values() if sentinel.awake)
-        return self.proxy or node.has_writers or node.address in named
+        if self.proxy or node.has_writers:
+            return True
+        return any(sentinel.awake and sentinel.named == node.address for sentinel in self.sentinels.values())
 
     def _replicate(self, node: Node) -> None:
         master = self.nodes.get(node.master) if node.master else None
