@@ -9,7 +9,7 @@
     check.py unit -- -k plan -x   words after -- go to pytest, or to Molecule
 
 A judge prints its output only if it fails. A suite shows pytest's own output. All of them run, even after one has failed. The suites run one after
-the other, beside the judges.
+the other. The judges begin after the unit tests.
 
 If this machine lacks something and cannot get it, a suite, some of its tests or a part of a judge is left out. The last lines say what was left
 out, and what would bring it. With CI=true, anything that is missing is a failure.
@@ -80,6 +80,8 @@ SUITES: dict[str, Command] = {
         *("pytest", "tests/integration/modules", "--numprocesses=6", "-k", " or ".join(further_specs())),
     ),
 }
+WITHOUT_SERVERS = ("unit", "coverage")
+"""These suites never wait, so they keep the processor busy by themselves."""
 # What a whole suite needs. Each function says what is missing, or returns an empty text. In the other suites, each test checks for itself.
 NEEDS: dict[str, Callable[[], str]] = {"molecule": lacking}
 
@@ -145,12 +147,12 @@ def run_judge(name: str, inherited: Mapping[str, str] = os.environ) -> Result:
     return Result(name, passed, time.monotonic() - started, output, left_out)
 
 
-def run_judges(names: list[str]) -> list[Result]:
-    """Run judges side by side, and print each result as soon as the judge has ended."""
+def run_judges(names: list[str], at_once: int | None = None) -> list[Result]:
+    """Run judges, by default one on each core, and print each result as soon as the judge has ended."""
     results = []
     with (
         tempfile.TemporaryDirectory(prefix="compiled-") as folder,
-        ThreadPoolExecutor(max_workers=os.cpu_count()) as pool,
+        ThreadPoolExecutor(max_workers=at_once or os.cpu_count()) as pool,
     ):
         # Compiled code is shared, because ansible-lint alone starts Ansible for each playbook.
         environment = compiled.beside(os.environ, Path(folder))
@@ -198,10 +200,14 @@ def run_suite(name: str, more_words: list[str]) -> Result:
 
 
 def run_all(wanted: Sequence[str], more_words: list[str]) -> list[Result]:
-    """Run the judges side by side, and beside them one suite after the other."""
+    """Run one suite after the other. The judges run beside the suites that wait for servers, and use the processor meanwhile."""
+    suites = [name for name in SUITES if name in wanted]
+    ran = [run_suite(name, more_words) for name in suites if name in WITHOUT_SERVERS]
+    waiting = [name for name in suites if name not in WITHOUT_SERVERS]
     with ThreadPoolExecutor(max_workers=1) as pool:
-        judged = pool.submit(run_judges, [name for name in JUDGES if name in wanted])
-        ran = [run_suite(name, more_words) for name in SUITES if name in wanted]
+        # One at a time, the judges last until the end of the integration tests, where those wait most.
+        judged = pool.submit(run_judges, [name for name in JUDGES if name in wanted], 1 if waiting else None)
+        ran += [run_suite(name, more_words) for name in waiting]
         return judged.result() + ran
 
 
