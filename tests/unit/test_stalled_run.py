@@ -84,6 +84,19 @@ def test_a_roll_back_that_cannot_be_taken_back_is_told() -> None:
     assert any("could not be told to follow" in note for note in result["notes"])
 
 
+def test_a_link_from_before_the_promotion_does_not_count_as_following() -> None:
+    """The old master connects to its replica. Then the network between them is cut, so it still calls the link up."""
+    world = World(1)
+
+    def cut() -> None:
+        world.nodes[OM].linked = world.nodes[OM].stuck = True
+
+    after_the_demotion(world, Fault("run", "REPLICAOF NO ONE", R, action=cut))
+    result = run(world, target=R, timeout_s=5.0)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
+    assert f"{OM}: it has not connected to the new master since the promotion" in result["msg"]
+
+
 def test_a_master_that_has_restarted_before_the_roll_back_does_not_pass_for_unharmed() -> None:
     world = world_that_refuses_the_trigger()
     after_the_demotion(
