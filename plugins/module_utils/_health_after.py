@@ -269,6 +269,8 @@ def _not_following(s: Situation, node: NodeView, master: NodeView | None) -> tup
 
 
 def _out_of_step(s: Situation, address: Address, replica: Replication, master: Replication) -> tuple[str, str]:
+    if stale := replica.why_link_is_stale(master):
+        return f"calls its link up, but {stale}", REPLICA_REMEDIES["target_link_down"]
     later = s.evidence.later.get(address)
     if later is not None and later.applied_offset < master.offset and later.applied_offset <= replica.applied_offset:
         return (

@@ -272,6 +272,8 @@ def _linked(
 ) -> tuple[str, str, dict[str, int], str]:
     if master is None or master.replication is None:
         return IN_SYNC, f"follows {address}", {}, ""
+    if stale := replication.why_link_is_stale(master.replication):
+        return LINK_DOWN, f"calls its link to {address} up, but {stale}", {}, ""
     numbers = {"lag_bytes": max(0, master.replication.offset - replication.applied_offset)}
     if numbers["lag_bytes"] > max_lag_bytes:
         return CATCHING_UP, f"catches up: {numbers['lag_bytes']:,} bytes behind", numbers, ""

@@ -314,6 +314,16 @@ class Replication:
         """Whether this node has everything up to a position, in its present history or in the one before."""
         return self.has_applied(wanted) or self.continues(wanted)
 
+    def why_link_is_stale(self, master: Replication) -> str:
+        """Why the link to a master is dead, though this replica calls it up. Empty if nothing shows that.
+
+        A node closes the links of its replicas when it is promoted. If the network is cut just then, a replica does not notice that. One that has
+        connected anew has the replication id of the master.
+        """
+        if master.is_master and self.replid != master.replid:
+            return "it has not connected to the master since the promotion"
+        return ""
+
     @property
     def is_master(self) -> bool:
         return self.role == "master"

@@ -354,22 +354,12 @@ def _ask_nodes(run: Run, master: Address, waiting: Waiting) -> None:
             continue
         if answer.sync_in_progress:
             waiting.syncing.add(address)
-        waiting.states[address] = why_not_following(run, answer, master) or _why_link_is_stale(answer, new)
+        stale = answer.why_link_is_stale(new) if isinstance(new, Replication) else ""
+        waiting.states[address] = why_not_following(run, answer, master) or stale
         if answer.is_master:
             _deny_if_given_back(run, address)
         elif not run.same_now(answer.master, master):
             waiting.behind.add(address)
-
-
-def _why_link_is_stale(replica: Replication, master: Replication | LinkError | ReplyError | None) -> str:
-    """Why a link that a replica calls up may be dead, or an empty text.
-
-    A node closes the links of its replicas when it is promoted. If the network is cut just then, a replica does not notice that. One that has
-    connected anew has the replication id of the master.
-    """
-    if isinstance(master, Replication) and master.is_master and replica.replid != master.replid:
-        return "it has not connected to the new master since the promotion"
-    return ""
 
 
 def _deny_if_restarted(run: Run, master: Address, waiting: Waiting) -> None:

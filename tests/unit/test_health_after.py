@@ -256,6 +256,14 @@ CASES = [
         remedy="Mend its replication: look at masterauth, the network and its log.",
     ),
     case_after(
+        id="a link from before the promotion",
+        name="replica_follows",
+        situation=after(nodes=nodes_after(follower(S, link={"replid": "e" * 40}))),
+        status="critical",
+        details=("10.0.0.3:6379 calls its link up, but it has not connected to the master since the promotion",),
+        remedy="Mend its replication: look at masterauth, the network and its log.",
+    ),
+    case_after(
         id="synchronising",
         name="replica_follows",
         situation=after(

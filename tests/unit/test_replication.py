@@ -124,6 +124,13 @@ STATES: list[tuple[str, NodeView, NodeView | None, str, tuple[int | None, int | 
         (None, None, None),
     ),
     (
+        "link_down",
+        replica_node(R, link={"replid": "e" * 40}),
+        None,
+        f"calls its link to {OM} up, but it has not connected to the master since the promotion",
+        (None, None, None),
+    ),
+    (
         "follows_another",
         replica_node(R, link={**SYNCING, "master": S, "sync_read_bytes": 1, "sync_total_bytes": 4}),
         None,
