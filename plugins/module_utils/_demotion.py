@@ -258,11 +258,13 @@ def _look_for_rivals(run: Run, plan: Plan, fence: Fence) -> Look:
     """See that no Sentinel has begun a failover, which would collide with this one. A Sentinel that has fallen silent may have.
 
     Raises:
-        AbortedError: A Sentinel has begun one, or too few answer. Writes go on.
+        AbortedError: A Sentinel had begun one and gave it up, or too few answer. Writes go on.
+        UnknownOutcomeError: A Sentinel has made one, or has not ended it. A master that it has replaced is demoted.
     """
     seen = look(run)
     if found := rivals(run, seen, plan.old_master):
         _lift(run, fence)
+        give_way(run, plan.old_master)
         raise failure("rival_failover", f"right before the demotion, {sentinels_in_words(found)}")
     if len(seen.said) < sentinels_wanted(run.snapshot, run.request.min_sentinels):
         _lift(run, fence)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Gives way to a failover that Sentinel has made while this run stood still.
+"""Gives way to a failover that Sentinel has made right before the demotion, or while this run stood still.
 
 Sentinel leaves a master that it has replaced writable for about ten seconds. All that this master acknowledges meanwhile is lost.
 
@@ -72,15 +72,21 @@ def _retire(run: Run, demoted: Address) -> None:
     client = run.fleet.node(demoted)
     try:
         rewrite(run, client)
-        # A client that is sent away too early asks a Sentinel that leads it back.
-        deadline_s = run.clock.now_s() + HELLO_WAIT_S
-        while run.clock.now_s() < deadline_s and any(run.same_now(it.named, demoted) for it in look(run).said.values()):
-            run.clock.sleep(DECISION_POLL_S)
+        _wait_until_not_named(run, demoted)
         close_connections(run, client)
     except (LinkError, ReplyError) as error:
         run.left(
             f"{demoted}: send CONFIG REWRITE, CLIENT KILL TYPE normal and CLIENT KILL TYPE pubsub ({error.message})"
         )
+
+
+def _wait_until_not_named(run: Run, demoted: Address) -> None:
+    """Wait until no Sentinel names a demoted master, or the time is over. A client that is sent away earlier asks a Sentinel that leads it back."""
+    deadline_s = run.clock.now_s() + HELLO_WAIT_S
+    wait = Wait(run)
+    while run.clock.now_s() < deadline_s and any(run.same_now(it.named, demoted) for it in look(run).said.values()):
+        wait.tell(lambda: f"a Sentinel still names {demoted}, so its clients are not sent away yet")
+        run.clock.sleep(DECISION_POLL_S)
 
 
 def give_way(run: Run, master: Address) -> None:

@@ -79,6 +79,11 @@ def kinds(result: dict[str, Any]) -> list[str]:
     return [entry["kind"] for entry in result["timeline"]]
 
 
+def named(world: World) -> set[Address]:
+    """The masters that the Sentinels name, as far as these are awake."""
+    return {sentinel.named for sentinel in world.sentinels.values() if sentinel.awake}
+
+
 def masters(world: World) -> list[Address]:
     return [node.address for node in world.nodes.values() if node.alive and node.is_master]
 

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
 from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.faults import Fault, Killed, text
-from unit.runs import assert_never_split, assert_truthful, killed, masters, run
+from unit.runs import assert_never_split, assert_truthful, killed, masters, named, run
 from unit.world import World
 
 from lab.machine import HOST_TOO_SLOW
@@ -26,10 +26,6 @@ NEWS = f",{NAME},{R.host},{R.port},"
 PROMOTE = "REPLICAOF NO ONE"
 NEXT_HELLO_S = 2.2
 """A Sentinel tells the others what it knows every two seconds, so this is long enough for the next hello."""
-
-
-def named(world: World) -> set[Address]:
-    return {sentinel.named for sentinel in world.sentinels.values() if sentinel.awake}
 
 
 def assert_moved(world: World, result: dict[str, Any], by: str) -> None:

@@ -731,14 +731,31 @@ def test_a_failover_by_sentinel_in_the_middle_stops_ours_before_writes_stop(step
     assert not world.sent(TRIGGER)
 
 
-def test_a_failover_by_sentinel_that_begins_under_the_fence_lets_writes_go_on() -> None:
+def test_a_failover_by_sentinel_that_begins_under_the_fence_leaves_no_second_master() -> None:
+    """Sentinel would leave the old master writable for eleven seconds."""
     world = World(1, proxy=False)
     world.faults.append(Fault("run", PAUSE, OM, action=lambda: world.start_failover(world.sentinels[L1])))
-    result = run(world)
-    assert (result["outcome"], result["error"]) == ("aborted", "rival_failover")
+    result = run(world, target=S)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "promotion_in_doubt", False)
     assert str(L1) in result["msg"]
     assert not world.sent(TRIGGER)
-    assert world.nodes[OM].pause_until_s <= world.now_s
+    assert masters(world) in ([R], [S])
+    assert {node.settings["replica-priority"] for node in world.nodes.values()} == {"100"}
+
+
+def test_an_election_that_begins_under_the_fence_and_is_lost_lets_writes_go_on() -> None:
+    world = World(1, proxy=False, quorum=1)
+
+    def begin_an_election() -> None:
+        world.sentinels[L0].tilt = world.sentinels[L2].tilt = True
+        world.sentinels[L1].begin(forced=False)
+
+    world.faults.append(Fault("run", PAUSE, OM, action=begin_an_election))
+    result = run(world)
+    assert (result["outcome"], result["error"], masters(world)) == ("aborted", "rival_failover", [OM])
+    assert str(L1) in result["msg"]
+    assert not world.sent(TRIGGER)
+    assert world.writes_refused_s < 0.1
 
 
 def test_tilt_right_before_the_fence() -> None:

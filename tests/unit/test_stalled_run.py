@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.faults import Fault
-from unit.runs import kinds, masters, run, world_with_quick_copies
+from unit.runs import kinds, masters, named, run, world_with_quick_copies
 from unit.world import World
 
 DEMOTE = "REPLICAOF 10."
@@ -72,6 +72,22 @@ def test_clients_of_a_replaced_master_that_cannot_be_sent_away_are_told() -> Non
     )
     result = run(world)
     assert any(note.startswith(f"{OM}: send CONFIG REWRITE, CLIENT KILL") for note in result["notes"])
+
+
+def test_clients_of_a_replaced_master_stay_while_a_sentinel_would_lead_them_back() -> None:
+    world = World(1, proxy=False)
+    still_named = []
+
+    def note() -> None:
+        still_named.append(OM in named(world))
+
+    def fail_over() -> None:
+        world.start_failover(world.sentinels[L1])
+        world.faults += [Fault("run", message, OM, action=note) for message in (DEMOTE, "CLIENT KILL")]
+
+    world.faults.append(Fault("run", "CLIENT PAUSE 1250", OM, action=fail_over))
+    run(world)
+    assert still_named == [True, False]
 
 
 def test_a_roll_back_that_cannot_be_taken_back_is_told() -> None:

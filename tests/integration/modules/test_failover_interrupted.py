@@ -511,6 +511,13 @@ def fails_over_beside_an_operator(deployment: Deployment, step: str) -> None:
         # The run has moved nothing. The operator's failover has no fence, and may lose writes.
         assert (result["changed"], result["lossless"]) == (False, None), str(result)
         return
+    if step == "demote" and result["error"] == "promotion_in_doubt":
+        # The operator's failover came first. The run has not left the old master writable beside the new one.
+        assert result["lossless"] is False, str(result)
+        assert (
+            f"{old_master_of(result)} was a second master; this run made it follow {master.address}" in result["notes"]
+        )
+        return
     assert result["outcome"] in ("switched", "incomplete"), str(result)
     assert result["new_master"]["port"] == master.port or result["error"] == "moved_on", str(result)
     if result["lossless"]:
