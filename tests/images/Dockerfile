@@ -6,18 +6,16 @@ ARG SUITE=bookworm
 FROM debian:${SUITE}-slim
 
 ENV DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8
-RUN apt-get -q update \
-    && apt-get -q install -y --no-install-recommends iproute2 iptables procps python3 python3-redis \
-    && apt-get clean \
-    && rm -rf /var/lib/apt/lists/*
+# The lists of packages stay for the next step, and apt keeps what it has read from them. To read them again takes seconds each time.
+RUN echo 'Dir::Cache::pkgcache "pkgcache.bin";' >/etc/apt/apt.conf.d/zz-keep-cache \
+    && apt-get -q update \
+    && apt-get -q install -y --no-install-recommends iproute2 iptables procps python3 python3-redis
 
 # The packages of the suite that contain the server. It is empty if the server comes from the folder programs alone.
 ARG PACKAGES=""
 RUN if [ -n "$PACKAGES" ]; then \
         apt-get -q update \
-        && apt-get -q install -y --no-install-recommends $PACKAGES \
-        && apt-get clean \
-        && rm -rf /var/lib/apt/lists/*; \
+        && apt-get -q install -y --no-install-recommends $PACKAGES; \
     fi
 COPY programs/ /usr/local/bin/
 

@@ -30,6 +30,8 @@ MADE_FROM = "redis-ha-sentinel.made-from"
 _SOURCES = Path(__file__).resolve().parents[1] / "images"
 _PULL_TIMEOUT_S = 120
 _APT_SETTINGS = Path("/etc/apt/apt.conf.d")
+_AS_SLIM = ("force-unsafe-io", *(f"path-exclude=/usr/share/{name}/*" for name in ("doc", "info", "locale", "man")))
+"""The options with which dpkg runs in Debian's own slim images."""
 CERTIFICATES = Path("/etc/ssl/certs/ca-certificates.crt")
 
 
@@ -136,7 +138,8 @@ def _bootstrap(suite: str, archive: Path) -> None:
         if path.is_file():
             hooks.append(f'--customize-hook=mkdir -p "$1{path.parent}" && cp -n "{path}" "$1{path}"')
     settings = ('--aptopt=Acquire::Check-Valid-Until "false"', '--aptopt=Acquire::Retries "3"')
-    _run(["mmdebstrap", "--quiet", "--variant=minbase", *settings, *hooks, suite, str(archive), mirrors[0]])
+    slim = [f"--dpkgopt={option}" for option in _AS_SLIM]
+    _run(["mmdebstrap", "--quiet", "--variant=minbase", *settings, *slim, *hooks, suite, str(archive), mirrors[0]])
 
 
 def _docker(*words: str, check: bool = True, timeout_s: float | None = None) -> subprocess.CompletedProcess[str]:

@@ -292,12 +292,14 @@ def download_packages(suite: str, package: str, work: Path) -> list[Path]:
         'Acquire::Check-Valid-Until "false";\n'
     )
     env = {**os.environ, "APT_CONFIG": str(config), "LC_ALL": "C"}
+    # The settings of a container image often turn this cache off. Then each command reads all lists again.
+    apt = ["apt-get", "-q", "-o", "Dir::Cache::pkgcache=pkgcache.bin"]
     failures = []
     for mirror in debian_mirrors():
         (work / "sources.list").write_text(f"deb [signed-by={keyring}] {mirror} {suite} main\n")
         try:
-            _run(["apt-get", "-q", "update"], env)
-            _run(["apt-get", "-q", "-y", "--download-only", "install", package], env)
+            _run([*apt, "update"], env)
+            _run([*apt, "-y", "--download-only", "install", package], env)
             return sorted((work / "archives").glob("*.deb"))
         except LabError as error:
             failures.append(str(error))
