@@ -113,7 +113,8 @@ ensure_venv_module() {
 
 # Some tests need more than Python: Node.js for its Redis clients, a browser to look at the report, and Docker for hosts in containers.
 ensure_test_tools() {
-  local browser=() node=()
+  local browser=() node=() log=$cache/setup-tools.log
+  : >"$log"
   command -v npm >/dev/null || node+=(nodejs npm)
   command -v chromium-headless-shell chromium >/dev/null || browser+=(chromium-headless-shell fonts-dejavu-core fonts-liberation)
   # Playwright controls the browser with its own Node.js, which needs this library.
@@ -154,6 +155,28 @@ fingerprint() {
   { printf '%s\n' "$root" && cat -- "$@"; } | sha256sum | cut -d ' ' -f 1
 }
 
+is_up_to_date() {
+  [ "$(cat -- "$stamp" 2>/dev/null)" = "$wanted" ] && "$venv/bin/python" -c '' 2>/dev/null
+}
+
+ensure_venv() {
+  local python
+  if [ "$(cat -- "$venv/.made-at" 2>/dev/null)" != "$root" ] || ! usable_python "$venv/bin/python"; then
+    python=$(find_python)
+    ensure_venv_module "$python"
+    logged "$python" -m venv --clear "$venv"
+    printf '%s\n' "$root" >"$venv/.made-at"
+  fi
+}
+
+ensure_requirements() {
+  ! is_up_to_date || return 0
+  # Python compiles what is loaded when it is loaded first. pip would compile everything, and most of it is never used.
+  logged "$venv/bin/python" -m pip install --disable-pip-version-check --no-input --no-compile --progress-bar off \
+    -r "$root/requirements/$requirement_set.txt"
+  printf '%s\n' "$wanted" >"$stamp"
+}
+
 wanted=$(fingerprint "$root"/requirements/*.txt)
 stamp=$venv/.made-from-$requirement_set
 collection=$cache/collections/ansible_collections/redis_ha/sentinel
@@ -167,21 +190,18 @@ fi
 : >"$log"
 
 [ -e "$collection/galaxy.yml" ] || ln -sfn ../../../.. "$collection"
-[ "$requirement_set" != dev ] || ensure_test_tools
-if [ "$(cat -- "$stamp" 2>/dev/null)" = "$wanted" ] && "$venv/bin/python" -c '' 2>/dev/null; then
-  [ "$requirement_set" != dev ] || ensure_collections "$venv/bin/python"
+if ! is_up_to_date; then
+  echo "setup: installing requirements/$requirement_set.txt into .cache/venv"
+  ensure_venv
+fi
+if [ "$requirement_set" != dev ]; then
+  ensure_requirements
   exit 0
 fi
-
-echo "setup: installing requirements/$requirement_set.txt into .cache/venv"
-if [ "$(cat -- "$venv/.made-at" 2>/dev/null)" != "$root" ] || ! usable_python "$venv/bin/python"; then
-  python=$(find_python)
-  ensure_venv_module "$python"
-  logged "$python" -m venv --clear "$venv"
-  printf '%s\n' "$root" >"$venv/.made-at"
-fi
-# Python compiles what is loaded when it is loaded first. pip would compile everything, and most of it is never used.
-logged "$venv/bin/python" -m pip install --disable-pip-version-check --no-input --no-compile --progress-bar off \
-  -r "$root/requirements/$requirement_set.txt"
-printf '%s\n' "$wanted" >"$stamp"
-[ "$requirement_set" != dev ] || ensure_collections "$venv/bin/python"
+# apt and pip keep one core busy each, so they run side by side. Neither outlives this script, even if the other fails.
+ensure_test_tools &
+tools=$!
+trap wait EXIT
+ensure_requirements
+ensure_collections "$venv/bin/python"
+wait "$tools"
