@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import sys
 from pathlib import Path
@@ -86,6 +87,19 @@ def test_judges_compile_each_text_once_and_leave_nothing(tmp_path: Path, monkeyp
     (result,) = check.run_judges(["sanity"])
     assert result.passed
     assert not Path(told.read_text()).exists()
+
+
+def test_the_unit_tests_run_beside_a_suite_that_waits_and_their_failure_is_shown(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
+    """The two suites write and read a named pipe, so neither can end without the other."""
+    pipe = tmp_path / "pipe"
+    os.mkfifo(pipe)
+    monkeypatch.setitem(check.SUITES, "unit", ("sh", "-c", f"cat {pipe}; exit 1", "tests/unit"))
+    monkeypatch.setitem(check.SUITES, "contract", ("sh", "-c", f"echo one has failed >{pipe}", "tests/contract"))
+    results = check.run_all(["unit", "contract"], [])
+    assert [(result.name, result.passed) for result in results] == [("unit", False), ("contract", True)]
+    assert "---- unit ----\none has failed\n" in capfd.readouterr().out
 
 
 def test_every_script_of_bash_is_judged() -> None:

@@ -8,8 +8,8 @@
     check.py judges unit          all judges and one suite
     check.py unit -- -k plan -x   words after -- go to pytest, or to Molecule
 
-A judge prints its output only if it fails. A suite shows pytest's own output. All of them run, even after one has failed. The suites run one after
-the other. The judges begin after the unit tests.
+A judge prints its output only if it fails. A suite shows pytest's own output. All of them run, even after one has failed. The suites that wait for
+servers run one after the other. The unit tests and then the judges run beside them. The output of the unit tests then comes when they have ended.
 
 If this machine lacks something and cannot get it, a suite, some of its tests or a part of a judge is left out. The last lines say what was left
 out, and what would bring it. With CI=true, anything that is missing is a failure.
@@ -179,9 +179,11 @@ def command_of(name: str, more_words: Sequence[str]) -> Command:
     return (*(word for word in SUITES[name] if word != folder), "--numprocesses=2", *more_words)
 
 
-def run_suite(name: str, more_words: list[str]) -> Result:
-    """Run one suite in full view, or leave it out if this machine lacks what the suite needs."""
-    print(f"---- {name} ----", flush=True)
+def run_suite(name: str, more_words: list[str], *, kept: bool = False) -> Result:
+    """Run one suite, or leave it out if this machine lacks what the suite needs. It runs in full view, unless its output is `kept` until its end."""
+    heading = f"---- {name} ----"
+    if not kept:
+        print(heading, flush=True)
     missing = NEEDS[name]() if name in NEEDS else ""
     if missing:
         told = f"all of it: {missing}; {elsewhere(name)}"
@@ -191,8 +193,10 @@ def run_suite(name: str, more_words: list[str]) -> Result:
     started = time.monotonic()
     with tempfile.NamedTemporaryFile("r", prefix="left-out-") as lines:
         environment = {**os.environ, LEFT_OUT_FILE: lines.name}
-        code, _shown = run_command(command_of(name, more_words), environment, kept=False)
+        code, output = run_command(command_of(name, more_words), environment, kept=kept)
         left_out = Counter(lines.read().splitlines())
+    if kept:
+        print(f"\n{heading}\n{output.rstrip()}\n---- end of {name} ----", flush=True)
     told_of = tuple(
         f"{number} test{'s' * (number > 1)}: {text}; {elsewhere(name)}" for text, number in left_out.items()
     )
@@ -200,15 +204,19 @@ def run_suite(name: str, more_words: list[str]) -> Result:
 
 
 def run_all(wanted: Sequence[str], more_words: list[str]) -> list[Result]:
-    """Run one suite after the other. The judges run beside the suites that wait for servers, and use the processor meanwhile."""
+    """Run the suites that wait for servers one after the other. All else runs beside them, and uses the processor meanwhile."""
     suites = [name for name in SUITES if name in wanted]
-    ran = [run_suite(name, more_words) for name in suites if name in WITHOUT_SERVERS]
     waiting = [name for name in suites if name not in WITHOUT_SERVERS]
+
+    def run_the_rest() -> list[Result]:
+        ran = [run_suite(name, more_words, kept=bool(waiting)) for name in suites if name not in waiting]
+        # One at a time, the judges last until the scenarios, and so fill every pause of the suites.
+        return run_judges([name for name in JUDGES if name in wanted], 1 if waiting else None) + ran
+
     with ThreadPoolExecutor(max_workers=1) as pool:
-        # One at a time, the judges last until the end of the integration tests, where those wait most.
-        judged = pool.submit(run_judges, [name for name in JUDGES if name in wanted], 1 if waiting else None)
-        ran += [run_suite(name, more_words) for name in waiting]
-        return judged.result() + ran
+        rest = pool.submit(run_the_rest)
+        waited = [run_suite(name, more_words) for name in waiting]
+        return rest.result() + waited
 
 
 def main(words: list[str]) -> int:
