@@ -36,7 +36,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._fence import Fence, LapsedError, fence_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._identity import has_copied
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import MIN_REPLICAS_FENCE, Plan
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replaced import give_way
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._replaced import give_way, give_way_to_rival
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address, Position, Replication
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._roll_back import roll_back, writes_lost
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait, each
@@ -92,7 +92,7 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
     Raises:
         AbortedError: Nothing was moved; the old master is the master.
         UnknownOutcomeError: It is not known whether the old master is still a master, or Sentinel has replaced it.
-        IncompleteError: The old master is the master again, and may have lost writes.
+        IncompleteError: The old master is the master again, and may have lost writes. Or somebody else has moved the master.
     """
     fence = fence_of(run.fleet.node(plan.old_master), plan, run.clock)
     began_s = run.clock.now_s()
@@ -258,14 +258,13 @@ def _look_for_rivals(run: Run, plan: Plan, fence: Fence) -> Look:
     """See that no Sentinel has begun a failover, which would collide with this one. A Sentinel that has fallen silent may have.
 
     Raises:
-        AbortedError: A Sentinel had begun one and gave it up, or too few answer. Writes go on.
-        UnknownOutcomeError: A Sentinel has made one, or has not ended it. A master that it has replaced is demoted.
+        AbortedError: A Sentinel has begun one and promoted no replica, or too few answer. Writes go on.
+        IncompleteError: A Sentinel has made one.
     """
     seen = look(run)
     if found := rivals(run, seen, plan.old_master):
         _lift(run, fence)
-        give_way(run, plan.old_master)
-        raise failure("rival_failover", f"right before the demotion, {sentinels_in_words(found)}")
+        raise give_way_to_rival(run, plan.old_master, f"right before the demotion, {sentinels_in_words(found)}")
     if len(seen.said) < sentinels_wanted(run.snapshot, run.request.min_sentinels):
         _lift(run, fence)
         raise sentinels_missing(seen)

@@ -170,6 +170,9 @@ ERRORS: dict[str, Kind] = {
     "rival_failover": Kind(
         AbortedError, "Nothing was moved by this run. Look with topology_info where that failover led, and run again."
     ),
+    "rival_won": Kind(
+        IncompleteError, "Find out who began that failover. Run again if the master is not where it should be."
+    ),
     "trigger_refused": Kind(
         AbortedError,
         "Nothing was moved. Look at the Sentinels with topology_info. A Sentinel that had begun a failover begins none by itself for twice"

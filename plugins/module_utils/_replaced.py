@@ -19,7 +19,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     sentinels_in_words,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._disconnect import close_connections
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import LinkError, ReplyError, failure
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
+    FailoverError,
+    LinkError,
+    ReplyError,
+    failure,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait
 
@@ -102,3 +107,23 @@ def give_way(run: Run, master: Address) -> None:
         )
         demote_if_replaced(run, master, seen)
         raise failure("promotion_in_doubt", run.record.loss)
+
+
+def give_way_to_rival(run: Run, master: Address, begun: str) -> FailoverError:
+    """Wait for a failover that somebody else has begun, and demote the master if that replaces it. Return the error with which the run ends.
+
+    Args:
+        run: The run.
+        master: The master that this run was about to demote. It takes writes.
+        begun: Who has begun the failover, in words.
+    """
+    seen = decided_look(run, master)
+    other = successor(run, master, seen)
+    if other is None:
+        return failure("rival_failover", begun)
+    demote_if_replaced(run, master, seen)
+    run.record.new_master = other
+    run.record.loss = f"another failover has replaced {master} without a fence: the last writes to it may be lost"
+    return failure(
+        "rival_won", f"{begun}; that failover has promoted {other}, and the last writes to {master} may be lost"
+    )

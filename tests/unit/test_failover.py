@@ -736,10 +736,11 @@ def test_a_failover_by_sentinel_that_begins_under_the_fence_leaves_no_second_mas
     world = World(1, proxy=False)
     world.faults.append(Fault("run", PAUSE, OM, action=lambda: world.start_failover(world.sentinels[L1])))
     result = run(world, target=S)
-    assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "promotion_in_doubt", False)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "rival_won", False)
     assert str(L1) in result["msg"]
     assert not world.sent(TRIGGER)
     assert masters(world) in ([R], [S])
+    assert_truthful(world, result)
     assert {node.settings["replica-priority"] for node in world.nodes.values()} == {"100"}
 
 

@@ -144,7 +144,7 @@ def test_a_master_that_was_replaced_under_its_fence_is_demoted() -> None:
             application.ping()
             result = run_with({"demote": freeze}, options(running))
             assert "application" not in master.command("CLIENT", "LIST"), str(result)
-        assert (result["error"], result["lossless"]) == ("promotion_in_doubt", False), str(result)
+        assert (result["error"], result["lossless"]) == ("rival_won", False), str(result)
         assert master.command("ROLE")[0] == "slave"
         assert "\nreplicaof " in master.config_path.read_text()
 

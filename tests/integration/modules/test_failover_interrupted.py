@@ -511,7 +511,7 @@ def fails_over_beside_an_operator(deployment: Deployment, step: str) -> None:
         # The run has moved nothing. The operator's failover has no fence, and may lose writes.
         assert (result["changed"], result["lossless"]) == (False, None), str(result)
         return
-    if step == "demote" and result["error"] == "promotion_in_doubt":
+    if result["error"] == "rival_won":
         # The operator's failover came first. The run has not left the old master writable beside the new one.
         assert result["lossless"] is False, str(result)
         assert (
