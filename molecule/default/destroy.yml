@@ -26,3 +26,6 @@
       community.docker.docker_network:
         name: "{{ network }}"
         state: absent
+      register: removed
+      # Docker may count wrongly (see sweep_run in tests/lab/leftovers.py). What is really left is reported after the run.
+      failed_when: removed is failed and 'has active endpoints' not in removed.msg

@@ -15,3 +15,6 @@
       delegate_to: localhost
       vars:
         ansible_connection: local
+      register: removed
+      # The reason is in molecule/default/destroy.yml.
+      failed_when: removed is failed and 'has active endpoints' not in removed.msg

@@ -141,6 +141,9 @@ def _daemon(folder: Path, inside: Sequence[str], lock: int) -> Iterator[str]:
         *("--bridge", "none"),
         *("--iptables=false", "--ip-masq=false", "--ip-forward=false"),
     ]
+    # The networks of the last engine have ended with its namespace. Its records of them may be wrong: see `lab.leftovers.sweep_run`.
+    with contextlib.suppress(FileNotFoundError):
+        shutil.rmtree(CACHE / "docker" / "network")
     log = CACHE / "docker.log"
     with log.open("wb") as output:
         engine = subprocess.Popen(

@@ -56,14 +56,15 @@ def docker(docker_host: str, *words: str) -> str:
     return done.stdout
 
 
-def sweep_run(docker_host: str, run: str) -> Swept:
-    """End all processes of a run, and remove its containers, networks and volumes."""
+def sweep_run(docker_host: str, run: str, *, isolated: bool = False) -> Swept:
+    """End all processes of a run, and remove its containers, networks and volumes.
+
+    Docker may count the containers of a network wrongly, and then never removes that network (moby/moby#42119, seen with 20.10). The networks of
+    an `isolated` engine end with its namespace, so they are left to that.
+    """
     labelled = ("--filter", f"label={RUN_LABEL}={run}")
-    return _sweep(
-        docker_host,
-        f"LAB_RUN={run}\0",
-        dict.fromkeys(("container", "network", "volume"), labelled),
-    )
+    kinds = ("container", "volume") if isolated else ("container", "network", "volume")
+    return _sweep(docker_host, f"LAB_RUN={run}\0", dict.fromkeys(kinds, labelled))
 
 
 def sweep_engine(docker_host: str, environment: str) -> Swept:

@@ -188,7 +188,7 @@ def _beside(words: Sequence[str], run: Run, docker_host: str, inside: Sequence[s
             code = _watch([*_together(inside), *molecule], environment, run)
             ended = True
         finally:
-            run.swept(sweep_run(docker_host, run.name), expected=not ended)
+            run.swept(sweep_run(docker_host, run.name, isolated=bool(inside)), expected=not ended)
         results = sorted(Path(environment["LAB_RESULTS"]).glob("*.json"))
         run.figures = [json.loads(path.read_text()) for path in results]
     return code
