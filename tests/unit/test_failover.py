@@ -739,6 +739,7 @@ def test_a_failover_by_sentinel_that_begins_under_the_fence_leaves_no_second_mas
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "rival_won", False)
     assert str(L1) in result["msg"]
     assert not world.sent(TRIGGER)
+    assert world.nodes[OM].pause_until_s <= world.now_s
     assert masters(world) in ([R], [S])
     assert_truthful(world, result)
     assert {node.settings["replica-priority"] for node in world.nodes.values()} == {"100"}
@@ -756,6 +757,7 @@ def test_an_election_that_begins_under_the_fence_and_is_lost_lets_writes_go_on()
     assert (result["outcome"], result["error"], masters(world)) == ("aborted", "rival_failover", [OM])
     assert str(L1) in result["msg"]
     assert not world.sent(TRIGGER)
+    assert world.nodes[OM].pause_until_s <= world.now_s
     assert world.writes_refused_s < 0.1
 
 

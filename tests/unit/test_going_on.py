@@ -21,23 +21,16 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import
 from unit.builders import L0, L1, NAME, OM, S2, R, S
 from unit.fake_connection import FakeClock, FakeFleet
 from unit.faults import Fault, text
-from unit.runs import (
-    LONG_ENOUGH_S,
-    assert_never_split,
-    assert_truthful,
-    attempt,
-    killed,
-    late,
-    masters,
-    named,
-    prefer,
-    run,
-)
+from unit.runs import LONG_ENOUGH_S, assert_never_split, assert_truthful, attempt, killed, late, masters, prefer, run
 from unit.world import World
 
 TRIGGER = f"SENTINEL FAILOVER {NAME}"
 DEMOTE = "REPLICAOF 10."
 PROMOTE = "REPLICAOF NO ONE"
+
+
+def named(world: World) -> set[Address | None]:
+    return {sentinel.named for sentinel in world.sentinels.values()}
 
 
 def wait_until(world: World, come: Callable[[], bool]) -> None:

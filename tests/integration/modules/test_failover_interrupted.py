@@ -517,7 +517,6 @@ def fails_over_beside_an_operator(deployment: Deployment, step: str) -> None:
         assert (
             f"{old_master_of(result)} was a second master; this run made it follow {master.address}" in result["notes"]
         )
-        return
     assert result["outcome"] in ("switched", "incomplete"), str(result)
     assert result["new_master"]["port"] == master.port or result["error"] == "moved_on", str(result)
     if result["lossless"]:
