@@ -64,18 +64,30 @@ CRASH: dict[str, Any] = {
 }
 """The result of a run in which the module ended without a result."""
 
+ELSEWHERE: dict[str, Any] = {
+    "outcome": "incomplete",
+    "error": "master_elsewhere",
+    "remedy": "Run again without expected_master: the run moves the master from where it is now.",
+}
+"""What changes in a result if the master is not where the caller wants it."""
+
+STAYS = frozenset({"nothing", "repair"})
+"""The actions of a plan in which the master stays where it is."""
+
 
 @dataclass(frozen=True)
 class Seen:
     """The results that a run of the role has so far. What has not run yet is empty.
 
     Attributes:
+        request: ``target``, ``avoid`` and ``expected_master`` as the caller gave them.
         confirm: Whether the role asks a person before the move.
         confirmed: Whether a person has typed yes.
         checked_after: Whether the checks afterwards were begun.
         plan: What the module returned in check mode, before the move.
         move: What the module returned.
         again: What the module returned in its second run. There is one if it is not known how the first one ended.
+        place: What the module returned in check mode after its second run, when it was asked for ``target`` and ``avoid`` again.
         finish: What the module returned when it was called to put back what was left.
         before: What health_check returned before the move.
         after: What health_check returned after the move.
@@ -84,12 +96,14 @@ class Seen:
         own_tasks: Whether that task is one of the operator's own tasks after the move.
     """
 
+    request: Result = field(default_factory=dict)
     confirm: bool = False
     confirmed: bool = False
     checked_after: bool = False
     plan: Result = field(default_factory=dict)
     move: Result = field(default_factory=dict)
     again: Result = field(default_factory=dict)
+    place: Result = field(default_factory=dict)
     finish: Result = field(default_factory=dict)
     before: Result = field(default_factory=dict)
     after: Result = field(default_factory=dict)
@@ -164,12 +178,25 @@ def second_request(request: Mapping[str, Any], before: Result, now: Result) -> d
         before: What health_check saw before the move.
         now: What health_check sees now.
     """
-    was = _named(before) or str(request.get("expected_master") or "")
-    named = _named(now)
-    if was and named and named != was:
-        # The master was moved already. If the module is asked for the current master, it moves nothing and puts back what is left.
-        return {"target": named, "expected_master": named, "avoid": []}
-    return {**request, "expected_master": was or named}
+    if moved_to := _moved_to(request, before, now):
+        # If the module is asked for the current master, it moves nothing and puts back what is left.
+        return {"target": moved_to, "expected_master": moved_to, "avoid": []}
+    return {**request, "expected_master": _was(request, before) or _named(now)}
+
+
+def is_place_in_doubt(request: Mapping[str, Any], before: Result, now: Result) -> bool:
+    """Whether the caller has said where the master should be, and the second run is not told. The arguments are those of ``second_request``."""
+    return bool((request.get("target") or request.get("avoid")) and _moved_to(request, before, now))
+
+
+def _was(request: Mapping[str, Any], before: Result) -> str:
+    return _named(before) or str(request.get("expected_master") or "")
+
+
+def _moved_to(request: Mapping[str, Any], before: Result, now: Result) -> str:
+    """The address of the master if it was moved before the second run; otherwise empty."""
+    was, named = _was(request, before), _named(now)
+    return named if was and named != was else ""
 
 
 def is_to_put_back(result: Result, settled: bool) -> bool:
@@ -202,6 +229,8 @@ def moved(seen: Seen) -> dict[str, Any]:
     if not is_interrupted(seen.move) or not seen.again:
         return dict(seen.move)
     result = _after_second_run(seen)
+    if seen.place and (result.get("outcome") in DONE or is_late(result)):
+        result.update(_misplaced(seen, result))
     if seen.move.get("lossless") is False:
         # The second run sees only what is left. It cannot take back what the first one has seen.
         result.update(lossless=False, lossless_reason=seen.move["lossless_reason"])
@@ -238,6 +267,21 @@ def _after_second_run(seen: Seen) -> dict[str, Any]:
             lossless_reason="the run that moved the master ended without a result, and left no proof; the check afterwards compares with what was seen before",
         )
     return again
+
+
+def _misplaced(seen: Seen, result: Result) -> dict[str, Any]:
+    """What changes in the result of the second run, unless the module has seen the master where the caller wants it."""
+    action = (seen.place.get("plan") or {}).get("action")
+    if action in STAYS:
+        return {}
+    hosts = ", ".join(listed(seen.request.get("avoid")))
+    asked = " and ".join(filter(None, (seen.request.get("target"), hosts and f"to leave {hosts}")))
+    said = [f"the run was interrupted; the master is {address(result.get('new_master'))}, but the request was {asked}"]
+    if seen.place.get("outcome") not in DONE:
+        said.append(f"a check of that request has failed: {seen.place.get('msg') or NOT_KNOWN_WHY}")
+    if is_late(result):
+        said.append(str(result.get("msg")))
+    return {**ELSEWHERE, "msg": "; ".join(said)}
 
 
 def conclude(seen: Seen, failed: bool) -> Conclusion:
@@ -459,12 +503,14 @@ def read(seen: Mapping[str, Any]) -> Seen:
 
     first, move = result("first"), result("move")
     return Seen(
+        request=result("request"),
         confirm=bool(seen.get("confirm")),
         confirmed=str(result("answer").get("user_input", "")).strip().lower() == "yes",
         checked_after=bool(result("wait") or result("postcheck")),
         plan=result("plan"),
         move=first or move,
         again=move if first else {},
+        place=result("place"),
         finish=result("finish"),
         before=result("precheck") or result("look"),
         after=result("postcheck") or result("look_after"),
@@ -488,7 +534,8 @@ def course(seen: Mapping[str, Any]) -> dict[str, Any]:
         "after": after,
         "confirmed": facts.confirmed,
         "plan_refused": "" if facts.plan.get("outcome") in DONE else _message_of(facts.plan, facts),
-        "second_request": second_request(seen.get("request") or {}, facts.before, result_of(seen, "look_now")),
+        "second_request": second_request(facts.request, facts.before, result_of(seen, "look_now")),
+        "place_in_doubt": is_place_in_doubt(facts.request, facts.before, result_of(seen, "look_now")),
         "put_back": is_to_put_back(now, bool((seen.get("wait") or {}).get("settled"))),
         "baseline": (facts.before.get("snapshot") or {}) if switched else {},
         "excused": excused(now),

@@ -8,6 +8,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils import _plan
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import ERRORS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._course import NOTHING, closing_lines, course, summary
 
 OLD, NEW = {"host": "192.0.2.21", "port": 6379}, {"host": "192.0.2.22", "port": 6379}
@@ -144,6 +146,61 @@ def test_the_second_run_never_moves_the_master_a_second_time(
 ) -> None:
     found = run(move=KILLED, request=request_, look_now={"snapshot": {"master": now}})
     assert found["second_request"] == expected
+
+
+@pytest.mark.parametrize(
+    ("request_", "now", "expected"),
+    [
+        ({"target": "a:1"}, NEW_TEXT, True),
+        ({"avoid": ["a"]}, NEW_TEXT, True),
+        ({"target": "", "avoid": [], "expected_master": OLD_TEXT}, NEW_TEXT, False),
+        ({"target": "a:1"}, OLD_TEXT, False),
+        ({"target": "a:1"}, "", False),
+    ],
+    ids=["target", "avoid", "anywhere", "not moved", "no Sentinel answers"],
+)
+def test_the_place_of_the_master_is_checked_if_the_second_run_was_not_told_of_it(
+    request_: dict[str, Any], now: str, expected: bool
+) -> None:
+    assert run(move=KILLED, request=request_, look_now={"snapshot": {"master": now}})["place_in_doubt"] is expected
+
+
+UNCHANGED = {**SWITCHED, "changed": False, "outcome": "unchanged", "old_master": NEW}
+WOULD_MOVE = {**PLANNED, "plan": {"action": "move"}}
+
+
+@pytest.mark.parametrize(
+    ("request_", "second", "place", "told"),
+    [
+        ({"target": "a:1"}, UNCHANGED, WOULD_MOVE, "a:1"),
+        ({"avoid": "a, b"}, UNCHANGED, WOULD_MOVE, "to leave a, b"),
+        ({"target": "a:1", "avoid": ["b"]}, SWITCHED, WOULD_MOVE, "a:1 and to leave b"),
+        ({"target": "a:1"}, LATE, WOULD_MOVE, "a:1; left to do: 192.0.2.23:6379"),
+        ({"target": "a:1"}, UNCHANGED, REFUSED, "a:1; a check of that request has failed: it lags"),
+        ({"target": "a:1"}, UNCHANGED, LOST, f"a:1; a check of that request has failed: {LOST['msg']}"),
+    ],
+    ids=["target", "avoid", "both", "late replicas", "refused", "host lost"],
+)
+def test_after_an_interruption_a_master_in_another_place_is_no_success(
+    request_: dict[str, Any], second: dict[str, Any], place: dict[str, Any], told: str
+) -> None:
+    found = run(first=KILLED, move=second, place=place, request=request_)
+    result = found["result"]
+    assert (result["outcome"], result["error"], result["failed"]) == ("incomplete", "master_elsewhere", True)
+    assert result["msg"] == f"the run was interrupted; the master is {NEW_TEXT}, but the request was {told}"
+    assert result["remedy"] == ERRORS["master_elsewhere"].remedy
+    assert (result["changed"], found["after"]) == (True, ["see"])
+
+
+@pytest.mark.parametrize("action", [_plan.NOTHING, _plan.REPAIR])
+def test_after_an_interruption_a_master_in_its_place_is_a_success(action: str) -> None:
+    found = run(first=KILLED, move=UNCHANGED, place={**PLANNED, "plan": {"action": action}}, request={"target": "a:1"})
+    assert (found["result"]["outcome"], found["result"]["failed"]) == ("switched", False)
+
+
+def test_the_place_of_the_master_does_not_hide_a_worse_end_of_the_second_run() -> None:
+    found = run(first=KILLED, move=UNKNOWN, place=WOULD_MOVE, request={"target": "a:1"})["result"]
+    assert (found["outcome"], found["error"]) == ("unknown", "outcome_unknown")
 
 
 MASK = "********:6379"

@@ -33,6 +33,28 @@
   vars:
     __failover_ask: "{{ __failover_course.second_request }}"
 
+# The second run was asked for the current master, so that it moves nothing. Only the module knows all names of a server and of a host.
+- name: See whether the master is where it should be
+  redis_ha.sentinel.failover:
+    master_name: "{{ failover_master_name }}"
+    target: "{{ failover_target | default(omit, true) }}"
+    avoid: "{{ failover_avoid | default(omit, true) }}"
+    min_sentinels: "{{ failover_min_sentinels | int | default(omit, true) }}"
+    strategy: "{{ failover_strategy }}"
+    accept_loss: "{{ failover_accept_loss | bool }}"
+    timeout: "{{ failover_timeout | float }}"
+  check_mode: true
+  delegate_to: "{{ failover_delegate_to }}"
+  become: false
+  vars:
+    ansible_python_interpreter: "{{ failover_python_interpreter }}"
+  register: __failover_place
+  when: __failover_course.place_in_doubt
+  changed_when: false
+  failed_when: false # The result of the role says what is wrong.
+  ignore_errors: true
+  ignore_unreachable: true
+
 - name: Check the result of the second run
   ansible.builtin.include_tasks: "{{ __failover_next }}.yml"
   loop: "{{ __failover_course.after }}"

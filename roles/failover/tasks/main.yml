@@ -22,6 +22,7 @@
     __failover_move: {}
     __failover_first: {}
     __failover_look_now: {}
+    __failover_place: {}
     __failover_finish: {}
     __failover_look_after: {}
     __failover_unwritten: ""

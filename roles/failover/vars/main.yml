@@ -51,6 +51,7 @@ __failover_seen:
   first: "{{ __failover_first }}"
   move: "{{ __failover_move }}"
   look_now: "{{ __failover_look_now }}"
+  place: "{{ __failover_place }}"
   finish: "{{ __failover_finish }}"
   wait: "{{ postcheck_wait }}"
   postcheck: "{{ postcheck_result }}"

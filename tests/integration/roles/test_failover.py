@@ -162,8 +162,10 @@ def test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_m
     moment: str, outcome: str, deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     old = deployment.master()
+    # The target has another name than the Sentinels know, so only the module can tell that the master is there.
+    given = answers(deployment, target=f"localhost:{deployment.replicas()[0].port}")
     with patient_sentinels(deployment):
-        run = workspace.run("failover.yml", answers(deployment), environment=killing(tmp_path, moment))
+        run = workspace.run("failover.yml", given, environment=killing(tmp_path, moment))
     assert run.succeeded, run.stdout
     assert not (tmp_path / "once").exists(), "nothing was killed"
     assert len(run.results("Carry out")) == 2
@@ -179,6 +181,30 @@ def test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_m
     assert (found["old_master"], found["new_master"]) == (old.address, new.address)
     assert any("the result of the second run" in line for line in run.result("Say what came of it")["msg"])
     assert "the result of the second run" in report_of(run)
+    deployment.wait_ready(60)
+
+
+def test_a_master_that_is_at_another_node_after_an_interruption_is_no_success(
+    deployment: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    target, elsewhere = deployment.replicas()
+    given = answers(
+        deployment,
+        target=target.address,
+        elsewhere=elsewhere.address,
+        failover_before_tasks=str(PROJECT / "moving.yml"),
+    )
+    environment = killing(tmp_path, "$8 SENTINEL")
+    # The own tasks make this file again, after they have moved the master.
+    (tmp_path / "once").unlink()
+    run = workspace.run("failover.yml", given, environment=environment)
+    assert len(run.results("Carry out")) == 2, run.stdout
+    assert deployment.master() is elsewhere
+    found = summary(run)
+    assert (found["outcome"], found["error"]) == ("incomplete", "master_elsewhere")
+    assert found["new_master"] == elsewhere.address
+    assert f"the master is {elsewhere.address}, but the request was {target.address}" in run.message
+    assert "master_elsewhere" in report_of(run)
     deployment.wait_ready(60)
 
 
