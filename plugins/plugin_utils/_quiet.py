@@ -36,5 +36,6 @@ HOW_IT_ENDED = ("failed", "unreachable", "skipped", "diff")
 
 
 def kept(value: Mapping[str, Any]) -> dict[str, Any]:
-    """The result of another task without the keys that say how it ended, and without its diff."""
-    return {key: part for key, part in value.items() if key not in HOW_IT_ENDED}
+    """The result of another task without its diff, as that of a task that has ended well."""
+    # Without ``failed``, Ansible takes an ``rc`` other than 0 for a failure. The result of a killed module has one.
+    return {**{key: part for key, part in value.items() if key not in HOW_IT_ENDED}, "failed": False}

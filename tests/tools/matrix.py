@@ -52,6 +52,8 @@ TEST_TOOLS = (
 CORE = (
     "tests/integration/modules/test_topology_info.py",
     "tests/integration/modules/test_failover.py",
+    # The versions of ansible-core differ in what they make of the result of a killed module.
+    "tests/integration/roles/test_failover.py::test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_move_it_again",
     "tests/integration/inventory",
     "tests/integration/lookup",
 )

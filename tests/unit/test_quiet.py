@@ -34,4 +34,8 @@ def test_lines_for_people_are_not_among_what_a_program_reads(
 
 def test_what_became_of_another_task_is_not_said_of_the_one_that_keeps_it() -> None:
     lost = {"unreachable": True, "failed": True, "skipped": False, "msg": "no route", "changed": False}
-    assert kept(lost) == {"msg": "no route", "changed": False}
+    assert kept(lost) == {"msg": "no route", "changed": False, "failed": False}
+
+
+def test_the_exit_code_of_a_killed_module_does_not_fail_the_task_that_keeps_it() -> None:
+    assert kept({"rc": 137}) == {"rc": 137, "failed": False}
