@@ -12,6 +12,7 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
+from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._names import (
@@ -61,6 +62,11 @@ def load_filters() -> None:
 
 # This line runs when Ansible loads the plugin, before it starts the process of the task. Every role begins with this plugin.
 load_filters()
+
+
+def _read(path: str) -> Any:
+    """The content of a YAML file of this collection. Ansible's own loader takes several times as long, because it notes where each value stands."""
+    return yaml_load((COLLECTION / path).read_bytes())
 
 
 class ActionModule(ActionBase):
@@ -133,10 +139,9 @@ class ActionModule(ActionBase):
 
     def _options(self) -> dict[str, dict[str, Any]]:
         """The variables of all roles, as their argument specifications have them."""
-        # ``unsafe`` returns the loaded data without a copy. Nothing here changes it.
         found: dict[str, dict[str, Any]] = {}
         for role in ROLES:
-            specs = self._loader.load_from_file(str(COLLECTION / f"roles/{role}/meta/argument_specs.yml"), unsafe=True)
+            specs = _read(f"roles/{role}/meta/argument_specs.yml")
             found.update(specs["argument_specs"]["main"]["options"])
         return found
 
@@ -144,6 +149,6 @@ class ActionModule(ActionBase):
         """The short names by which the playbooks take options."""
         names: set[str] = set()
         for file in PLAYBOOK_VARIABLES:
-            variables = self._loader.load_from_file(str(COLLECTION / f"playbooks/vars/{file}.yml"), unsafe=True)
+            variables = _read(f"playbooks/vars/{file}.yml")
             names |= {match[1] for match in map(SHORT.match, map(str, variables.values())) if match}
         return frozenset(names)
