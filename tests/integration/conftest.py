@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 
-from lab import compiled
-from lab.modules import quick_starts
+from lab import compiled, recorder
+from lab.modules import quick_python_of_lab, quick_starts
 from lab.playbooks import Workspace
 
 HERE = "tests/integration/"
@@ -58,7 +58,8 @@ def runs_begin_quickly(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Non
         # All processes of this run share the folder above their own.
         folder = folder.parent
     (folder / "compiled").mkdir(exist_ok=True)
-    with quick_starts(), compiled.once(folder / "compiled"):
+    with quick_starts(), compiled.once(folder / "compiled"), pytest.MonkeyPatch.context() as patch:
+        patch.setattr(recorder, "PYTHON", quick_python_of_lab())
         yield
 
 

@@ -7,8 +7,8 @@
     python -m lab.load end FOLDER MASTER NAME
                                             ends the writing, reads every acknowledged write back from the node MASTER (host:port), and prints what
                                             became of them. Also stores that under NAME in the folder LAB_RESULTS, for the closing lines of a run
-    python -m lab.load run FOLDER           is started by `begin`: writes until `FOLDER/stop` has the address of a node, or until `max_s` have passed
-    python -m lab.load serve                does the same for each line of standard input, `{"folder": ..., "options": ...}`, until that ends
+    python -m lab.load serve                for each line of standard input, `{"folder": ..., "options": ...}`: writes until `FOLDER/stop` has the
+                                            address of a node, or until `max_s` have passed
 
 What became of the writes is one line of JSON. Its `times_slower` is the factor by which things may have taken longer than on an idle machine.
 The file `FOLDER/writing` exists as soon as writes are acknowledged.
@@ -22,13 +22,13 @@ import json
 import os
 import shutil
 import signal
-import subprocess
 import sys
 import tempfile
 import time
+import traceback
 from collections.abc import Mapping
 from pathlib import Path
-from typing import Any
+from typing import Any, NoReturn
 
 from lab.errors import LabError
 from lab.machine import times_slower
@@ -78,26 +78,32 @@ def begin(options: str) -> str:
         LabError: The process ended before a write was acknowledged.
     """
     folder = Path(tempfile.mkdtemp(prefix=_PREFIX))
-    with (folder / "recording").open("w") as recording, (folder / "errors").open("w") as errors:
-        process = subprocess.Popen(
-            [sys.executable, "-m", "lab.load", "run", str(folder)],
-            stdin=subprocess.PIPE,
-            stdout=recording,
-            stderr=errors,
-            text=True,
-            start_new_session=True,
-        )
-    (folder / "pid").write_text(str(process.pid))
-    assert process.stdin is not None
-    # If the process has ended already, its errors say why.
-    with contextlib.suppress(BrokenPipeError):
-        process.stdin.write(options)
-        process.stdin.close()
+    (folder / "recording").touch()
+    # A fork has loaded redis-py already.
+    pid = os.fork()
+    if not pid:
+        _record(folder, options)
+    (folder / "pid").write_text(str(pid))
     while not (folder / "writing").exists():
-        if process.poll() is not None:
+        if not _is_running(pid):
             raise LabError(_given_up(folder))
         time.sleep(_POLL_S)
     return str(folder)
+
+
+def _record(folder: Path, options: str) -> NoReturn:
+    """In the fork: write, and leave the recording or the errors in the folder. Whoever reads the output of `begin` must not wait for this process."""
+    try:
+        os.setsid()
+        os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+        os.dup2(os.open(folder / "errors", os.O_WRONLY | os.O_CREAT), 1)
+        os.dup2(1, 2)
+        (folder / "recording").write_text(run(folder, json.loads(options)))
+    except Exception:
+        traceback.print_exc()
+        raise
+    finally:
+        os._exit(0)
 
 
 def end(folder: Path, master: str, name: str) -> str:
@@ -140,19 +146,17 @@ def _given_up(folder: Path) -> str:
 
 
 def main(words: list[str]) -> int:
-    """Run one of the four commands. Return 1 if there is no recording."""
+    """Run one of the three commands. Return 1 if there is no recording."""
     os.umask(0o077)
     try:
         if words[0] == "begin":
             print(begin(sys.stdin.read()))
         elif words[0] == "end":
             print(end(Path(words[1]), *words[2:]))
-        elif words[0] == "serve":
+        else:
             for line in sys.stdin:
                 request = json.loads(line)
                 print(run(Path(request["folder"]), request["options"]), flush=True)
-        else:
-            print(run(Path(words[1]), json.load(sys.stdin)))
     except LabError as error:
         print(f"lab.load: {error}", file=sys.stderr)
         return 1

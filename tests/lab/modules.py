@@ -141,6 +141,11 @@ def quick_python() -> str:
     return PYTHON if _quick is None else str(_quick.python)
 
 
+def quick_python_of_lab() -> str:
+    """Return the program that runs a file of the lab. In a run of the matrix the forks have another redis-py than the lab needs."""
+    return quick_python() if sys.executable == PYTHON else sys.executable
+
+
 def run_module(name: str, *, timeout_s: float = 120.0, **arguments: Any) -> dict[str, Any]:
     """Run a module to its end, and return its result, whether it failed or not.
 

@@ -3,7 +3,7 @@
 
 """The process in which the recorder's redis-py writers run. ``recorder.py`` starts it; it is never started by hand.
 
-It reads its configuration from standard input, as one line of JSON, and prints when it began. It writes until the recorder
+It reads its configuration from standard input, as one line of JSON, and prints when it began, and its process id. It writes until the recorder
 sends ``end``, until standard input closes because the recorder has died, or until its time is up. Then it prints a summary.
 Every write is one line of ``writer-N.jsonl``: sequence number, start and end (monotonic nanoseconds), outcome, and the code
 of a refusal. The file ``counters`` has live counts: for each writer the acknowledged and the failed writes, eight bytes each.
@@ -338,7 +338,7 @@ def main() -> None:
     began_ns = time.monotonic_ns()
     for thread in threads:
         thread.start()
-    print(json.dumps({"began_ns": began_ns}), flush=True)
+    print(json.dumps({"began_ns": began_ns, "pid": os.getpid()}), flush=True)
     asked, _writable, _failed = select.select([sys.stdin], [], [], configuration["max_s"])
     stop.set()
     ended_ns = time.monotonic_ns()

@@ -21,7 +21,7 @@ import redis
 
 from lab import Deployment, Process
 from lab.machine import times_slower
-from lab.modules import CHECKOUT, COLLECTIONS, RunningModule, run_module
+from lab.modules import CHECKOUT, COLLECTIONS, RunningModule, quick_python_of_lab, run_module
 from lab.recorder import Recorder, Recording
 
 DOWN_AFTER_MS = 2000
@@ -60,9 +60,12 @@ def disturbed_run(
 ) -> Iterator[subprocess.Popen[str]]:
     """Run the failover, and disturb it at a step. ``lab.disturbed_run`` describes the disturbances."""
     arguments = [json.dumps(disturbance), json.dumps(options(deployment, **more))]
+    # A test wakes a suspended run by its process id. The id of a fork is not known here.
+    suspends_itself = disturbance.get("signal") == "STOP" and "leader" not in disturbance
+    python = sys.executable if suspends_itself else quick_python_of_lab()
     process = subprocess.Popen(
-        [sys.executable, "-m", "lab.disturbed_run", *arguments],
-        env={**os.environ, "PYTHONPATH": f"{CHECKOUT / 'tests'}:{COLLECTIONS}"},
+        [python, str(CHECKOUT / "tests/lab/disturbed_run.py"), *arguments],
+        env={**os.environ, "PYTHONPATH": f"{CHECKOUT / 'tests'}:{COLLECTIONS}", "PYTHONSAFEPATH": "1"},
         stdout=subprocess.PIPE,
         text=True,
     )
