@@ -18,7 +18,7 @@ ansible:
       gathering: explicit
       inject_facts_as_vars: false
       # By default, Ansible looks a thousand times a second whether a task has ended and uses a part of the processor for it.
-      internal_poll_interval: 0.01
+      internal_poll_interval: 0.025
       interpreter_python: auto_silent
       localhost_warning: false
       nocows: true
@@ -32,6 +32,11 @@ ansible:
       ansible_playbook:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/inventory
         - --inventory=${MOLECULE_SCENARIO_DIRECTORY}/inventory
+        # Nearly every task needs these values many times. A lookup would read the environment again for each use.
+        - --extra-vars=run=${LAB_RUN}
+        - --extra-vars=network_prefix=198.${LAB_SECOND_OCTET}
+        - --extra-vars=third_octet=${LAB_THIRD_OCTET}
+        - --extra-vars=controller_python='${LAB_CONTROLLER_PYTHON}'
   playbooks:
     prepare: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/prepare.yml
     cleanup: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/cleanup.yml

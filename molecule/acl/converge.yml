@@ -14,14 +14,14 @@
         quiet: true
 
     - name: Begin to write
-      ansible.builtin.include_tasks: ../shared/tasks/load_started.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_started.yml
 
     - name: Check, move, check, report
       ansible.builtin.include_role:
         name: redis_ha.sentinel.failover
 
     - name: End the writing
-      ansible.builtin.include_tasks: ../shared/tasks/load_stopped.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_stopped.yml
       vars:
         load_name: acl
         load_moves: ["{{ failover_result }}"]
@@ -84,7 +84,7 @@
       failed_when: made.stdout_lines != ['OK'] * 2 * (cases | length + 1)
 
     - name: Read the state
-      ansible.builtin.include_tasks: ../shared/tasks/state.yml
+      ansible.builtin.import_tasks: ../shared/tasks/state.yml
 
     - name: Keep it
       ansible.builtin.set_fact:
@@ -224,7 +224,7 @@
       failed_when: gave.stdout_lines != ['OK']
 
     - name: Read the state again
-      ansible.builtin.include_tasks: ../shared/tasks/state.yml
+      ansible.builtin.import_tasks: ../shared/tasks/state.yml
 
     - name: Nothing was changed
       ansible.builtin.assert:

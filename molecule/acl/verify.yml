@@ -6,7 +6,7 @@
   hosts: acl
   tasks:
     - name: Compare what redis-cli says with what our own module says
-      ansible.builtin.include_tasks: ../shared/tasks/one_master.yml
+      ansible.builtin.import_tasks: ../shared/tasks/one_master.yml
 
     - name: It is the one to which it was moved
       ansible.builtin.assert:

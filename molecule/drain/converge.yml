@@ -6,16 +6,16 @@
   hosts: masters
   tasks:
     - name: Begin to write
-      ansible.builtin.include_tasks: ../shared/tasks/load_started.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_started.yml
 
 - name: Use the inventory of the plugin
   hosts: drain[0]
   tasks:
     - name: Write its source
-      ansible.builtin.include_tasks: ../shared/tasks/inventory_source.yml
+      ansible.builtin.import_tasks: ../shared/tasks/inventory_source.yml
 
     - name: It shows who is where
-      ansible.builtin.include_tasks: ../shared/tasks/by_inventory.yml
+      ansible.builtin.import_tasks: ../shared/tasks/by_inventory.yml
 
 - name: Empty a host that carries two masters
   hosts: drain[0]
@@ -76,7 +76,7 @@
             quiet: true
 
     - name: The inventory shows who is where now
-      ansible.builtin.include_tasks: ../shared/tasks/by_inventory.yml
+      ansible.builtin.import_tasks: ../shared/tasks/by_inventory.yml
 
 - name: Let a Sentinel die as soon as it sees that the first of two masters has left a host
   hosts: drain[0]
@@ -149,7 +149,7 @@
   hosts: drain
   tasks:
     - name: Wait for it
-      ansible.builtin.include_tasks: ../shared/tasks/fleet_ready.yml
+      ansible.builtin.import_tasks: ../shared/tasks/fleet_ready.yml
 
 - name: Move what is left
   hosts: drain[0]
@@ -170,7 +170,7 @@
   hosts: masters
   tasks:
     - name: End the writing
-      ansible.builtin.include_tasks: ../shared/tasks/load_stopped.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_stopped.yml
       vars:
         load_name: drain {{ master_name }}
         load_master: "{{ (hostvars['drain-1'].drain_result.masters | selectattr('name', 'equalto', master_name) | first).new_master }}"

@@ -6,7 +6,7 @@
   hosts: drain
   tasks:
     - name: Ask redis-cli for everything
-      ansible.builtin.include_tasks: ../shared/tasks/fleet_seen.yml
+      ansible.builtin.import_tasks: ../shared/tasks/fleet_seen.yml
 
     - name: The host that was emptied last has none
       ansible.builtin.assert:

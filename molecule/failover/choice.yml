@@ -16,7 +16,7 @@
       sentinels: "{{ sentinels }}"
   tasks:
     - name: Begin to write
-      ansible.builtin.include_tasks: ../shared/tasks/load_started.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_started.yml
 
     - name: Move it to a named replica, if the master is the one that is expected; then once more
       redis_ha.sentinel.failover:
@@ -39,7 +39,7 @@
         name: redis_ha.sentinel.failover
 
     - name: End the writing
-      ansible.builtin.include_tasks: ../shared/tasks/load_stopped.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_stopped.yml
       vars:
         load_name: failover, target and avoid
         load_master: "{{ avoided.new_master.host }}:{{ avoided.new_master.port }}"

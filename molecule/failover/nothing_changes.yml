@@ -160,7 +160,7 @@
   module_defaults: *which
   tasks:
     - name: Begin to write
-      ansible.builtin.include_tasks: ../shared/tasks/load_started.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_started.yml
 
     - name: Move it to the named replica
       redis_ha.sentinel.failover:
@@ -179,7 +179,7 @@
         quiet: true
 
     - name: End the writing
-      ansible.builtin.include_tasks: ../shared/tasks/load_stopped.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_stopped.yml
       vars:
         load_name: failover, as planned
         load_master: "{{ target }}"

@@ -8,10 +8,10 @@
     recordings: "{{ query('ansible.builtin.fileglob', lookup('ansible.builtin.env', 'LAB_RESULTS') ~ '/failover-*.json') }}"
   tasks:
     - name: Compare what redis-cli says with what our own module says
-      ansible.builtin.include_tasks: ../shared/tasks/one_master.yml
+      ansible.builtin.import_tasks: ../shared/tasks/one_master.yml
 
     - name: There were those as planned, to a named replica, away from a host, and that of each maintenance window
-      ansible.builtin.include_tasks: ../shared/tasks/failovers_counted.yml
+      ansible.builtin.import_tasks: ../shared/tasks/failovers_counted.yml
       vars:
         failovers: "{{ 3 + recordings | length }}"
 

@@ -42,7 +42,7 @@
     hands_out_addresses: "{{ deployment == 'resolved' }}"
   tasks:
     - name: Begin to write
-      ansible.builtin.include_tasks: ../shared/tasks/load_started.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_started.yml
 
     - name: Name target and hosts to leave by name and by address
       redis_ha.sentinel.failover:
@@ -126,7 +126,7 @@
       when: not hands_out_addresses
 
     - name: End the writing
-      ansible.builtin.include_tasks: ../shared/tasks/load_stopped.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_stopped.yml
       vars:
         load_name: hostnames {{ deployment }}
         load_moves: "{{ on_a_host.results[:2] + (hands_out_addresses | ternary([], [targeted, failover_result])) }}"

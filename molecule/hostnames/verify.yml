@@ -6,7 +6,7 @@
   hosts: all
   tasks:
     - name: Compare what redis-cli says with what our own module says
-      ansible.builtin.include_tasks: ../shared/tasks/one_master.yml
+      ansible.builtin.import_tasks: ../shared/tasks/one_master.yml
 
     - name: Ask a Sentinel for all that it knows
       ansible.builtin.raw: for rows in REPLICAS SENTINELS; do {{ sentinel_cli | join(' ') }} SENTINEL $rows {{ master_name }}; echo --; done

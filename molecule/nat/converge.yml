@@ -35,7 +35,7 @@
   hosts: nat
   tasks:
     - name: See by redis-cli that the first is still the master
-      ansible.builtin.include_tasks: ../shared/tasks/seen_by_redis_cli.yml
+      ansible.builtin.import_tasks: ../shared/tasks/seen_by_redis_cli.yml
       vars:
         seen_master: "{{ inner_nodes[0] }}"
 
@@ -48,7 +48,7 @@
       address_map: "{{ access.address_map }}"
   tasks:
     - name: Begin to write
-      ansible.builtin.include_tasks: ../shared/tasks/load_started.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_started.yml
 
     - name: Name the target as it is announced, then as it is reached from here
       redis_ha.sentinel.failover:
@@ -74,7 +74,7 @@
       register: again
 
     - name: End the writing
-      ansible.builtin.include_tasks: ../shared/tasks/load_stopped.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_stopped.yml
       vars:
         load_name: nat
         load_moves: "{{ targeted.results + [failover_result] }}"

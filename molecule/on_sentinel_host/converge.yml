@@ -15,7 +15,7 @@
   hosts: "*-1"
   tasks:
     - name: Begin to write
-      ansible.builtin.include_tasks: ../shared/tasks/load_started.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_started.yml
 
 - name: Run the modules on a Sentinel's own host
   hosts: "*-1"
@@ -61,7 +61,7 @@
   hosts: "*-1"
   tasks:
     - name: End the writing
-      ansible.builtin.include_tasks: ../shared/tasks/load_stopped.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_stopped.yml
       vars:
         load_name: on_sentinel_host {{ deployment }}
         load_moves: ["{{ left }}", "{{ failover_result }}"]

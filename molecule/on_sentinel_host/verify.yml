@@ -6,9 +6,9 @@
   hosts: all
   tasks:
     - name: Compare what redis-cli says with what our own module says
-      ansible.builtin.include_tasks: ../shared/tasks/one_master.yml
+      ansible.builtin.import_tasks: ../shared/tasks/one_master.yml
 
     - name: There were two failovers
-      ansible.builtin.include_tasks: ../shared/tasks/failovers_counted.yml
+      ansible.builtin.import_tasks: ../shared/tasks/failovers_counted.yml
       vars:
         failovers: 2

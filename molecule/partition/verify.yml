@@ -6,4 +6,4 @@
   hosts: east:south:west:north
   tasks:
     - name: Compare what redis-cli says with what our own module says
-      ansible.builtin.include_tasks: ../shared/tasks/one_master.yml
+      ansible.builtin.import_tasks: ../shared/tasks/one_master.yml

@@ -12,14 +12,14 @@
     failover_report: false
   tasks:
     - name: Begin to write
-      ansible.builtin.include_tasks: ../shared/tasks/load_started.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_started.yml
 
     - name: Check, move, check
       ansible.builtin.include_role:
         name: redis_ha.sentinel.failover
 
     - name: End the writing
-      ansible.builtin.include_tasks: ../shared/tasks/load_stopped.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_stopped.yml
       vars:
         load_name: passwords_{{ deployment }}
         load_moves: ["{{ failover_result }}"]
@@ -38,7 +38,7 @@
   hosts: all:!localhost
   tasks:
     - name: Read the state
-      ansible.builtin.include_tasks: ../shared/tasks/state.yml
+      ansible.builtin.import_tasks: ../shared/tasks/state.yml
 
     - name: Keep it
       ansible.builtin.set_fact:
@@ -201,7 +201,7 @@
   hosts: all:!localhost
   tasks:
     - name: Read the state again
-      ansible.builtin.include_tasks: ../shared/tasks/state.yml
+      ansible.builtin.import_tasks: ../shared/tasks/state.yml
 
     - name: It is what it was
       ansible.builtin.assert:
@@ -248,7 +248,7 @@
           redis_ha_python_interpreter: "{{ controller_python }}"
 
     - name: Begin to write
-      ansible.builtin.include_tasks: ../shared/tasks/load_started.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_started.yml
 
     - name: Run the playbook, and let it say all that it can
       ansible.builtin.command:
@@ -272,7 +272,7 @@
       register: there
 
     - name: End the writing
-      ansible.builtin.include_tasks: ../shared/tasks/load_stopped.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_stopped.yml
       vars:
         load_name: passwords, everything shown
         load_master: "{{ there.masters[master_name].master }}"

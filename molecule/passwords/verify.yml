@@ -6,7 +6,7 @@
   hosts: all:!localhost
   tasks:
     - name: Compare what redis-cli says with what our own module says
-      ansible.builtin.include_tasks: ../shared/tasks/one_master.yml
+      ansible.builtin.import_tasks: ../shared/tasks/one_master.yml
 
     - name: It is not where it began
       ansible.builtin.assert:

@@ -6,7 +6,7 @@
   hosts: disk
   tasks:
     - name: Start the container
-      ansible.builtin.include_tasks: ../shared/tasks/container.yml
+      ansible.builtin.import_tasks: ../shared/tasks/container.yml
 
     - name: Give the small disk to the servers
       ansible.builtin.raw: chown redis:redis /etc/redis && chmod 755 /etc/redis

@@ -6,7 +6,7 @@
   hosts: far:disk:unresolved:lost
   tasks:
     - name: Compare what redis-cli says with what our own module says
-      ansible.builtin.include_tasks: ../shared/tasks/one_master.yml
+      ansible.builtin.import_tasks: ../shared/tasks/one_master.yml
 
     - name: It is where it was
       ansible.builtin.assert:

@@ -6,13 +6,13 @@
   hosts: masters
   tasks:
     - name: Begin to write
-      ansible.builtin.include_tasks: ../shared/tasks/load_started.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_started.yml
 
 - name: Look who is there before
   hosts: rolling
   tasks:
     - name: Ask redis-cli for everything
-      ansible.builtin.include_tasks: ../shared/tasks/fleet_seen.yml
+      ansible.builtin.import_tasks: ../shared/tasks/fleet_seen.yml
 
     - name: Keep it
       ansible.builtin.set_fact:
@@ -27,10 +27,10 @@
   hosts: rolling[0]
   tasks:
     - name: Write the source of the inventory
-      ansible.builtin.include_tasks: ../shared/tasks/inventory_source.yml
+      ansible.builtin.import_tasks: ../shared/tasks/inventory_source.yml
 
     - name: Run it
-      ansible.builtin.include_tasks: tasks/roll.yml
+      ansible.builtin.import_tasks: tasks/roll.yml
       vars:
         purpose: restart
         asked: {rolling_maintenance_tasks: restart}
@@ -55,10 +55,10 @@
       when: inventory_hostname == 'rolling-3'
 
     - name: Wait until it is back
-      ansible.builtin.include_tasks: ../shared/tasks/fleet_ready.yml
+      ansible.builtin.import_tasks: ../shared/tasks/fleet_ready.yml
 
     - name: Ask redis-cli for everything
-      ansible.builtin.include_tasks: ../shared/tasks/fleet_seen.yml
+      ansible.builtin.import_tasks: ../shared/tasks/fleet_seen.yml
 
     - name: Every server of the first two hosts was restarted, and the third was left alone
       ansible.builtin.assert:
@@ -73,7 +73,7 @@
   tasks:
     # A new version can read the data of an old one, but not the other way round. So no master moves to a new version before both replicas have it.
     - name: Gather the masters on one host
-      ansible.builtin.include_tasks: ../shared/tasks/ansible.yml
+      ansible.builtin.import_tasks: ../shared/tasks/ansible.yml
       vars:
         playbook: redis_ha.sentinel.drain
         extra:
@@ -81,7 +81,7 @@
           drain_hosts: "{{ ['rolling-2', 'rolling-3'] | map('extract', hostvars, 'address') }}"
 
     - name: Run it
-      ansible.builtin.include_tasks: tasks/roll.yml
+      ansible.builtin.import_tasks: tasks/roll.yml
       vars:
         purpose: upgrade
         asked:
@@ -99,13 +99,13 @@
   hosts: rolling
   tasks:
     - name: Ask redis-cli for everything
-      ansible.builtin.include_tasks: ../shared/tasks/fleet_seen.yml
+      ansible.builtin.import_tasks: ../shared/tasks/fleet_seen.yml
 
 - name: End the writing
   hosts: masters
   tasks:
     - name: End the writing
-      ansible.builtin.include_tasks: ../shared/tasks/load_stopped.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_stopped.yml
       vars:
         load_name: rolling_maintenance {{ master_name }}
         load_master: "{{ hostvars['rolling-1'].seen_masters[master_name] }}"

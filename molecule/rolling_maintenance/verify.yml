@@ -6,7 +6,7 @@
   hosts: rolling
   tasks:
     - name: Ask redis-cli for everything
-      ansible.builtin.include_tasks: ../shared/tasks/fleet_seen.yml
+      ansible.builtin.import_tasks: ../shared/tasks/fleet_seen.yml
 
     - name: Read what the others said
       ansible.builtin.raw: cat /etc/redis/away

@@ -7,16 +7,16 @@
   hosts: all:!masters
   tasks:
     - name: Start the container
-      ansible.builtin.include_tasks: tasks/container.yml
+      ansible.builtin.import_tasks: tasks/container.yml
 
 - name: Make the deployments
   hosts: all:!clients:!fleet:!masters
   tasks:
     - name: Configure and start the servers
-      ansible.builtin.include_tasks: tasks/servers.yml
+      ansible.builtin.import_tasks: tasks/servers.yml
 
 - name: Make a fleet
   hosts: fleet
   tasks:
     - name: Configure and start the servers
-      ansible.builtin.include_tasks: tasks/fleet.yml
+      ansible.builtin.import_tasks: tasks/fleet.yml

@@ -10,14 +10,14 @@
     failover_target: "{{ hostvars['tls-2'].address }}:{{ node_port }}"
   tasks:
     - name: Begin to write
-      ansible.builtin.include_tasks: ../shared/tasks/load_started.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_started.yml
 
     - name: Check, move, check, report
       ansible.builtin.include_role:
         name: redis_ha.sentinel.failover
 
     - name: End the writing
-      ansible.builtin.include_tasks: ../shared/tasks/load_stopped.yml
+      ansible.builtin.import_tasks: ../shared/tasks/load_stopped.yml
       vars:
         load_name: tls
         load_moves: ["{{ failover_result }}"]
@@ -35,7 +35,7 @@
   hosts: tls
   tasks:
     - name: Read the state
-      ansible.builtin.include_tasks: ../shared/tasks/state.yml
+      ansible.builtin.import_tasks: ../shared/tasks/state.yml
 
     - name: Keep it
       ansible.builtin.set_fact:
@@ -183,7 +183,7 @@
   hosts: tls
   tasks:
     - name: Read the state again
-      ansible.builtin.include_tasks: ../shared/tasks/state.yml
+      ansible.builtin.import_tasks: ../shared/tasks/state.yml
 
     - name: It is what it was
       ansible.builtin.assert:

@@ -6,7 +6,7 @@
   hosts: all
   tasks:
     - name: Start the container
-      ansible.builtin.include_tasks: ../shared/tasks/container.yml
+      ansible.builtin.import_tasks: ../shared/tasks/container.yml
 
 - name: Make the certificates
   hosts: tls[0]
@@ -38,4 +38,4 @@
         ansible_connection: local
 
     - name: Configure and start the servers
-      ansible.builtin.include_tasks: ../shared/tasks/servers.yml
+      ansible.builtin.import_tasks: ../shared/tasks/servers.yml

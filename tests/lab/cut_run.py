@@ -11,8 +11,10 @@ promised or what redis-cli says.
 
 from __future__ import annotations
 
+import csv
 import json
 import os
+import shlex
 import socket
 import subprocess
 import sys
@@ -85,9 +87,20 @@ class Host:
                 lines.append(line.rstrip("\n"))
         raise LabError(f"the shell on {self.address} has ended")
 
-    def cli(self, *words: str, port: int = NODE_PORT) -> list[str]:
-        """Run redis-cli on this host, and return the lines that it prints."""
-        return self.run(f"timeout 20 redis-cli -p {port} {' '.join(words)} 2>&1")
+    def cli(self, *words: str) -> list[str]:
+        """Send a command to the node with redis-cli, and return the lines that it prints."""
+        return self.run(f"timeout 20 redis-cli -p {NODE_PORT} {' '.join(words)} 2>&1")
+
+    def replies(self, *commands: str, port: int = NODE_PORT) -> list[list[str]]:
+        """Send several commands with one redis-cli, whose start takes longer than they do. Return the words of each reply.
+
+        Raises:
+            LabError: Not every command was answered.
+        """
+        lines = self.run(f"printf '%s\\n' {shlex.join(commands)} | timeout 20 redis-cli -p {port} --csv 2>&1")
+        if len(lines) != len(commands):
+            raise LabError(f"{self.address}:{port} has answered {commands} with {lines}")
+        return list(csv.reader(lines))
 
     def close(self) -> None:
         """End the shell."""
@@ -189,7 +202,7 @@ class Lab:
 
     def named(self) -> dict[str, str]:
         """The master that each Sentinel names."""
-        return {host.sentinel: ":".join(self._sentinel(host, "GET-MASTER-ADDR-BY-NAME")) for host in self.hosts}
+        return {host.sentinel: ":".join(self._sentinel(host, "GET-MASTER-ADDR-BY-NAME")[0]) for host in self.hosts}
 
     def roles(self) -> dict[str, str]:
         """The role that each node reports: `master`, or the node that it follows and the state of that link."""
@@ -207,48 +220,49 @@ class Lab:
         """List settings that a failover must not leave behind: of a node, in memory or in its file, and a Sentinel's failover-timeout."""
         found = []
         for host in self.hosts:
-            for name, value in LEFT_OVER.items():
-                if (now := host.cli("CONFIG", "GET", name)) != [name, value]:
-                    found.append(f"{host.node}: {now}")
+            settings = host.replies(*(f"CONFIG GET {name}" for name in LEFT_OVER))
+            if settings != [[name, value] for name, value in LEFT_OVER.items()]:
+                found.append(f"{host.node}: {settings}")
             if lines := host.run("grep -h -E '100000|200000' /etc/redis/node.conf"):
                 found.append(f"{host.node}: {lines} in its file")
-            if self._row(host)["failover-timeout"] != "60000":
-                found.append(f"{host.sentinel}: failover-timeout {self._row(host)['failover-timeout']}")
+            if (timeout_ms := _row(self._sentinel(host, "MASTER")[0])["failover-timeout"]) != "60000":
+                found.append(f"{host.sentinel}: failover-timeout {timeout_ms}")
         return found
 
     def ailments(self) -> list[str]:
         """List what is wrong. Every Sentinel must reach all hosts and name the same master, and all other nodes must follow that master."""
-        named = self.named()
+        questions = ("GET-MASTER-ADDR-BY-NAME", "MASTER", "REPLICAS", "SENTINELS")
+        said = {host.sentinel: self._sentinel(host, *questions) for host in self.hosts}
+        named = {sentinel: ":".join(replies[0]) for sentinel, replies in said.items()}
         found = [] if len(set(named.values())) == 1 else [f"the Sentinels name {named}"]
         master = next(iter(named.values()))
         for node, role in self.roles().items():
             if role != ("master" if node == master else f"follows {master} connected"):
                 found.append(f"{node}: {role}")
-        for host in self.hosts:
-            row, others = self._row(host), len(self.hosts) - 1
+        for sentinel, (_named, of_master, replicas, peers) in said.items():
+            row, others = _row(of_master), len(self.hosts) - 1
             if (row["flags"], row["num-slaves"], row["num-other-sentinels"]) != ("master", str(others), str(others)):
-                found.append(f"{host.sentinel}: {row['flags']} {row['num-slaves']} {row['num-other-sentinels']}")
-            rows = self._sentinel(host, "REPLICAS") + self._sentinel(host, "SENTINELS")
-            flags = {flags for name, flags in pairwise(rows) if name == "flags"}
-            if not flags <= {"slave", "sentinel"}:
-                found.append(f"{host.sentinel} does not reach everybody: {flags}")
+                found.append(f"{sentinel}: {row['flags']} {row['num-slaves']} {row['num-other-sentinels']}")
+            flags = {flags for name, flags in pairwise(replicas + peers) if name == "flags"}
+            if flags != {"slave", "sentinel"}:
+                found.append(f"{sentinel} does not reach everybody: {flags}")
         return found
 
     def wait_until_whole(self) -> list[str]:
         """Wait until nothing is wrong any more. Return what is still wrong when the time is up."""
         deadline_s = time.monotonic() + HEALTHY_S
         while (found := self.ailments()) and time.monotonic() < deadline_s:
-            # Each check starts dozens of redis-cli processes.
+            # Each check starts a redis-cli for each server.
             time.sleep(0.4)
         self.was_whole = not found
         return found
 
-    def _sentinel(self, host: Host, question: str) -> list[str]:
-        return host.cli("SENTINEL", question, self.master_name, port=SENTINEL_PORT)
+    def _sentinel(self, host: Host, *questions: str) -> list[list[str]]:
+        return host.replies(*(f"SENTINEL {question} {self.master_name}" for question in questions), port=SENTINEL_PORT)
 
-    def _row(self, host: Host) -> dict[str, str]:
-        lines = self._sentinel(host, "MASTER")
-        return dict(zip(lines[::2], lines[1::2], strict=True))
+
+def _row(words: Sequence[str]) -> dict[str, str]:
+    return dict(zip(words[::2], words[1::2], strict=True))
 
 
 class Writers:

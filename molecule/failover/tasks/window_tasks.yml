@@ -3,14 +3,14 @@
 
 ---
 - name: Begin to write
-  ansible.builtin.include_tasks: ../../shared/tasks/load_started.yml
+  ansible.builtin.import_tasks: ../../shared/tasks/load_started.yml
 
 - name: Check, move, check, report
   ansible.builtin.include_role:
     name: redis_ha.sentinel.failover
 
 - name: End the writing
-  ansible.builtin.include_tasks: ../../shared/tasks/load_stopped.yml
+  ansible.builtin.import_tasks: ../../shared/tasks/load_stopped.yml
   vars:
     load_name: failover
     load_master: "{{ failover_result.new_master.host }}:{{ failover_result.new_master.port }}"

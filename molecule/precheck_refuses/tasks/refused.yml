@@ -14,11 +14,12 @@
   changed_when: false
 
 - name: Look what the servers are
-  ansible.builtin.include_tasks: ../shared/tasks/state.yml
+  ansible.builtin.import_tasks: ../shared/tasks/state.yml
 
 - name: Keep it
   ansible.builtin.set_fact:
-    state_before: "{{ state.stdout }}"
+    states_before: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['state', 'stdout']))) }}"
+  run_once: true
 
 - name: Check, and expect that it fails
   when: drives
@@ -55,11 +56,11 @@
              | regex_replace('Temporary failure in name resolution', 'Name or service not known') }}
 
 - name: Look what the servers are now
-  ansible.builtin.include_tasks: ../shared/tasks/state.yml
+  ansible.builtin.import_tasks: ../shared/tasks/state.yml
 
 - name: Nothing was changed
   ansible.builtin.assert:
-    that: (state.stdout | regex_replace(asked_for, '')) == (state_before | regex_replace(asked_for, ''))
+    that: (state.stdout | regex_replace(asked_for, '')) == (states_before[inventory_hostname] | regex_replace(asked_for, ''))
     quiet: true
   vars:
     # The check of the files lets each node write its own file. Nothing else may have changed.

@@ -4,7 +4,7 @@
 # Runs the playbook with the inventory of the plugin. Wants: asked (variables, such as the maintenance tasks), purpose (a name for the state file).
 ---
 - name: Take one host after the other away
-  ansible.builtin.include_tasks: ../../shared/tasks/ansible.yml
+  ansible.builtin.import_tasks: ../../shared/tasks/ansible.yml
   vars:
     playbook: redis_ha.sentinel.rolling_maintenance
     extra: "{{ common | combine(asked) }}"

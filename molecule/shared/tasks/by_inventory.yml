@@ -4,7 +4,7 @@
 # Checks the inventory that the plugin makes of a fleet, and that it leads to the hosts. For that it runs fleet_seen.yml with this inventory.
 ---
 - name: Compare the inventory with what redis-cli says
-  ansible.builtin.include_tasks: ansible.yml
+  ansible.builtin.import_tasks: ansible.yml
   vars:
     playbook: "{{ lookup('ansible.builtin.env', 'LAB_ROOT') }}/molecule/shared/fleet_seen.yml"
     extra:

@@ -10,4 +10,4 @@
   changed_when: true
 
 - name: Wait until they are ready
-  ansible.builtin.include_tasks: fleet_ready.yml
+  ansible.builtin.import_tasks: fleet_ready.yml

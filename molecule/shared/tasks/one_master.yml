@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Checks that redis-cli, which knows nothing of the collection, sees the same master on every host as the collection's module. Leaves its address in
-# `seen_master`.
+# Checks that redis-cli, which knows nothing of the collection, sees the same master on every host as the collection's module. Afterwards
+# `seen_master` is its address.
 ---
 - name: Find the master that our own module names
   redis_ha.sentinel.topology_info:
@@ -16,9 +16,5 @@
     ansible_connection: local
     ansible_python_interpreter: "{{ controller_python }}"
 
-- name: Keep its address
-  ansible.builtin.set_fact:
-    seen_master: "{{ hostvars[first_host].topology.masters[master_name].master }}"
-
 - name: Compare it with what redis-cli says
-  ansible.builtin.include_tasks: seen_by_redis_cli.yml
+  ansible.builtin.import_tasks: seen_by_redis_cli.yml

@@ -10,17 +10,15 @@
     node() { {{ node_cli | map('quote') | join(' ') }} "$@" 2>&1; }
     put() { install -o redis -g redis -m 600 /dev/stdin /etc/redis/$1.conf; }
     start() { test -e /run/redis/$1.pid || runuser -u redis -- redis-server /etc/redis/$1.conf $2; }
-    wait_until() { for try in $(seq 600); do ! $1 || return 0; sleep 0.1; done; echo "$said" >&2; exit 1; }
+    wait_until() { for try in $(seq 240); do ! $1 || return 0; sleep 0.25; done; echo "$said" >&2; exit 1; }
     # A Sentinel asks the master when it starts, and then every ten seconds: by then all are to be there.
     in_sync() {
       said=$(node INFO replication; node -h {{ first_node_host }} INFO replication)
       case $said in *{{ as_this_one }}*role:master*connected_slaves:{{ others }}*) ;; *) return 1 ;; esac
     }
     knows_everybody() {
-      said=$({{ sentinel_cli | map('quote') | join(' ') }} SENTINEL MASTER {{ master_name }} 2>&1 | tr -d '\r' | paste -d= - -)
-      for fact in flags=master num-slaves={{ others }} num-other-sentinels={{ others }}; do
-        echo "$said" | grep -qx "$fact" || return 1
-      done
+      said=$({{ sentinel_cli | map('quote') | join(' ') }} --csv SENTINEL MASTER {{ master_name }} 2>&1)
+      case $said in *'"flags","master",'*'"num-slaves","{{ others }}","num-other-sentinels","{{ others }}"'*) ;; *) return 1 ;; esac
     }
     printf '%s' {{ lookup('ansible.builtin.template', templates ~ 'node.conf.j2') | quote }} | put node
     printf '%s' {{ lookup('ansible.builtin.template', templates ~ 'sentinel.conf.j2') | quote }} | put sentinel

@@ -3,11 +3,9 @@
 
 # A host of a scenario is a container. Its name is that of its deployment and a number: `tls-1` belongs to the group `tls`.
 ---
-run: "{{ lookup('ansible.builtin.env', 'LAB_RUN') }}"
+# .config/molecule/config.yml sets run, network_prefix, third_octet and controller_python.
 run_label: redis-ha-sentinel.run
 network: "{{ run }}"
-network_prefix: "198.{{ lookup('ansible.builtin.env', 'LAB_SECOND_OCTET') }}"
-third_octet: "{{ lookup('ansible.builtin.env', 'LAB_THIRD_OCTET') | int }}"
 # This machine has the first address of the network. There the hosts see the controller.
 controller_address: "{{ network_prefix }}.{{ third_octet }}.1"
 
@@ -28,10 +26,9 @@ ansible_connection: community.docker.docker
 ansible_host: "{{ container }}"
 ansible_python_interpreter: /usr/bin/python3
 
-# Modules on this machine run as forks of a process that has already loaded their imports (tests/lab/module_server.py). The modules of the roles do
-# so, too, if a scenario gives them this Python in redis_ha_python_interpreter.
-controller_python: "{{ lookup('ansible.builtin.env', 'LAB_CONTROLLER_PYTHON') }}"
-# Only a program that is named by its file runs as a fork.
+# With controller_python, modules on this machine run as forks of a process that has already loaded their imports (tests/lab/module_server.py). The
+# modules of the roles do so, too, if a scenario gives them this Python in redis_ha_python_interpreter. Only a program that is named by its file runs
+# as a fork.
 load_program: "{{ controller_python }} {{ lookup('ansible.builtin.env', 'LAB_ROOT') | quote }}/tests/lab/load.py"
 
 # Servers: one node and one Sentinel on each host. The first host of a deployment begins as the master.
@@ -64,6 +61,8 @@ of_a_second_master: was (made a master too|a master for a moment, too)
 deployment_hosts: "{{ groups[deployment] | sort }}"
 sentinels: "{{ deployment_hosts | map('extract', hostvars, 'address') | map('regex_replace', '$', ':' ~ sentinel_port) }}"
 nodes: "{{ deployment_hosts | map('extract', hostvars, 'address') | map('regex_replace', '$', ':' ~ node_port) }}"
+# The master that the collection's module has named in tasks/one_master.yml.
+seen_master: "{{ hostvars[first_host].topology.masters[master_name].master }}"
 # Options of the module beside sentinels and master_name: passwords, certificates, address_map.
 access: {}
 
