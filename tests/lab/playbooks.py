@@ -116,7 +116,7 @@ class Workspace:
         self.temporary = self.folder / "tmp"
         self.temporary.mkdir()
         # This is how often Ansible checks whether a task has ended. The default, a thousand times a second, takes processor time from the tests.
-        settings = ["[defaults]", "internal_poll_interval = 0.01", *([] if from_nothing else ["pipelining = true"])]
+        settings = ["[defaults]", "internal_poll_interval = 0.025", *([] if from_nothing else ["pipelining = true"])]
         (self.home / "ansible.cfg").write_text("\n".join(settings) + "\n")
         self._count = 0
 

@@ -4,23 +4,29 @@
 """Lets many runs of Ansible share compiled code. Python loads this file at its start if this folder is in PYTHONPATH (see lab.compiled).
 
 Ansible starts one process for each task, and another one for each module. Each of them compiles the same texts again: the files of the collection,
-the templates, the methods of dataclasses, and the files of the module, which come as text in an archive. This takes most of the time of a short run.
+the templates, the regular expressions, the methods of dataclasses, and the files of the module, which come as text in an archive. This takes most of
+the time of a short run.
 Here the compiled code is kept in the folder LAB_COMPILED, in files whose names depend on all that the code depends on. What is run, and by which
-process, stays the same. These processes are short, so they also do without garbage collections.
+process, stays the same; only some plugins are loaded before the first task and not in each. These processes are short, so they also do
+without garbage collections.
 """
 
 from __future__ import annotations
 
+import _thread
 import atexit
 import builtins
+import copy
+import functools
 import gc
 import marshal
 import os
+import re
 import sys
 import zipimport
 from collections.abc import Callable
 from importlib.machinery import ModuleSpec, PathFinder
-from types import ModuleType
+from types import ModuleType, SimpleNamespace
 from typing import Any
 
 FOLDER = os.environ.get("LAB_COMPILED", "")
@@ -53,8 +59,8 @@ def kept(path: str) -> Any:
 
 
 def keep(path: str, what: Any) -> None:
-    """Store something in a file. Other processes may read or write the same file at the same time."""
-    private = f"{path}.{os.getpid()}"
+    """Store something in a file. Other processes and threads may read or write the same file at the same time."""
+    private = f"{path}.{os.getpid()}.{_thread.get_ident()}"
     with open(private, "wb") as file:
         marshal.dump(what, file)
     os.replace(private, path)
@@ -88,6 +94,28 @@ def for_dataclasses(module: ModuleType) -> None:
     vars(module)["exec"] = run
 
 
+def for_patterns(compiler: Any) -> None:
+    """Compile regular expressions only once. Each start of Ansible has hundreds."""
+    compile_pattern = compiler.compile
+
+    def compile_once(pattern: Any, flags: int = 0) -> Any:
+        if type(pattern) not in (str, bytes):
+            return compile_pattern(pattern, flags)
+        path = path_of("pattern", pattern, int(flags))
+        parts = kept(path)
+        if parts is None:
+            parsed = compiler._parser.parse(pattern, flags)
+            code = [int(word) for word in compiler._code(parsed, flags)]
+            numbers = dict(parsed.state.groupdict)
+            names = {number: name for name, number in numbers.items()}
+            groups = range(parsed.state.groups)
+            parts = int(flags | parsed.state.flags), code, len(groups) - 1, numbers, tuple(map(names.get, groups))
+            keep(path, parts)
+        return compiler._sre.compile(pattern, *parts)
+
+    compiler.compile = compile_once
+
+
 def for_collections(module: ModuleType) -> None:
     """Compile the files of collections only once, and read only once which parts of Ansible have moved to which collection."""
     for_files(module)
@@ -112,6 +140,39 @@ def reading_once(kind: str, read: Callable[..., Any]) -> Callable[..., Any]:
         return found
 
     return read_once
+
+
+def for_plugins(module: ModuleType) -> None:
+    """Look for the files of filters and tests only once. Ansible would look for all of them again, for each name that a task uses."""
+    list_files, find = module.pkgutil.iter_modules, module.Jinja2Loader.find_plugin_with_context
+    listed = functools.cache(lambda path, prefix: list(list_files(path, prefix)))
+    vars(module)["pkgutil"] = SimpleNamespace(iter_modules=lambda path, prefix: listed(tuple(path), prefix))
+    found: dict[str, Any] = {}
+
+    def find_once(self: Any, *more: Any, **named: Any) -> Any:
+        question = repr((self.type, more, named))
+        if question not in found or not found[question].resolved:
+            found[question] = find(self, *more, **named)
+        # The caller writes the name of a filter into what it gets.
+        return copy.copy(found[question])
+
+    module.Jinja2Loader.find_plugin_with_context = find_once
+
+
+def for_tasks(module: ModuleType) -> None:
+    """Load Ansible's filters and tests, and the connection of the scenarios, before the first task. What a task loads is lost when its process ends."""
+    manager: Any = module.TaskQueueManager
+    run = manager.run
+
+    def load_and_run(self: Any, play: Any) -> Any:
+        loaders = sys.modules["ansible.plugins.loader"]
+        loaders.filter_loader.get("bool")
+        loaders.test_loader.get("match")
+        if "MOLECULE_FILE" in os.environ:
+            loaders.connection_loader.get("community.docker.docker", class_only=True)
+        return run(self, play)
+
+    manager.run = load_and_run
 
 
 def for_templates(module: ModuleType) -> None:
@@ -177,6 +238,8 @@ def for_modules(module: ModuleType) -> None:
 CHANGES: dict[str, Callable[[ModuleType], None]] = {
     "ansible.config.manager": for_settings,
     "ansible.constants": for_modules,
+    "ansible.executor.task_queue_manager": for_tasks,
+    "ansible.plugins.loader": for_plugins,
     "ansible.utils.collection_loader._collection_finder": for_collections,
     "dataclasses": for_dataclasses,
     "jinja2.environment": for_templates,
@@ -205,6 +268,9 @@ class Changed:
 
 if FOLDER:
     for_files(zipimport)
+    # Python has had this module since 3.11.
+    if hasattr(re, "_compiler"):
+        for_patterns(re._compiler)
     sys.meta_path.insert(0, Changed)
     # Each task is a fork. A garbage collection there touches all objects, and so copies the memory that the fork shares.
     gc.disable()
