@@ -24,8 +24,8 @@ options:
     required: true
   _input:
     description:
-      - Text of the state file.
-    type: str
+      - Text of the state file, or the dictionary that Ansible has made of it.
+    type: raw
     required: true
 """
 

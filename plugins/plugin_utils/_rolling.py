@@ -367,12 +367,16 @@ def expected(groups: Sequence[Group], batch: Sequence[str], min_sentinels: int) 
 # ---- what was done, and what is left ------------------------------------------------------------------------------------
 
 
-def read_record(text: str) -> Record:
+def read_record(state: object) -> Record:
     """Read the state file. An empty text means that nothing was done yet.
+
+    Args:
+        state: The text of the file. Ansible up to 2.18 turns a text that looks like a dictionary into one.
 
     Raises:
         RefusalError: The file could not be read, or the text is not that of a state file.
     """
+    text = json.dumps(state) if isinstance(state, Mapping) else str(state or "")
     if not text.strip():
         return Record()
     if text == UNREADABLE:
@@ -447,7 +451,7 @@ def plan(seen: Result) -> dict[str, Any]:
         refuse_second_names(seen["masters"], {name: seen["hosts"][name] for name in named or places})
         groups = read_groups(seen["masters"], these_first(named, seen["hosts"]))
         wanted = wanted_hosts(seen.get("wanted"), named, places, groups)
-        record = read_record(str(seen.get("state") or ""))
+        record = read_record(seen.get("state"))
         record = go_on(record, str(seen["maintenance"]), wanted, groups, str(seen["now"]), bool(seen.get("give_back")))
         _refuse_unfit(seen)
         left = [host for host in wanted if host not in record.done]
@@ -530,7 +534,7 @@ def step(seen: Result) -> dict[str, Any]:
     if "masters" not in look:
         return {**found, "refusal": str(look.get("msg") or NOT_KNOWN_WHY)}
     try:
-        record = read_record(str(seen.get("state") or ""))
+        record = read_record(seen.get("state"))
     except RefusalError as refusal:
         return {**found, "refusal": str(refusal)}
     groups = read_groups(look["masters"], these_first(record.hosts, seen["hosts"]))
@@ -639,7 +643,7 @@ def conclude(seen: Result) -> dict[str, Any]:
         seen: As for ``step``.
     """
     try:
-        record = read_record(str(seen.get("state") or ""))
+        record = read_record(seen.get("state"))
     except RefusalError as refusal:
         return {"state": {}, "done": [], "left": [], "stage": "look", "msg": str(refusal)}
     where = stop(seen)
@@ -666,11 +670,11 @@ def maintenance_file(asked: str) -> str:
     return f"maintenance_{asked}.yml" if asked in READY_MADE else asked
 
 
-def end(state: str, now: str) -> dict[str, Any]:
+def end(state: object, now: str) -> dict[str, Any]:
     """The record of a maintenance that ends now.
 
     Args:
-        state: Text of the state file.
+        state: The state file, as ``read_record`` takes it.
         now: The time, in UTC.
     """
     record = read_record(state)
@@ -693,7 +697,7 @@ def way_back(seen: Result) -> dict[str, Any]:
     wanted = dict(seen.get("targets") or {})
     masters = seen.get("masters") or {}
     try:
-        wanted = wanted or dict(read_record(str(seen.get("state") or "")).masters)
+        wanted = wanted or dict(read_record(seen.get("state")).masters)
         if not wanted:
             raise RefusalError(
                 "Say in move_back_targets where each master is to be, or in move_back_state_file which file tells it."

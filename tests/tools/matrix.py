@@ -54,6 +54,8 @@ CORE = (
     "tests/integration/modules/test_failover.py",
     # The versions of ansible-core differ in what they make of the result of a killed module.
     "tests/integration/roles/test_failover.py::test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_move_it_again",
+    # They also differ in what they make of the text of the state file.
+    "tests/integration/roles/test_rolling.py::test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there",
     "tests/integration/inventory",
     "tests/integration/lookup",
 )

@@ -473,3 +473,8 @@ def test_a_place_that_nobody_knows_is_refused(wanted: dict[str, str], reason: st
     found = way_back({"targets": wanted, "masters": MIXED})
     assert reason in found["refusal"]
     assert found["drains"] == []
+
+
+def test_the_state_file_is_understood_where_ansible_has_made_a_dictionary_of_its_text() -> None:
+    state = Record("restart", ("redis-1",), ("redis-1",), {"shop": "192.0.2.1:6379"}, "then").as_result()
+    assert end(state, "now") == end(json.dumps(state), "now") == {**state, "ended_at": "now"}
