@@ -128,6 +128,9 @@ def _message(seen: Result) -> str:
     # Ansible calls a task unreachable, not failed, if it cannot reach the host, and then it gives no cause.
     text = str(cause.get("msg") or start.get("msg") or stop.get("msg") or NOT_KNOWN_WHY).strip()
     if stop and (not start or start.get("failed") or start.get("unreachable")):
+        # With ansible-core 2.16 the role goes on without the host, and the cause is then the check afterwards.
+        if start.get("unreachable") and (why := str(start.get("msg") or "").strip()) not in text:
+            text += f" {why}"
         text += f" The master {seen.get('expected_master')} may still be stopped: run {seen.get('start_command')} on {host_to_stop(seen)}."
     new = _told(seen.get("watch")).get("new_master")
     if new and seen.get("give_back") and not _told(seen.get("back")):

@@ -138,6 +138,14 @@ def test_a_host_that_could_not_be_reached_is_the_cause() -> None:
     assert conclude(seen(failed=True, stop={"rc": 0}, start=lost))["msg"].startswith("no route to host")
 
 
+def test_a_host_that_could_not_be_reached_is_told_once_beside_any_other_cause() -> None:
+    lost = {"unreachable": True, "msg": "no route to host"}
+    for cause in ({}, {"msg": "the check failed."}):
+        assert (
+            conclude(seen(failed=True, cause=cause, stop={"rc": 0}, start=lost))["msg"].count("no route to host") == 1
+        )
+
+
 WAY_BACK = (
     "run ansible localhost -m redis_ha.sentinel.failover "
     f"-a 'sentinels=192.0.2.11:26379 master_name=shop target={OLD} expected_master={NEW}'"
