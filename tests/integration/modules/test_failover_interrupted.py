@@ -36,6 +36,8 @@ PAUSE_MS = 20.0
 """The pause of each of the four writers between two writes. So one of them writes every five milliseconds."""
 BACKOFF_MS = 100.0
 """The pause of a writer after a failed write. A deployment may have no master for half a minute, and all writes fail until then."""
+WRITING_S = 290.0
+"""How long the writers write at most. They must outlast a run that waits for its whole `timeout` of 120 s, or its result is never judged."""
 LEFT_OVER = {"min-replicas-to-write": "0", "min-replicas-max-lag": "10", "replica-priority": "100"}
 
 
@@ -89,7 +91,12 @@ def result_of(process: subprocess.Popen[str], timeout_s: float = 240) -> dict[st
 def writers(deployment: Deployment) -> Iterator[Recorder]:
     nodes = [node.address for node in deployment.nodes()]
     with Recorder(
-        deployment.sentinel_addresses, "mymaster", nodes=nodes, pause_ms=PAUSE_MS, backoff_ms=BACKOFF_MS
+        deployment.sentinel_addresses,
+        "mymaster",
+        nodes=nodes,
+        pause_ms=PAUSE_MS,
+        backoff_ms=BACKOFF_MS,
+        max_s=WRITING_S,
     ) as recorder:
         recorder.wait_until_all_write()
         yield recorder
@@ -504,6 +511,8 @@ def fails_over_beside_an_operator(deployment: Deployment, step: str) -> None:
     with writers(deployment) as recorder:
         with disturbed_run(deployment, {"step": step, "rival": rival.address}) as process:
             result = result_of(process)
+        # pytest shows this if the test fails before it has judged the result.
+        print(result)
         if result["error"] in ("sentinels_split", "left_to_do") and (named := named_for_ever(deployment)):
             assert_split_is_told(named, result)
             return
