@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 from types import TracebackType
-from typing import Self
+from typing import Any, Self
 
 import redis
 from redis.crc import key_slot
@@ -144,7 +144,7 @@ class Cluster:
         return found
 
 
-def _replicas(client: redis.Redis) -> int:
+def _replicas(client: Any) -> int:
     """Return how many replicas a node of the cluster knows."""
     nodes = client.execute_command("CLUSTER NODES")
     return sum("slave" in fields["flags"].split(",") for fields in nodes.values())

@@ -472,7 +472,7 @@ def _access(credentials: Credentials | None, tls: Certificates | None) -> Access
     return Access(user, password, tls)
 
 
-def _ask(client: redis.Redis, *command: str) -> Any:
+def _ask(client: Any, *command: str) -> Any:
     return client.execute_command(*command)
 
 

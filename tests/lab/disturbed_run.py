@@ -75,7 +75,7 @@ class Disturbance:
 
 def _fail_over_by_hand(sentinel: str, master_name: str) -> None:
     host, _colon, port = sentinel.rpartition(":")
-    client = redis.Redis(host, int(port))
+    client: Any = redis.Redis(host, int(port))
     try:
         client.execute_command("SENTINEL", "FAILOVER", master_name)
     except redis.ResponseError as error:

@@ -246,8 +246,10 @@ class _OfCluster:
 
     def __init__(self, configuration: Configuration, exchange: Exchange) -> None:
         self._exchange = exchange
+        # redis-py has no types for this class.
+        node: Any = ClusterNode
         self._client = RedisCluster(
-            startup_nodes=[ClusterNode(host, port) for host, port in configuration["nodes"]],
+            startup_nodes=[node(host, port) for host, port in configuration["nodes"]],
             protocol=2,
         )
 
