@@ -162,8 +162,10 @@ def test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_m
     moment: str, outcome: str, deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     old = deployment.master()
-    # The target has another name than the Sentinels know, so only the module can tell that the master is there.
-    given = answers(deployment, target=f"localhost:{deployment.replicas()[0].port}")
+    given = answers(deployment)
+    if moment == FAREWELL:
+        # The target has another name than the Sentinels know, so only the module can tell that the master is there.
+        given["target"] = f"localhost:{deployment.replicas()[0].port}"
     with patient_sentinels(deployment):
         run = workspace.run("failover.yml", given, environment=killing(tmp_path, moment))
     assert run.succeeded, run.stdout
