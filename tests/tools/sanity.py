@@ -189,7 +189,7 @@ def main(words: Sequence[str]) -> int:
     parser.add_argument("--only", choices=[core.version for core in cores], help="with this ansible-core alone")
     parser.add_argument("words", nargs="*", help="for ansible-test, after --")
     options = parser.parse_args(words)
-    # With more than one core, ansible-core 2.16 spreads pylint over processes. Each of them reads all imports, which doubles the work.
+    # With more than one core, ansible-core 2.16 spreads pylint over processes. Each of them reads all imports again.
     os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
     with tempfile.TemporaryDirectory(prefix="sanity-") as folder:
         build = ["ansible-galaxy", "collection", "build", str(ROOT), "--output-path", folder]
