@@ -18,8 +18,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     applied,
     has_restarted,
     look,
+    role,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import skipped_writes
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._dead_servers import has_ended
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._demotion import Demotion
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
     FailoverError,
@@ -31,7 +33,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._promotion impor
     Promotion,
     names_everywhere,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replaced import demote_if_replaced
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._replaced import HELLO_WAIT_S, demote_if_replaced
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import (
     Address,
     MasterEntry,
@@ -211,7 +213,6 @@ def _raise_if_moved_on(run: Run, master: Address, epoch: int, seen: Look, said: 
         # While a Sentinel leads a failover, its row shows the old address together with the new epoch.
         later = address in said and it.entry.config_epoch > epoch and not it.entry.failover_in_progress
         if later and it.named is not None and names_a_third(run, it.named, master):
-            restore_named_master(run, seen, it.named)
             raise moved_on_error(run, master, it.named, it.entry.config_epoch)
 
 
@@ -223,18 +224,37 @@ def stays(run: Run, entry: MasterEntry, epoch: int | None) -> bool:
 
 
 def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -> FailoverError:
-    """Record that Sentinel has moved the master on after this move, and demote the master that it has replaced. Return the error to raise."""
-    if run.record.demoted_first:
-        demote_if_replaced(run, master, look(run))
+    """Record that Sentinel has moved the master on after this move, and see that one master is left. Return the error to raise."""
+    wrong = _leave_one_master(run, master, now_master) if run.record.demoted_first else ""
     run.record.deny_lossless(
         f"after the move to {master}, Sentinel has failed over to {now_master} (epoch {epoch}): the last writes that {master} "
         "acknowledged may be lost"
     )
-    run.left(f"the master is {now_master} by now")
+    run.left(wrong or f"the master is {now_master} by now")
     run.record.new_master = now_master
     run.timeline.add(MOVED_ON, now_master, f"Sentinel has failed over to {now_master} (epoch {epoch})")
-    return failure(
-        "moved_on",
-        f"the master was moved to {master}, and Sentinel has failed over from there to {now_master} (epoch {epoch})",
-        master=master,
+    moved = f"the master was moved to {master}, and Sentinel has failed over from there to {now_master} (epoch {epoch})"
+    return failure("moved_on", f"{moved}; {wrong}" if wrong else moved, master=master)
+
+
+def _leave_one_master(run: Run, replaced: Address, named: Address) -> str:
+    """Make the node that a later failover has promoted the only master. Return what is still wrong, or an empty text.
+
+    That failover leaves the replaced master writable for about ten seconds. Or the leader of this move has made the promoted node a replica again.
+    Neither is mended while a server does not answer, or a Sentinel has not heard the news. So the program looks again for some seconds.
+    """
+    deadline_s = run.clock.now_s() + HELLO_WAIT_S
+    while True:
+        seen = look(run)
+        tried = restore_named_master(run, seen, named) or demote_if_replaced(run, replaced, seen)
+        of_named, of_replaced = role(run, named), role(run, replaced)
+        heard = all(run.same_now(said.named, named) for said in seen.said.values())
+        is_right = heard and of_named == "master" and (of_replaced == "replica" or has_ended(run, replaced))
+        if tried or is_right or run.clock.now_s() >= deadline_s:
+            break
+        run.clock.sleep(LOOK_AROUND_S)
+    if of_named == "replica":
+        return f"{named} is a replica, so clients that a Sentinel sends there cannot write"
+    return (
+        f"{replaced} is still a master, too, and what is written there will be lost" if of_replaced == "master" else ""
     )

@@ -17,6 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     look,
     replication,
     rewrite,
+    role,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._commands import is_asked
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._disconnect import close_connections
@@ -216,14 +217,17 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
 
 
 def _wait_linked(run: Run, address: Address, master: Address, deadline_s: float) -> None:
-    """Wait until the replica has its copy of the data, or the time is over."""
+    """Wait until the replica has its copy of the data, or the time is over.
+
+    The wait also ends if another failover has changed the role of the replica or of the new master. No copy would come then.
+    """
     wait = Wait(run)
     while run.clock.now_s() < deadline_s:
         try:
             answer = replication(run, address, timeout_s=1.0)
         except (LinkError, ReplyError):
             return
-        if answer.link_up:
+        if answer.link_up or not run.same_now(answer.master, master) or role(run, master) == "replica":
             return
         wait.tell(functools.partial(_late_copy, run, address, answer, master))
         run.clock.sleep(FULL_SYNC_POLL_S)

@@ -56,20 +56,21 @@ def successor(run: Run, master: Address, seen: Look) -> Address | None:
     return names[0] if all(run.same_now(names[0], name) for name in names) else None
 
 
-def demote_if_replaced(run: Run, master: Address, seen: Look) -> None:
-    """Make a master follow its successor, if both are masters. A note says what became of that."""
+def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
+    """Make a master follow its successor, if both are masters. Return whether that was tried. A note says what became of it."""
     other = successor(run, master, seen)
     if other is None or role(run, master) != "master" or role(run, other) != "master":
-        return
+        return False
     try:
         run.fleet.node(master).order("REPLICAOF", other.host, other.port)
     except (LinkError, ReplyError) as error:
         run.note(
             f"{master} is a second master, and could not be told to follow {other} ({error.message}); Sentinel does it"
         )
-        return
+        return True
     run.note(f"{master} was a second master; this run made it follow {other}")
     _retire(run, master)
+    return True
 
 
 def _retire(run: Run, demoted: Address) -> None:

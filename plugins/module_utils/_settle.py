@@ -207,7 +207,6 @@ def _wait_settled(
         epoch = _epoch_of_ours(run, seen, master, epoch)
         moved_on = _moved_on(run, seen, master, epoch)
         if moved_on is not None:
-            restore_named_master(run, seen, moved_on[0])
             return moved_on_error(run, master, *moved_on)
         _notice_split(run, master, waiting, seen, epoch)
         _promote_again(run, master, waiting, seen)
@@ -320,10 +319,13 @@ def _tell_unled_replicas(run: Run, plan: Plan, master: Address, waiting: Waiting
 
     There are three such cases. If the program promoted, no Sentinel led the failover to its end, and a replica that could not be told before may
     answer now. If a failover was joined, Sentinel told only the replicas in its table, and a master that an interrupted run had demoted is not among
-    them. If Sentinels were made to agree, their failovers ended before they had told any replica.
+    them. If the old master was demoted first, no leader tells it: it may follow another replica than the one that Sentinel has promoted.
+
+    Nobody is told unless a Sentinel confirms the master. A later failover may have replaced it.
     """
-    nobody_leads = (plan.action == JOIN or run.record.healed) and not seen.in_progress()
-    if run.record.promotion == PROGRAM or nobody_leads:
+    nobody_leads = (plan.action == JOIN or run.record.demoted_first) and not seen.in_progress()
+    confirmed = any(run.same_now(said.named, master) for said in seen.said.values())
+    if confirmed and (run.record.promotion == PROGRAM or nobody_leads):
         strays = waiting.masters - {master} if run.record.healed else set()
         for address in (waiting.behind | strays) - waiting.told:
             waiting.told.add(address)

@@ -66,14 +66,15 @@ class Disturbance:
         if self.misled:
             return _mislead(self.misled, run, self.led_away)
         if self.rival:
-            _fail_over_by_hand(self.rival, run.request.master_name)
+            fail_over_by_hand(self.rival, run.request.master_name)
         else:
             process = self.leader[str(run.record.leader)] if self.leader else os.getpid()
             os.kill(process, signal.Signals[f"SIG{self.signal}"])
         return True
 
 
-def _fail_over_by_hand(sentinel: str, master_name: str) -> None:
+def fail_over_by_hand(sentinel: str, master_name: str) -> None:
+    """Tell a Sentinel, given as ``host:port``, to fail over, as an operator does."""
     host, _colon, port = sentinel.rpartition(":")
     client: Any = redis.Redis(host, int(port))
     try:

@@ -28,7 +28,7 @@ from unit.builders import L0, L1, L2, NAME, OM, S2, R, S, replication
 from unit.fake_connection import FakeClock, FakeFleet
 from unit.fake_sentinel import FakeSentinel
 from unit.faults import Fault, Killed
-from unit.runs import assert_never_split, assert_truthful, attempt, killed, masters, prefer, run
+from unit.runs import assert_never_split, assert_truthful, attempt, killed, late, masters, prefer, run
 from unit.world import World
 
 LEASE_MS = 1250
@@ -1178,6 +1178,99 @@ def test_nobody_is_told_to_follow_a_master_that_was_moved_on_while_a_replica_got
     assert R not in {sentinel.named for sentinel in world.sentinels.values()}
     assert len(world.sent("REPLICAOF 10.", S) + world.sent("REPLICAOF 10.", S2)) == 1
     assert (result["outcome"], result["error"]) == ("incomplete", "moved_on")
+
+
+def test_no_copy_is_waited_for_from_a_new_master_that_another_failover_has_made_a_replica() -> None:
+    """Two leaders have made each of two replicas follow the other. No copy can come, and no node takes writes."""
+    world = World(1)
+
+    def lead_each_to_the_other() -> None:
+        world.promote(world.nodes[S])
+        world.follow(world.nodes[S], R)
+        world.follow(world.nodes[R], S)
+
+    world.faults.append(Fault("run", HELLO, L2, skip=1, action=lead_each_to_the_other))
+    result = run(world, target=R)
+    assert (result["outcome"], result["lossless"], masters(world)) == ("switched", False, [R])
+    assert world.writes_refused_s < 1
+
+
+def test_no_copy_is_waited_for_on_a_replica_that_sentinel_has_promoted_meanwhile() -> None:
+    world = World(1)
+    world.nodes[S].data = [("history-of-its-own", 5.0)]
+    world.nodes[S].linked, world.nodes[S].stuck = False, True
+
+    def fail_over_again() -> None:
+        prefer(world, S)
+        world.start_failover(world.sentinels[L1])
+
+    world.faults.append(Fault("run", f"REPLICAOF {R.host}", S, action=fail_over_again))
+    result = run(world, target=R)
+    assert (result["error"], masters(world)) == ("moved_on", [S])
+    assert result["phases_ms"]["follow"] < 1000
+
+
+def moved_on_to_s(then: Callable[[World], object]) -> World:
+    """A model in which a later failover replaces the new master before the run has settled. `then` is called when every Sentinel names S."""
+    world = World(1)
+
+    def overtake() -> None:
+        prefer(world, S)
+        world.start_failover(world.sentinels[L1])
+        world.advance(4.0)
+        then(world)
+
+    world.faults.append(Fault("run", "CLIENT KILL TYPE normal", OM, action=overtake))
+    return world
+
+
+def test_a_replaced_master_that_is_silent_for_a_moment_is_still_demoted() -> None:
+    world = moved_on_to_s(lambda it: it.faults.append(Fault("hang_before", "ROLE", R, times=2)))
+    result = run(world, target=R)
+    assert (result["error"], masters(world)) == ("moved_on", [S])
+
+
+def test_a_named_node_that_is_silent_for_a_moment_is_still_made_a_master_again() -> None:
+    def demote_both(world: World) -> None:
+        world.follow(world.nodes[S], R)
+        world.follow(world.nodes[R], S)
+        world.faults.append(Fault("hang_before", "ROLE", S, times=2))
+
+    world = moved_on_to_s(demote_both)
+    result = run(world, target=R)
+    assert (result["error"], masters(world)) == ("moved_on", [S])
+
+
+@pytest.mark.parametrize(
+    ("then", "told"),
+    [
+        (lambda world: world.follow(world.nodes[S], R), f"{S} is a replica, so clients"),
+        (lambda world: world.faults.append(Fault("refuse", "REPLICAOF", R)), f"{R} is still a master, too"),
+    ],
+    ids=["the named node is a replica", "two masters"],
+)
+def test_what_a_later_failover_leaves_wrong_is_told(then: Callable[[World], object], told: str) -> None:
+    result = run(moved_on_to_s(then), target=R)
+    assert result["error"] == "moved_on"
+    assert told in result["msg"]
+    assert f"the master is {S} by now" not in result["notes"]
+
+
+def test_the_old_master_is_told_again_to_follow_the_replica_that_sentinel_has_chosen() -> None:
+    """The first order is lost. No leader tells the old master, and Sentinel corrects it only after failover-timeout."""
+    world = World(1)
+    late(world)
+    world.faults.append(Fault("refuse", f"REPLICAOF {S.host}", OM))
+    result = run(world)
+    assert (result["outcome"], masters(world), world.nodes[OM].master) == ("switched", [S], S)
+
+
+def test_no_replica_is_led_back_to_a_master_that_no_sentinel_confirms() -> None:
+    silence = [Fault("hang_before", "SENTINEL MASTER", sentinel) for sentinel in (L0, L1, L2)]
+    world = moved_on_to_s(lambda it: it.faults.extend(silence))
+    result = run(world, target=R)
+    assert all(fault.struck for fault in silence)
+    assert (result["error"], masters(world), world.nodes[OM].master) == ("moved_on", [S], S)
 
 
 def test_the_old_master_is_given_back_though_it_has_closed_our_connection() -> None:

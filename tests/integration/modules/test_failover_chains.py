@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 import redis
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run
 
 from lab import Deployment, Process
 from lab.disturbed_run import run_with
@@ -127,6 +128,24 @@ def test_a_roll_back_gives_way_to_a_failover(copying: Deployment) -> None:
     )
     assert (result["outcome"], result["error"]) == ("unknown", "promotion_in_doubt"), str(result)
     assert master.command("ROLE")[0] == "slave"
+
+
+def test_a_new_master_that_another_failover_has_made_a_replica_is_restored_at_once(copying: Deployment) -> None:
+    """Two leaders have made each of two replicas follow the other. The run must not wait for a copy that cannot come."""
+    replicas = copying.replicas()
+
+    def lead_each_to_the_other(run: Run) -> None:
+        new_master, other = sorted(replicas, key=lambda replica: replica.address != str(run.record.new_master))
+        # A replica without a link serves no copy. So the two never synchronise, however slowly these orders come.
+        new_master.command("REPLICAOF", new_master.host, 1)
+        other.command("REPLICAOF", "NO", "ONE")
+        other.command("REPLICAOF", new_master.host, new_master.port)
+        new_master.command("REPLICAOF", other.host, other.port)
+
+    result = run_with({"follow": lead_each_to_the_other}, options(copying))
+    assert (result["outcome"], result["lossless"]) == ("switched", False), str(result)
+    assert "another failover has made" in result["lossless_reason"]
+    assert copying.master().port == result["new_master"]["port"]
 
 
 def test_a_master_that_was_replaced_under_its_fence_is_demoted() -> None:
