@@ -71,7 +71,9 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ways import DEA
 HEAL_WITHIN_S = STAYS_WAIT_S + HEAL_FOR_S
 """How long the program tries to make Sentinels agree that name two masters. After that it gives up."""
 SETTLE_POLL_S = 0.01
-
+LONGEST_SETTLE_POLL_S = 0.1
+POLL_PART_OF_WAIT = 0.05
+"""The pause between two looks grows with the time that was waited. A full synchronisation may take minutes, and each look asks every server."""
 
 JUST_TAKEN_UP_MS = 10
 """The age of an answer to a ping from which on it is certainly one, and not the moment at which a Sentinel took up the master."""
@@ -229,7 +231,7 @@ def _wait_settled(
             _leave(run, nodes, sentinels)
             return None if waiting.split is None else split_error(run, waiting.split, waiting.healed)
         wait.tell(functools.partial(_late_ones, nodes, sentinels))
-        run.clock.sleep(SETTLE_POLL_S)
+        run.clock.sleep(min(max(SETTLE_POLL_S, POLL_PART_OF_WAIT * (now_s - began_s)), LONGEST_SETTLE_POLL_S))
 
 
 def _notice_silence(run: Run, master: Address, waiting: Waiting, seen: Look) -> None:

@@ -1115,6 +1115,14 @@ def test_all_replicas_together_are_waited_for_no_longer_than_timeout() -> None:
     assert [world.nodes[address].master for address in slow] == [R] * len(slow)
 
 
+def test_a_long_wait_for_a_replica_asks_the_sentinels_about_ten_times_a_second() -> None:
+    world = World(1)
+    world.faults.append(Fault("refuse", "REPLICAOF 10.", S, times=99))
+    result = run(world, timeout_s=20.0)
+    assert result["phases_ms"]["settle"] > 19_000
+    assert 200 < len(world.sent("GET-MASTER-ADDR-BY-NAME", L0)) < 300
+
+
 def ends_a_wait(commands: list[Any]) -> bool:
     words = [" ".join(map(str, command)) for command in commands]
     return words[0].startswith("CLIENT KILL TYPE normal") or words[0] == f"REPLICAOF {R.host} {R.port}"
