@@ -95,15 +95,19 @@ def limit_s(test: pytest.Item) -> float:
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Sort the tests: the units with the longest time limits start first, then those with the most tests."""
+    """Sort the tests: first the single tests of modules, then the units with the longest time limits, then those with the most tests.
+
+    Those single tests mostly wait. In `make test` the unit tests use the processor meanwhile.
+    """
     sizes = Counter(unit_of(item.nodeid) for item in items)
     limits_s: dict[str, float] = {}
     for item in items:
         unit = unit_of(item.nodeid)
         limits_s[unit] = max(limits_s.get(unit, 0.0), limit_s(item))
 
-    def rank(item: pytest.Item) -> tuple[float, int]:
+    def rank(item: pytest.Item) -> tuple[bool, float, int]:
         unit = unit_of(item.nodeid)
-        return (-limits_s[unit], -sizes[unit])
+        mostly_waits = unit == item.nodeid and unit.startswith(f"{HERE}modules/")
+        return (not mostly_waits, -limits_s[unit], -sizes[unit])
 
     items.sort(key=rank)

@@ -38,6 +38,7 @@ SHORT_PACKET_BYTES = 100
 """Packets with MULTI or its reply are shorter than this. Packets with a transaction or its replies are longer."""
 LOAD_MAX_S = 150
 PAUSE_MS = 25.0
+"""The pause of each writer after a write, also after one that failed."""
 HEALTHY_S = 60
 AGAIN_S = 45
 """How long after the network was mended a second run may still be refused: Sentinels have to see each other again."""
@@ -301,6 +302,7 @@ class Writers:
             "master_name": self._lab.master_name,
             "max_s": LOAD_MAX_S,
             "pause_ms": PAUSE_MS,
+            "backoff_ms": PAUSE_MS,
         }
         assert self._process.stdin is not None
         self._process.stdin.write(json.dumps({"folder": self._folder, "options": options}) + "\n")

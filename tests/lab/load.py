@@ -52,6 +52,7 @@ def run(folder: Path, options: Mapping[str, Any]) -> str:
         client=options.get("client", "redis-py"),
         writers=options.get("writers", 4),
         pause_ms=options.get("pause_ms", 5.0),
+        backoff_ms=options.get("backoff_ms", 10.0),
         max_s=options["max_s"],
         access=Access(**options.get("access", {})),
         address_map=options.get("address_map"),
