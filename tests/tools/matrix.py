@@ -6,7 +6,8 @@
 Each case has a line on docs/versions.md, which names the commit that was tested. A new run replaces only the lines of its own cases. So the
 cases can be run in parts, and on several machines if one of them cannot have every version.
 
-The oldest and the newest case run the unit tests once more, as others do: by ansible-test units, on what git tracks.
+The oldest and the newest case run the unit tests once more, as others do: by ansible-test units, on what git tracks. They also run the tests of all
+roles, of the ad-hoc commands and of the jobs of AWX.
 
 The interpreters are Debian's, unpacked below .cache/interpreters. This needs no root, and changes nothing else on the machine. Debian has
 no Python 3.12: that of conda-forge is used, which needs micromamba. Without it these cases are left out.
@@ -59,6 +60,14 @@ CORE = (
     "tests/integration/inventory",
     "tests/integration/lookup",
 )
+OF_ROLES = (
+    *("tests/integration/roles", "tests/integration/ad_hoc", "tests/integration/awx/test_jobs.py"),
+    # This file brings its own ansible-core, and `make test` runs it.
+    "--ignore=tests/integration/roles/test_floor.py",
+    # These tests mostly wait.
+    "--numprocesses=5",
+)
+"""Words for pytest: the tests that run playbooks and commands as users do."""
 TESTS_OF_TOOLS = ("test_artifact.py", "test_docs_site.py", "test_release.py")
 """Contract tests of the tools that judge, show and release the collection. They need the ansible-core of the set-up, so no case runs their tests."""
 CONTRACT = tuple(
@@ -183,12 +192,19 @@ def judge(case: Case) -> Outcome:
     environment = variables(tests, modules)
     pytest = (tests / "bin" / "python", "-m", "pytest", "-q", "--numprocesses=2")
     codes = [run_logged([*pytest, *words], log, environment) for words in SUITES]
-    detail = counted(log.read_text()) or f"no test ran, see {log.relative_to(ROOT)}"
+    detail = _counted_in(log)
     if case in ENDS:
-        by_others = log.with_suffix(".units.log")
+        of_roles, by_others = (log.with_name(f"{log.stem}.{part}.log") for part in ("roles", "units"))
+        of_roles.unlink(missing_ok=True)
+        # Some of these tests load the lab into a module, and the lab needs the newest redis-py.
+        codes.append(run_logged([*pytest, *OF_ROLES], of_roles, variables(tests, tests)))
         codes.append(run_units(case.python, tests, by_others))
-        detail += f"; by ansible-test units {counted(by_others.read_text()) or f'no test ran, see {by_others.relative_to(ROOT)}'}"
+        detail += f"; of the roles {_counted_in(of_roles)}; by ansible-test units {_counted_in(by_others)}"
     return Outcome(case, "failed" if any(codes) else "passed", detail, commit)
+
+
+def _counted_in(log: Path) -> str:
+    return counted(log.read_text()) or f"no test ran, see {log.relative_to(ROOT)}"
 
 
 def run_units(python: str, tests: Path, log: Path, *words: str) -> int:
