@@ -728,7 +728,7 @@ def check_master_node(snapshot: Snapshot) -> list[Check]:
                 "CONFIG SET replica-read-only yes on it.",
             )
         )
-    checks += _second_masters(snapshot, node)
+    checks += check_second_masters(snapshot, node)
     return checks or [Check("master_role", OK, f"{address} is a master")]
 
 
@@ -743,7 +743,7 @@ def check_connections(node: NodeView, part: str) -> list[Check]:
     ]
 
 
-def _second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
+def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
     """The failed check for each further master of this deployment. A master of another deployment fails ``foreign_node`` instead."""
     checks = []
     for other in own_nodes(snapshot):

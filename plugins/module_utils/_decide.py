@@ -19,6 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import (
     Check,
     check_master_known,
     check_master_node,
+    check_second_masters,
     check_sentinel_ids,
     check_sentinels_reachable,
     critical,
@@ -67,7 +68,7 @@ def decide(snapshot: Snapshot, request: Request, deaf: Collection[Address] = ())
     stays = _plan_to_stay(snapshot, request, old_master, repairs, notes)
     if stays is not None:
         _require_master_role(snapshot, old_master)
-        return stays
+        return replace(stays, notes=(*stays.notes, *_doubts(snapshot, old_master)))
     lossy = request.strategy == PLAIN or is_down(snapshot)
     if not lossy:
         # The further checks judge what a move would lead to. They would only hide this reason.
@@ -147,6 +148,16 @@ def _require_master_role(snapshot: Snapshot, named: Address) -> None:
     node = snapshot.node(named)
     if node is not None and node.role is not None and not node.is_master:
         _require(check_master_node(snapshot))
+
+
+def _doubts(snapshot: Snapshot, named: Address) -> list[str]:
+    """What the caller should know of a master that stays: it does not answer, or another node is a master, too."""
+    node = snapshot.node(named)
+    if node is None:
+        return []
+    if not node.reachable:
+        return [f"the Sentinels name {named}, but it could not be asked: {node.error}"]
+    return [f"{check.detail}. {check.remedy}" for check in check_second_masters(snapshot, node)]
 
 
 def _require_known_hosts(snapshot: Snapshot, request: Request) -> None:

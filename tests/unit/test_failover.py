@@ -95,6 +95,25 @@ def test_the_target_that_is_master_already_is_left_alone() -> None:
     assert masters(world) == [OM]
 
 
+def test_a_master_that_stays_is_not_called_the_only_one_right_after_a_plain_failover() -> None:
+    """Sentinel leaves the old master writable for about ten seconds."""
+    world = World(1)
+    prefer(world, R)
+    world.start_failover(world.sentinels[L1])
+    world.advance(4.0)
+    result = run(world, target=R)
+    assert (result["outcome"], masters(world)) == ("unchanged", [OM, R])
+    assert f"{OM} says it is a master, too" in result["notes"][-1]
+
+
+def test_a_master_that_stays_and_does_not_answer_is_named() -> None:
+    world = World(1)
+    world.nodes[OM].alive = False
+    result = run(world, target=OM)
+    assert result["outcome"] == "unchanged"
+    assert result["notes"][-1] == f"the Sentinels name {OM}, but it could not be asked: Connection refused"
+
+
 def test_promoted_by_sentinel_it_loses_nothing_either() -> None:
     world = World(5)
     result = run(world, promotion="sentinel")
