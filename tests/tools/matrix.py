@@ -61,13 +61,16 @@ CORE = (
     "tests/integration/lookup",
 )
 OF_ROLES = (
-    *("tests/integration/roles", "tests/integration/ad_hoc", "tests/integration/awx/test_jobs.py"),
-    # This file brings its own ansible-core, and `make test` runs it.
-    "--ignore=tests/integration/roles/test_floor.py",
-    # These tests mostly wait.
-    "--numprocesses=5",
+    *(
+        str(path.relative_to(ROOT))
+        for path in sorted((ROOT / "tests" / "integration" / "roles").glob("test_*.py"))
+        # This file brings its own ansible-core.
+        if path.name != "test_floor.py"
+    ),
+    "tests/integration/ad_hoc",
+    "tests/integration/awx/test_jobs.py",
 )
-"""Words for pytest: the tests that run playbooks and commands as users do."""
+"""The tests that run playbooks and commands as users do. They mostly wait, so five run at once."""
 TESTS_OF_TOOLS = ("test_artifact.py", "test_docs_site.py", "test_release.py")
 """Contract tests of the tools that judge, show and release the collection. They need the ansible-core of the set-up, so no case runs their tests."""
 CONTRACT = tuple(
@@ -197,7 +200,7 @@ def judge(case: Case) -> Outcome:
         of_roles, by_others = (log.with_name(f"{log.stem}.{part}.log") for part in ("roles", "units"))
         of_roles.unlink(missing_ok=True)
         # Some of these tests load the lab into a module, and the lab needs the newest redis-py.
-        codes.append(run_logged([*pytest, *OF_ROLES], of_roles, variables(tests, tests)))
+        codes.append(run_logged([*pytest, "--numprocesses=5", *OF_ROLES], of_roles, variables(tests, tests)))
         codes.append(run_units(case.python, tests, by_others))
         detail += f"; of the roles {_counted_in(of_roles)}; by ansible-test units {_counted_in(by_others)}"
     return Outcome(case, "failed" if any(codes) else "passed", detail, commit)
