@@ -83,8 +83,10 @@ def test_the_workflow_checks_then_moves_the_master_that_was_approved(
         # Between the two jobs somebody approves the move. AWX hands the artifacts of the first job to the second as extra variables.
         answers = survey("workflow", deployment, postcheck_marker="true", report_title="CHG0004711")
         reports = {"report_directory": str(workspace.reports)}
+        # From 2.21 on, Ansible shows the arguments of a module only on request.
+        shown = {**injected, "ANSIBLE_INJECT_INVOCATION": "true"}
         moved = workspace.run(
-            "failover.yml", {**answers, **reports, **checked.artifacts}, environment=injected, verbosity=4
+            "failover.yml", {**answers, **reports, **checked.artifacts}, environment=shown, verbosity=4
         )
         assert moved.succeeded, moved.stdout
     result = moved.artifacts["redis_ha_failover"]
