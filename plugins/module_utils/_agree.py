@@ -225,7 +225,10 @@ def stays(run: Run, entry: MasterEntry, epoch: int | None) -> bool:
 
 def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -> FailoverError:
     """Record that Sentinel has moved the master on after this move, and see that one master is left. Return the error to raise."""
-    wrong = _leave_one_master(run, master, now_master) if run.record.demoted_first else ""
+    wrong = ""
+    if run.record.demoted_first:
+        now_master, epoch = _leave_one_master(run, master, now_master, epoch)
+        wrong = _wrong_roles(run, master, now_master)
     run.record.deny_lossless(
         f"after the move to {master}, Sentinel has failed over to {now_master} (epoch {epoch}): the last writes that {master} "
         "acknowledged may be lost"
@@ -237,24 +240,35 @@ def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -
     return failure("moved_on", f"{moved}; {wrong}" if wrong else moved, master=master)
 
 
-def _leave_one_master(run: Run, replaced: Address, named: Address) -> str:
-    """Make the node that a later failover has promoted the only master. Return what is still wrong, or an empty text.
+def _leave_one_master(run: Run, replaced: Address, named: Address, epoch: int) -> tuple[Address, int]:
+    """Make the node that a later failover has promoted the only master. Return that node and its epoch, or those of a still later failover.
 
-    That failover leaves the replaced master writable for about ten seconds. Or the leader of this move has made the promoted node a replica again.
-    Neither is mended while a server does not answer, or a Sentinel has not heard the news. So the program looks again for some seconds.
+    Two things can be wrong: the replaced master still takes writes, or the leader of this move has made the promoted node a replica again.
+    The program can mend them only if the servers answer and the Sentinels agree. So it looks again for some seconds.
     """
     deadline_s = run.clock.now_s() + HELLO_WAIT_S
     while True:
         seen = look(run)
+        for said in seen.said.values():
+            if said.named is not None and said.entry.config_epoch > epoch:
+                named, epoch = said.named, said.entry.config_epoch
         tried = restore_named_master(run, seen, named) or demote_if_replaced(run, replaced, seen)
-        of_named, of_replaced = role(run, named), role(run, replaced)
-        heard = all(run.same_now(said.named, named) for said in seen.said.values())
-        is_right = heard and of_named == "master" and (of_replaced == "replica" or has_ended(run, replaced))
-        if tried or is_right or run.clock.now_s() >= deadline_s:
-            break
+        agreed = all(run.same_now(said.named, named) for said in seen.said.values())
+        if tried or run.clock.now_s() >= deadline_s or (agreed and not _wrong_roles(run, replaced, named)):
+            return named, epoch
         run.clock.sleep(LOOK_AROUND_S)
+
+
+def _wrong_roles(run: Run, replaced: Address, named: Address) -> str:
+    """Why the node that the Sentinels name is not known to be the only master. Empty if it is."""
+    of_named = role(run, named)
+    if of_named is None:
+        return f"{named} does not say whether it is a master"
     if of_named == "replica":
         return f"{named} is a replica, so clients that a Sentinel sends there cannot write"
-    return (
-        f"{replaced} is still a master, too, and what is written there will be lost" if of_replaced == "master" else ""
-    )
+    of_replaced = role(run, replaced)
+    if run.same_now(replaced, named) or of_replaced == "replica":
+        return ""
+    if of_replaced is None:
+        return "" if has_ended(run, replaced) else f"{replaced} does not answer, and may still be a master"
+    return f"{replaced} is still a master, too, and what is written there will be lost"

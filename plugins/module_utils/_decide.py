@@ -151,7 +151,7 @@ def _require_master_role(snapshot: Snapshot, named: Address) -> None:
 
 
 def _doubts(snapshot: Snapshot, named: Address) -> list[str]:
-    """What the caller should know of a master that stays: it does not answer, or another node is a master, too."""
+    """What the caller should know about a master that stays: it does not answer, or another node is a master, too."""
     node = snapshot.node(named)
     if node is None:
         return []

@@ -201,8 +201,8 @@ ERRORS: dict[str, Kind] = {
     ),
     "moved_on": Kind(
         IncompleteError,
-        "Find out in the logs of the Sentinels why they failed over. They may have seen {master} as down. Or an order to fail over came late,"
-        " perhaps from this run. Run again if the master should be elsewhere.",
+        "Look with topology_info whether one master is left. Find out in the logs of the Sentinels why they failed over."
+        " They may have seen {master} as down. Or an order to fail over came late, perhaps from this run. Run again if the master should be elsewhere.",
     ),
     "joined_failover_unfinished": Kind(
         UnknownOutcomeError, "That failover may still end. Look with topology_info and run again."

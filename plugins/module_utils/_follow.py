@@ -134,14 +134,14 @@ def _why_not_ours(run: Run, plan: Plan, master: Address, now: Replication) -> st
 def follow_in_turn(run: Run, plan: Plan, costly: Sequence[Address], master: Address, deadline_s: float) -> None:
     """Make the replicas that need a full synchronisation follow, one after the other. Each costs the new master a copy of all its data.
 
-    The copy for one replica may take minutes. So each replica is asked anew before its turn. The function stops when the time is over, or when no
-    Sentinel names this master any more. The end of the run reports the replicas that do not follow yet.
+    The copy for one replica may take minutes. So each replica is asked anew before its turn. The function stops when the time is over, when this
+    master has become a replica, or when no Sentinel names it any more. The end of the run reports the replicas that do not follow yet.
     """
     if not costly:
         return
     with run.step(FOLLOW):
         for address in costly:
-            if run.clock.now_s() >= deadline_s:
+            if run.clock.now_s() >= deadline_s or role(run, master) == "replica":
                 return
             if not any(run.same_now(said.named, master) for said in look(run).said.values()):
                 return

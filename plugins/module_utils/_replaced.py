@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     Look,
+    has_restarted,
     look,
     rewrite,
     rivals,
@@ -57,10 +58,15 @@ def successor(run: Run, master: Address, seen: Look) -> Address | None:
 
 
 def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
-    """Make a master follow its successor, if both are masters. Return whether that was tried. A note says what became of it."""
+    """Make a master follow its successor, unless that has restarted. Return whether both were masters. Then a note says what became of it."""
     other = successor(run, master, seen)
     if other is None or role(run, master) != "master" or role(run, other) != "master":
         return False
+    if has_restarted(run, other):
+        run.note(
+            f"{other} has restarted, perhaps without its data, so {master} was not told to follow it. Sentinel does that soon: save its data now"
+        )
+        return True
     try:
         run.fleet.node(master).order("REPLICAOF", other.host, other.port)
     except (LinkError, ReplyError) as error:

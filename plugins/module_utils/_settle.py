@@ -73,7 +73,8 @@ HEAL_WITHIN_S = STAYS_WAIT_S + HEAL_FOR_S
 SETTLE_POLL_S = 0.01
 LONGEST_SETTLE_POLL_S = 0.1
 POLL_PART_OF_WAIT = 0.05
-"""The pause between two looks grows with the time that was waited. A full synchronisation may take minutes, and each look asks every server."""
+"""The pause between two looks is this part of the time that was waited, within the two limits above.
+A full synchronisation may take minutes, and each look asks every server."""
 
 JUST_TAKEN_UP_MS = 10
 """The age of an answer to a ping from which on it is certainly one, and not the moment at which a Sentinel took up the master."""
@@ -319,15 +320,17 @@ def _leave(run: Run, nodes: Mapping[Address, str], sentinels: Mapping[Address, s
 def _tell_unled_replicas(run: Run, plan: Plan, master: Address, waiting: Waiting, seen: Look) -> None:
     """Tell nodes to follow the new master if Sentinel would do so only after failover-timeout.
 
-    There are three such cases. If the program promoted, no Sentinel led the failover to its end, and a replica that could not be told before may
+    There are four such cases. If the program promoted, no Sentinel led the failover to its end, and a replica that could not be told before may
     answer now. If a failover was joined, Sentinel told only the replicas in its table, and a master that an interrupted run had demoted is not among
-    them. If the old master was demoted first, no leader tells it: it may follow another replica than the one that Sentinel has promoted.
+    them. If Sentinel promoted another replica than was planned, the demoted master still follows the planned one. If Sentinels were made to agree,
+    their failovers ended before they had told any replica or second master.
 
-    Nobody is told unless a Sentinel confirms the master. A later failover may have replaced it.
+    Nobody is told while it is in doubt that this node stays the master.
     """
     nobody_leads = (plan.action == JOIN or run.record.demoted_first) and not seen.in_progress()
-    confirmed = any(run.same_now(said.named, master) for said in seen.said.values())
-    if confirmed and (run.record.promotion == PROGRAM or nobody_leads):
+    is_named = any(run.same_now(said.named, master) for said in seen.said.values())
+    stays_master = is_named and waiting.split is None and waiting.demoted is None
+    if stays_master and (run.record.promotion == PROGRAM or nobody_leads):
         strays = waiting.masters - {master} if run.record.healed else set()
         for address in (waiting.behind | strays) - waiting.told:
             waiting.told.add(address)

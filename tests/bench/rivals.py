@@ -39,8 +39,12 @@ def stutter(server: Process, longest_s: float, over: threading.Event) -> None:
         server.resume()
 
 
-def disturbed_move(deployment: Deployment) -> dict[str, Any]:
-    """Move the master, and return the result. The operator comes at a random moment, and the servers stutter from then on."""
+def disturbed_move(deployment: Deployment) -> tuple[dict[str, Any], bool]:
+    """Move the master. The operator comes at a random moment, and the servers stutter from then on.
+
+    Returns:
+        The result, and whether the run came to that moment. It skips some steps if Sentinel promotes.
+    """
     servers = [*deployment.sentinels, *random.choice(([], deployment.nodes()))]
     longest_s, over = random.choice(LONGEST_STOPS_S), threading.Event()
     with ThreadPoolExecutor(len(servers)) as pool:
@@ -52,7 +56,7 @@ def disturbed_move(deployment: Deployment) -> dict[str, Any]:
 
         options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "timeout": TIMEOUT_S}
         try:
-            return run_with({random.choice(MOMENTS): disturb}, options)
+            return run_with({random.choice(MOMENTS): disturb}, options), bool(stutters)
         finally:
             over.set()
             for ended in stutters:
@@ -64,10 +68,10 @@ def what_is_wrong(deployment: Deployment, recorder: Recorder, result: Mapping[st
     if result["timeline"][-1]["at_ms"] >= 1000 * TIMEOUT_S:
         return "it waited for its whole timeout"
     if result["outcome"] not in ("switched", "incomplete"):
-        return ""
+        return "it did not finish the move"
     masters = [node for node in deployment.nodes() if node.command("ROLE")[0] == "master"]
     if [node.port for node in masters] != [result["new_master"]["port"]]:
-        return f"{len(masters)} nodes are masters"
+        return f"the masters are {[node.address for node in masters]}"
     return "writes are lost" if result["lossless"] and recorder.finish(masters[0].address).writes_lost else ""
 
 
@@ -80,9 +84,10 @@ def trial(_number: int) -> str:
             deployment.sentinel_addresses, "mymaster", nodes=nodes, pause_ms=40, backoff_ms=100, max_s=4 * TIMEOUT_S
         ) as recorder:
             recorder.wait_until_all_write()
-            result = disturbed_move(deployment)
+            result, disturbed = disturbed_move(deployment)
             wrong = what_is_wrong(deployment, recorder, result)
     ended = f"{result['outcome']}, error {result['error']}, lossless {result['lossless']}"
+    ended += "" if disturbed else ", not disturbed"
     return f"{WRONG}: {wrong}: {ended}: {result.get('msg')} {result['notes']}" if wrong else ended
 
 

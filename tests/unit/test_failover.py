@@ -1273,14 +1273,35 @@ def test_a_named_node_that_is_silent_for_a_moment_is_still_made_a_master_again()
     [
         (lambda world: world.follow(world.nodes[S], R), f"{S} is a replica, so clients"),
         (lambda world: world.faults.append(Fault("refuse", "REPLICAOF", R)), f"{R} is still a master, too"),
+        (lambda world: world.cut_off.add(R), f"{R} does not answer, and may still be a master"),
+        (lambda world: world.cut_off.add(S), f"{S} does not say whether it is a master"),
     ],
-    ids=["the named node is a replica", "two masters"],
+    ids=["the named node is a replica", "two masters", "the replaced one is silent", "the named one is silent"],
 )
 def test_what_a_later_failover_leaves_wrong_is_told(then: Callable[[World], object], told: str) -> None:
     result = run(moved_on_to_s(then), target=R)
     assert result["error"] == "moved_on"
     assert told in result["msg"]
     assert f"the master is {S} by now" not in result["notes"]
+
+
+def test_a_replaced_master_is_not_made_to_copy_a_successor_that_has_restarted() -> None:
+    world = moved_on_to_s(lambda it: it.restart(it.nodes[S], None, [("history-of-a-restart", 0.0)]))
+    result = run(world, target=R)
+    assert (result["error"], masters(world)) == ("moved_on", [R, S])
+    assert any(f"{S} has restarted" in note for note in result["notes"])
+
+
+def test_a_third_failover_while_the_run_looks_again_is_the_one_that_is_told() -> None:
+    def back_to_r(world: World) -> None:
+        world.faults.append(Fault("hang_before", "ROLE", R, times=99))
+        prefer(world, R)
+        world.start_failover(world.sentinels[L2])
+
+    world = moved_on_to_s(back_to_r)
+    result = run(world, target=R)
+    assert {sentinel.named for sentinel in world.sentinels.values()} == {R}
+    assert (result["error"], result["new_master"]) == ("moved_on", R.as_result())
 
 
 def test_the_old_master_is_told_again_to_follow_the_replica_that_sentinel_has_chosen() -> None:
