@@ -446,7 +446,8 @@ def _require_demotion_stands(run: Run, plan: Plan, demotion: Demotion) -> None:
         raise _nobody_told(f"somebody has made {old_master} a master again")
     # If the candidate is a master already, its writes move the offset of the old master, too.
     if now.offset > demotion.final.offset and not demotion.candidate_is_master:
-        raise _nobody_told(f"{old_master} has been a master again since it was demoted, and went on to {now.position}")
+        why = "has been a master again since it was demoted, or another failover has promoted the node that it follows"
+        raise _nobody_told(f"{old_master} {why}: it went on to {now.position}")
 
 
 def _nobody_told(why: str) -> FailoverError:
