@@ -150,6 +150,11 @@ class Look:
         return [it for it in self.in_progress() if self.said[it].entry.failover_state not in HAS_PROMOTED]
 
 
+def is_named(run: Run, seen: Look, node: Address) -> bool:
+    """Whether at least one Sentinel names this node as the master in a look."""
+    return any(run.same_now(said.named, node) for said in seen.said.values())
+
+
 def look(run: Run, tilt: bool = False, of: Iterable[Address] | None = None) -> Look:
     """Ask every Sentinel, side by side, what it holds for the master and whether it leads a failover.
 

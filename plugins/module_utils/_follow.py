@@ -14,6 +14,7 @@ from collections.abc import Mapping, Sequence
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     FAST_ANSWER_S,
     applied,
+    is_named,
     look,
     replication,
     rewrite,
@@ -143,7 +144,7 @@ def follow_in_turn(run: Run, plan: Plan, costly: Sequence[Address], master: Addr
         for address in costly:
             if run.clock.now_s() >= deadline_s or role(run, master) == "replica":
                 return
-            if not any(run.same_now(said.named, master) for said in look(run).said.values()):
+            if not is_named(run, look(run), master):
                 return
             if let_follow_anew(run, plan, address, master):
                 _wait_linked(run, address, master, deadline_s)

@@ -13,6 +13,7 @@ from __future__ import annotations
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     Look,
     has_restarted,
+    is_named,
     look,
     rewrite,
     rivals,
@@ -96,7 +97,7 @@ def _wait_until_not_named(run: Run, demoted: Address) -> None:
     """Wait until no Sentinel names a demoted master, or the time is over. A client that is sent away earlier asks a Sentinel that leads it back."""
     deadline_s = run.clock.now_s() + HELLO_WAIT_S
     wait = Wait(run)
-    while run.clock.now_s() < deadline_s and any(run.same_now(it.named, demoted) for it in look(run).said.values()):
+    while run.clock.now_s() < deadline_s and is_named(run, look(run), demoted):
         wait.tell(lambda: f"a Sentinel still names {demoted}, so its clients are not sent away yet")
         run.clock.sleep(DECISION_POLL_S)
 

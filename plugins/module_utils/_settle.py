@@ -21,6 +21,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._agree import (
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     Look,
     has_restarted,
+    is_named,
     look,
     replication,
 )
@@ -328,8 +329,7 @@ def _tell_unled_replicas(run: Run, plan: Plan, master: Address, waiting: Waiting
     Nobody is told while it is in doubt that this node stays the master.
     """
     nobody_leads = (plan.action == JOIN or run.record.demoted_first) and not seen.in_progress()
-    is_named = any(run.same_now(said.named, master) for said in seen.said.values())
-    stays_master = is_named and waiting.split is None and waiting.demoted is None
+    stays_master = is_named(run, seen, master) and waiting.split is None and waiting.demoted is None
     if stays_master and (run.record.promotion == PROGRAM or nobody_leads):
         strays = waiting.masters - {master} if run.record.healed else set()
         for address in (waiting.behind | strays) - waiting.told:

@@ -60,24 +60,24 @@ CORE = (
     "tests/integration/inventory",
     "tests/integration/lookup",
 )
+
+
+def _test_files(folder: str, without: Sequence[str]) -> tuple[str, ...]:
+    """The files of tests in a folder of the checkout, except those of these names."""
+    paths = sorted((ROOT / folder).glob("test_*.py"))
+    return tuple(str(path.relative_to(ROOT)) for path in paths if path.name not in without)
+
+
 OF_ROLES = (
-    *(
-        str(path.relative_to(ROOT))
-        for path in sorted((ROOT / "tests" / "integration" / "roles").glob("test_*.py"))
-        # This file brings its own ansible-core.
-        if path.name != "test_floor.py"
-    ),
+    # test_floor.py brings its own ansible-core.
+    *_test_files("tests/integration/roles", without=("test_floor.py",)),
     "tests/integration/ad_hoc",
     "tests/integration/awx/test_jobs.py",
 )
 """The tests that run playbooks and commands as users do. They mostly wait, so five run at once."""
 TESTS_OF_TOOLS = ("test_artifact.py", "test_docs_site.py", "test_release.py")
 """Contract tests of the tools that judge, show and release the collection. They need the ansible-core of the set-up, so no case runs their tests."""
-CONTRACT = tuple(
-    str(path.relative_to(ROOT))
-    for path in sorted((ROOT / "tests" / "contract").glob("test_*.py"))
-    if path.name not in TESTS_OF_TOOLS
-)
+CONTRACT = _test_files("tests/contract", without=TESTS_OF_TOOLS)
 NEWEST = ">=6.1,<9"
 SUITES: tuple[tuple[str, ...], ...] = (("tests/unit",), CONTRACT, ("--dist=loadfile", *CORE))
 """The suites that a case runs, one after the other, because tests with real servers depend on time."""
