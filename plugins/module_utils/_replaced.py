@@ -59,13 +59,18 @@ def successor(run: Run, master: Address, seen: Look) -> Address | None:
 
 
 def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
-    """Make a master follow its successor, unless that has restarted. Return whether both were masters. Then a note says what became of it."""
+    """Make a master follow its successor, unless the successor has restarted.
+
+    Returns:
+        Whether both were masters. If so, a note says what the run did.
+    """
     other = successor(run, master, seen)
     if other is None or role(run, master) != "master" or role(run, other) != "master":
         return False
     if has_restarted(run, other):
         run.note(
-            f"{other} has restarted, perhaps without its data, so {master} was not told to follow it. Sentinel does that soon: save its data now"
+            f"{other} has restarted, perhaps without its data, so {master} was not told to follow it. "
+            f"Save the data of {master} now: Sentinel will soon make it a replica"
         )
         return True
     try:

@@ -326,7 +326,7 @@ def _tell_unled_replicas(run: Run, plan: Plan, master: Address, waiting: Waiting
     them. If Sentinel promoted another replica than was planned, the demoted master still follows the planned one. If Sentinels were made to agree,
     their failovers ended before they had told any replica or second master.
 
-    Nobody is told while it is in doubt that this node stays the master.
+    No node is told while another failover may still replace the new master.
     """
     nobody_leads = (plan.action == JOIN or run.record.demoted_first) and not seen.in_progress()
     stays_master = is_named(run, seen, master) and waiting.split is None and waiting.demoted is None
