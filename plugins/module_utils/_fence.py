@@ -29,6 +29,9 @@ SURE_PART_OF_LEASE = 0.9
 """The part of a lease in which a demotion may be sent. The rest is for a message that is slower than the one that paused."""
 PING_BYTES = 14
 """What the ping of a master adds to its offset. Every write is longer."""
+LIFT_AGAIN_FOR_S = 3.0
+"""How long the program goes on trying to lift a fence by settings, after the first try has failed."""
+LIFT_POLL_S = 0.05
 
 
 class LapsedError(Exception):
@@ -244,6 +247,15 @@ class SettingsFence(Fence):
             self._client.transact(*_restored(self._settings))
 
     def _not_lifted(self, error: LinkError | ReplyError) -> float:
+        """Try again for some seconds: these settings do not end by themselves. To put them back twice does no harm."""
+        deadline_s = self._clock.now_s() + LIFT_AGAIN_FOR_S
+        while self._clock.now_s() < deadline_s:
+            try:
+                self.lift()
+                return self._clock.now_s()
+            except (LinkError, ReplyError) as again:
+                error = again
+            self._clock.sleep(LIFT_POLL_S)
         settings = ", ".join(f"{name} {value}" for name, value in self._settings)
         raise failure(
             "fence_left", f"writes on {self.address} are still refused: {error}", settings=settings

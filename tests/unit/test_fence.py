@@ -144,6 +144,17 @@ def test_not_raised_it_leaves_nothing(modern: bool, kind: str) -> None:
     assert world.nodes[OM].settings["min-replicas-to-write"] == "1"
 
 
+@pytest.mark.parametrize("kind", ["refuse", "lose_before", "hang_before"])
+def test_settings_are_put_back_although_the_first_try_fails(kind: str) -> None:
+    world, fence = fenced(modern=False)
+    fence.raise_up()
+    fault = Fault(kind, "CONFIG SET min-replicas-to-write", OM)
+    world.faults.append(fault)
+    assert fence.lift_if_up() == world.now_s
+    assert fault.struck
+    assert written(world, 0.5) > 0
+
+
 def test_settings_that_cannot_be_put_back_are_told() -> None:
     world, fence = fenced(modern=False)
     fence.raise_up()
