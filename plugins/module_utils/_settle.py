@@ -9,7 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import functools
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._agree import (
@@ -23,6 +23,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     has_restarted,
     is_named,
     look,
+    replicas_shown,
     replication,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import unresolved
@@ -47,7 +48,6 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import 
     MasterEntry,
     Replication,
     parse_info,
-    parse_replica_entries,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._request import FENCED
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait, each
@@ -91,7 +91,7 @@ class Waiting:
         ignored: The wanted nodes that were down before the run. They are not waited for.
         syncing: Nodes that were seen in the middle of a full synchronisation.
         states: For each node what is missing, or an empty text if it follows.
-        dead: Nodes that did not answer the last time.
+        dead: Nodes that did not answer the last time, and unasked nodes that the Sentinels see down.
         behind: Nodes that follow another node than the new master.
         told: Nodes that were told once more to follow.
         unasked: Nodes that cannot be asked from here, in a move that Sentinel makes. What the Sentinels show of them counts.
@@ -351,9 +351,9 @@ def _ask_nodes(run: Run, master: Address, waiting: Waiting) -> None:
         waiting.silent_since_s = run.clock.now_s()
     # If the new master cannot be asked, the Sentinels are believed, once one of them has heard it since: they name it as the master.
     waiting.demoted = new if isinstance(new, Replication) and not new.is_master else None
-    waiting.states.update(_shown_by_sentinels(run, master, waiting.unasked))
     waiting.dead.clear()
     waiting.behind.clear()
+    _ask_sentinels_about_nodes(run, master, waiting)
     for address, answer in answers.items():
         if isinstance(answer, (LinkError, ReplyError)):
             waiting.states[address] = f"it cannot be asked: {answer.message}"
@@ -381,23 +381,20 @@ def _deny_if_given_back(run: Run, address: Address) -> None:
         run.record.deny_lossless(second_master(address))
 
 
-def _shown_by_sentinels(run: Run, master: Address, addresses: Sequence[Address]) -> dict[Address, str]:
-    """For each of these nodes an empty text if a Sentinel shows that it follows, else what is missing. Sentinel looks at them every ten seconds."""
-    if not addresses:
-        return {}
-    question = ("SENTINEL", "REPLICAS", run.request.master_name)
-    answers = run.fleet.gather(
-        run.sentinels, lambda sentinel: parse_replica_entries(run.fleet.sentinel(sentinel).ask(*question))
-    )
-    following = [
-        row.address
-        for rows in answers.values()
-        if isinstance(rows, tuple)
-        for row in rows
-        if row.link_up and not row.down and run.same_now(row.master, master)
-    ]
-    missing = "it cannot be asked from here, and no Sentinel shows that it follows"
-    return {address: "" if any(run.same_now(address, row) for row in following) else missing for address in addresses}
+def _ask_sentinels_about_nodes(run: Run, master: Address, waiting: Waiting) -> None:
+    """Note what the Sentinels show of the nodes that cannot be asked from here. Sentinel asks a node for its role every ten seconds."""
+    if not waiting.unasked:
+        return
+    table = [row for rows in replicas_shown(run, run.sentinels).values() for row in rows]
+    for address in waiting.unasked:
+        rows = [row for row in table if run.same_now(address, row.address)]
+        if any(row.link_up and not row.down and run.same_now(row.master, master) for row in rows):
+            waiting.states[address] = ""
+        elif rows and all("s_down" in row.flags for row in rows):
+            waiting.states[address] = "it cannot be asked from here, and the Sentinels see it down"
+            waiting.dead.add(address)
+        else:
+            waiting.states[address] = "it cannot be asked from here, and no Sentinel shows that it follows"
 
 
 def _epoch_of_ours(run: Run, seen: Look, master: Address, epoch: int) -> int:

@@ -382,6 +382,17 @@ def test_a_failover_that_somebody_else_began_is_joined() -> None:
     assert not world.sent(TRIGGER)
 
 
+def test_a_run_that_joins_does_not_wait_its_whole_timeout_for_an_old_master_that_has_just_died() -> None:
+    world = World(1)
+    world.start_failover(world.sentinels[L1])
+    world.nodes[OM].alive = False
+    began_s = world.now_s
+    result = run(world)
+    assert (result["outcome"], result["error"]) == ("incomplete", "left_to_do")
+    assert f"{OM}: it cannot be asked from here, and the Sentinels see it down" in result["msg"]
+    assert world.now_s - began_s < 10.0
+
+
 # ---- faults with their outcomes ------------------------------------------------------------------------------------
 
 
