@@ -445,9 +445,22 @@ def _require_demotion_stands(run: Run, plan: Plan, demotion: Demotion) -> None:
     if now.is_master:
         raise _nobody_told(f"somebody has made {old_master} a master again")
     # If the candidate is a master already, its writes move the offset of the old master, too.
-    if now.offset > demotion.final.offset and not demotion.candidate_is_master:
-        why = "has been a master again since it was demoted, or another failover has promoted the node that it follows"
+    went_on = now.offset > demotion.final.offset and not demotion.candidate_is_master
+    if went_on and not _follows_a_rival(run, plan, demotion, now):
+        why = "has been a master again since it was demoted, or somebody has promoted another node"
         raise _nobody_told(f"{old_master} {why}: it went on to {now.position}")
+
+
+def _follows_a_rival(run: Run, plan: Plan, demotion: Demotion, old_master: Replication) -> bool:
+    """Whether all that the old master has got since its demotion comes from a node that the failover of somebody else has promoted.
+
+    A node draws a new replication id each time that it is promoted. So a master that has the present id of the old master has begun that history.
+    If the history before it is the one that ended with the demotion, the old master has begun none of its own.
+    """
+    answers = applied(run, demotion.holders, FAST_ANSWER_S).values()
+    of_masters = [it.replid for it in answers if isinstance(it, Replication) and it.is_master]
+    only_followed = old_master.replid in of_masters and old_master.continues(demotion.final)
+    return only_followed and bool(rivals(run, look(run), plan.old_master))
 
 
 def _nobody_told(why: str) -> FailoverError:

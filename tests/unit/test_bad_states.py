@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 import pytest
@@ -338,6 +339,58 @@ def test_an_operators_failover_between_the_looks_is_joined(preferred: Address) -
         assert_never_split(world)
         assert named(world) == set(masters(world)) == {Address(**result["new_master"])}
         assert world.lost() == 0
+
+
+def stalled_after_the_demotion(meanwhile: Callable[[World], None]) -> World:
+    """Let something happen right after the demotion, and let this host stand still for 1.5 s before it looks at the Sentinels again."""
+    world = World(1)
+
+    def disturb() -> None:
+        meanwhile(world)
+        world.advance(1.5)
+
+    def let_the_last_look_grow_old() -> None:
+        world.advance(0.07)
+        world.faults.append(Fault("run", "INFO replication", OM, action=disturb))
+
+    world.faults.append(Fault("run", "", skip=DEMOTED + 1, action=let_the_last_look_grow_old))
+    return world
+
+
+def fail_over_to(replica: Address, world: World) -> None:
+    prefer(world, L1, replica)
+    world.start_failover(world.sentinels[L1])
+
+
+@pytest.mark.parametrize("theirs", [R, S])
+def test_an_operators_failover_that_has_promoted_before_the_trigger_is_joined(theirs: Address) -> None:
+    """The offset of the old master goes on, because it gets the writes of the new master. It has taken none itself."""
+    world = stalled_after_the_demotion(partial(fail_over_to, theirs))
+    result = run(world)
+    assert not world.sent(TRIGGER)
+    assert result["new_master"] == theirs.as_result()
+    assert_moved(world, result, "sentinel")
+
+
+def promote_by_hand(world: World) -> None:
+    world.promote(world.nodes[R])
+    world.nodes[R].has_writers = True
+
+
+def give_back_for_a_moment(world: World) -> None:
+    world.promote(world.nodes[OM])
+    world.advance(0.2)
+    world.follow(world.nodes[OM], R)
+    fail_over_to(R, world)
+
+
+@pytest.mark.parametrize("meanwhile", [promote_by_hand, give_back_for_a_moment])
+def test_an_old_master_that_has_gone_on_in_another_way_stops_the_run(meanwhile: Callable[[World], None]) -> None:
+    world = stalled_after_the_demotion(meanwhile)
+    result = run(world)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "promotion_in_doubt", None)
+    assert "it went on to" in result["msg"]
+    assert not world.sent(TRIGGER)
 
 
 def test_a_second_failover_to_another_replica_is_never_called_lossless() -> None:

@@ -130,6 +130,27 @@ def test_a_roll_back_gives_way_to_a_failover(copying: Deployment) -> None:
     assert master.command("ROLE")[0] == "slave"
 
 
+def test_a_failover_by_hand_between_the_demotion_and_the_trigger_is_joined(deployment: Deployment) -> None:
+    """This host stands still. The old master gets the writes of the new one meanwhile, so its offset goes on."""
+    master = deployment.master()
+
+    def fail_over_by_hand(_run: object) -> None:
+        before = history(master)
+        deployment.sentinels[-1].command("SENTINEL", "FAILOVER", "mymaster")
+        wait_for_a_promotion(deployment, master)
+        ended = master.client().info("replication")["master_repl_offset"]
+
+        def has_gone_on() -> bool:
+            return history(master) != before and master.client().info("replication")["master_repl_offset"] > ended
+
+        # The hellos of the Sentinels are replicated, too.
+        deployment.wait_for(has_gone_on, 60, "the old master to get something from the new one")
+
+    result = run_with({"demoted": fail_over_by_hand}, options(deployment))
+    assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "sentinel"), str(result)
+    assert "triggered" not in [entry["kind"] for entry in result["timeline"]]
+
+
 def test_a_new_master_that_another_failover_has_made_a_replica_is_restored_at_once(copying: Deployment) -> None:
     """Two leaders have made each of two replicas follow the other. The run must not wait for a copy that cannot come."""
     replicas = copying.replicas()
