@@ -69,16 +69,17 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
                     return True
                 run.clock.sleep(FOLLOW_POLL_S)
     except RefusedError as error:
-        text = f"{replica} has ended while Sentinel {leader} promoted it, and {leader} goes on: {error.message}"
-        if text not in run.record.notes:
-            run.note(text)
+        run.note(f"{replica} has ended while Sentinel {leader} promoted it, and {leader} goes on: {error.message}")
     return False
 
 
 def _keep_data(run: Run, old_master: Address) -> None:
     """Let the old master follow itself. It then stays a replica, and copies nothing from a replica that comes back without its data."""
+    client = run.fleet.node(old_master)
     try:
-        run.fleet.node(old_master).order("REPLICAOF", old_master.host, old_master.port)
+        # The node may have closed the connection. A question reconnects, an order does not.
+        client.ask("ROLE")
+        client.order("REPLICAOF", old_master.host, old_master.port)
     except (LinkError, ReplyError) as error:
         run.note(f"{old_master} could not be kept from copying an older state: {error.message}")
 

@@ -18,6 +18,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     has_restarted,
     look,
     replication,
+    rewrite,
     rivals,
     role,
     sentinels_in_words,
@@ -100,9 +101,11 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         _raise(run, fence)
         _catch_up(run, plan, fence)
         demotion = _demote(run, plan, fence)
-    except AbortedError:
+    except FailoverError as error:
         fence.lift_if_up()
-        _give_way_after_a_stall(run, plan, began_s)
+        _take_fence_out_of_file(run, plan, fence)
+        if isinstance(error, AbortedError) or error.code == "demotion_in_doubt":
+            _give_way_after_a_stall(run, plan, began_s)
         raise
     except BaseException:
         fence.lift_if_up()
@@ -123,6 +126,16 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         f"in the last of {ATTEMPTS} attempts, {plan.old_master} had acknowledged writes that its replicas had not received{scripts}; "
         f"{plan.old_master} is the master again",
     )
+
+
+def _take_fence_out_of_file(run: Run, plan: Plan, fence: Fence) -> None:
+    """If Sentinel has demoted the old master under a fence by settings, it has written these to the file. A restart would bring them back."""
+    if plan.fence != MIN_REPLICAS_FENCE or fence.demoted or role(run, plan.old_master) != "replica":
+        return
+    try:
+        rewrite(run, run.fleet.node(plan.old_master))
+    except LinkError as error:
+        run.left(f"{plan.old_master}: CONFIG REWRITE ({error.message}); its file may still have the fence")
 
 
 def _give_way_after_a_stall(run: Run, plan: Plan, began_s: float) -> None:

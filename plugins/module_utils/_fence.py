@@ -256,6 +256,8 @@ class SettingsFence(Fence):
             except (LinkError, ReplyError) as again:
                 error = again
             self._clock.sleep(LIFT_POLL_S)
+        # The error must stay true, so there is no further try.
+        self._up = False
         settings = ", ".join(f"{name} {value}" for name, value in self._settings)
         raise failure(
             "fence_left", f"writes on {self.address} are still refused: {error}", settings=settings

@@ -236,7 +236,7 @@ def by_news(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
         if not teach_all(run, ways, epoch):
             return None
     with run.step(ANNOUNCE):
-        _require_demotion_stands(run, plan, demotion)
+        _require_replica(run, plan, demotion)
         if role(run, candidate) != "master" or _objections(run, plan, None, epoch, look(run)):
             return None
         told = tell_all(run, ways, epoch, candidate)
@@ -423,16 +423,24 @@ def _recent_look(run: Run, plan: Plan, seen: Look | None, demotion: Demotion | N
     """
     if seen is not None and is_young(run, seen):
         return seen
-    if demotion is not None:
-        _require_demotion_stands(run, plan, demotion)
-    return look(run)
+    if demotion is None:
+        return look(run)
+    old_master = _require_replica(run, plan, demotion)
+    seen = look(run)
+    # If the candidate is a master already, its writes move the offset of the old master, too.
+    if old_master is not None and not demotion.candidate_is_master:
+        _require_no_own_writes(run, plan, demotion, old_master, seen)
+    return seen
 
 
-def _require_demotion_stands(run: Run, plan: Plan, demotion: Demotion) -> None:
-    """See that the old master has taken no write since its demotion. If it has, a failover to another node would lose that write.
+def _require_replica(run: Run, plan: Plan, demotion: Demotion) -> Replication | None:
+    """See that the old master is still a replica. If it takes writes, a failover to another node would lose them.
+
+    Returns:
+        What it says. ``None`` if it does not answer, and the demotion is at most ``STANDS_S`` ago.
 
     Raises:
-        UnknownOutcomeError: Somebody has made it a master since, or it does not answer and the demotion is more than ``STANDS_S`` ago.
+        UnknownOutcomeError: Somebody has made it a master since, or it does not answer and the demotion is longer ago.
     """
     old_master = plan.old_master
     surely_stands = run.clock.now_s() - demotion.seen.sent_at_s <= STANDS_S
@@ -440,27 +448,30 @@ def _require_demotion_stands(run: Run, plan: Plan, demotion: Demotion) -> None:
         now = replication(run, old_master, FAST_ANSWER_S if surely_stands else None)
     except (LinkError, ReplyError) as error:
         if surely_stands:
-            return
+            return None
         raise _nobody_told(f"{old_master} does not say whether it is still a replica ({error.message})") from error
     if now.is_master:
         raise _nobody_told(f"somebody has made {old_master} a master again")
-    # If the candidate is a master already, its writes move the offset of the old master, too.
-    went_on = now.offset > demotion.final.offset and not demotion.candidate_is_master
-    if went_on and not _follows_a_rival(run, plan, demotion, now):
-        why = "has been a master again since it was demoted, or somebody has promoted another node"
-        raise _nobody_told(f"{old_master} {why}: it went on to {now.position}")
+    return now
 
 
-def _follows_a_rival(run: Run, plan: Plan, demotion: Demotion, old_master: Replication) -> bool:
-    """Whether all that the old master has got since its demotion comes from a node that the failover of somebody else has promoted.
+def _require_no_own_writes(run: Run, plan: Plan, demotion: Demotion, old_master: Replication, seen: Look) -> None:
+    """See that the old master has got nothing since its demotion, except from the new master of a failover that the look shows.
 
     A node draws a new replication id each time that it is promoted. So a master that has the present id of the old master has begun that history.
     If the history before it is the one that ended with the demotion, the old master has begun none of its own.
+
+    Raises:
+        UnknownOutcomeError: Its offset has gone on for another reason.
     """
+    if old_master.offset <= demotion.final.offset:
+        return
     answers = applied(run, demotion.holders, FAST_ANSWER_S).values()
     of_masters = [it.replid for it in answers if isinstance(it, Replication) and it.is_master]
     only_followed = old_master.replid in of_masters and old_master.continues(demotion.final)
-    return only_followed and bool(rivals(run, look(run), plan.old_master))
+    if not (only_followed and rivals(run, seen, plan.old_master)):
+        why = "has been a master again since it was demoted, or somebody has promoted another node"
+        raise _nobody_told(f"{plan.old_master} {why}: it went on to {old_master.position}")
 
 
 def _nobody_told(why: str) -> FailoverError:
@@ -644,8 +655,8 @@ def _wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demoti
                 if demotion is not None and led.leader in seen.silent:
                     _tell_for_leader(run, plan, led)
                 elif run.clock.now_s() >= helps_at_s:
-                    helps_at_s = deadline_s
-                    helped = _promote_for(run, plan, led, seen, demotion)
+                    helps_at_s = run.clock.now_s() + LEADER_SILENCE_S
+                    helped = helped or _promote_for(run, plan, led, seen, demotion)
             answered = now is not None
             wait.tell(lambda: f"Sentinel {led.leader} leads the failover, and nobody names a new master yet")
             run.clock.sleep(POLL_S)

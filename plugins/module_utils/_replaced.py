@@ -38,12 +38,17 @@ HELLO_WAIT_S = 3.0
 
 
 def decided_look(run: Run, master: Address) -> Look:
-    """Look at the Sentinels until each failover of this master has promoted a replica or has ended. Return the last look, also if the time is over."""
+    """Look at the Sentinels until each failover of this master has promoted a replica or has ended. Return the last look, also if the time is over.
+
+    A Sentinel that falls silent in the middle of its failover is taken to go on with it.
+    """
     deadline_s = run.clock.now_s() + DECISION_WAIT_S
     wait = Wait(run)
+    leaders: list[Address] = []
     while True:
         seen = look(run)
-        if not seen.undecided() or run.clock.now_s() >= deadline_s:
+        leaders = [*seen.undecided(), *(leader for leader in leaders if leader in seen.silent)]
+        if not leaders or run.clock.now_s() >= deadline_s:
             return seen
         wait.tell(lambda: f"a Sentinel has begun a failover of {master}, and has promoted no replica yet")
         run.clock.sleep(DECISION_POLL_S)
@@ -62,7 +67,7 @@ def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
     """Make a master follow its successor, unless the successor has restarted.
 
     Returns:
-        Whether both were masters. If so, a note says what the run did.
+        Whether that is settled: both were masters, and a second try would change nothing. A note says what the run did.
     """
     other = successor(run, master, seen)
     if other is None or role(run, master) != "master" or role(run, other) != "master":
@@ -76,13 +81,21 @@ def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
     try:
         run.fleet.node(master).order("REPLICAOF", other.host, other.port)
     except (LinkError, ReplyError) as error:
-        run.note(
-            f"{master} is a second master, and could not be told to follow {other} ({error.message}); Sentinel does it"
-        )
-        return True
+        run.note(f"{master} was a second master, and could not be told to follow {other} ({error.message})")
+        return isinstance(error, ReplyError)
     run.note(f"{master} was a second master; this run made it follow {other}")
     _retire(run, master)
     return True
+
+
+def _keep_trying_to_demote(run: Run, master: Address, seen: Look) -> None:
+    """As :func:`demote_if_replaced`, and again for some seconds if a node does not answer. What a replaced master takes meanwhile is lost."""
+    deadline_s = run.clock.now_s() + HELLO_WAIT_S
+    while successor(run, master, seen) is not None and not demote_if_replaced(run, master, seen):
+        if role(run, master) == "replica" or run.clock.now_s() >= deadline_s:
+            return
+        run.clock.sleep(DECISION_POLL_S)
+        seen = look(run)
 
 
 def _retire(run: Run, demoted: Address) -> None:
@@ -118,7 +131,7 @@ def give_way(run: Run, master: Address) -> None:
         run.record.loss = (
             f"{master} took writes again, but {sentinels_in_words(found)}; the last writes to {master} may be lost"
         )
-        demote_if_replaced(run, master, seen)
+        _keep_trying_to_demote(run, master, seen)
         raise failure("promotion_in_doubt", run.record.loss)
 
 
@@ -134,7 +147,7 @@ def give_way_to_rival(run: Run, master: Address, begun: str) -> FailoverError:
     other = successor(run, master, seen)
     if other is None:
         return failure("rival_failover", begun)
-    demote_if_replaced(run, master, seen)
+    _keep_trying_to_demote(run, master, seen)
     run.record.new_master = other
     run.record.loss = f"another failover has replaced {master} without a fence: the last writes to it may be lost"
     return failure(

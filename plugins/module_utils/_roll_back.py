@@ -47,14 +47,8 @@ def roll_back(run: Run, plan: Plan, seen: Look, at_risk: Position | None = None)
         UnknownOutcomeError: The old master could not be reached or has refused, or a Sentinel has failed over.
         IncompleteError: The old master is the master again, and may have lost writes.
     """
-    client = run.fleet.node(plan.old_master)
     try:
-        # The node may have closed the connection, and an order is sent only once. So a question comes first: it reconnects if necessary.
-        client.ask("ROLE")
-        if not _is_good_enough(run, plan, seen, at_risk):
-            seen = decided_look(run, plan.old_master)
-            _require_no_rival(run, plan, seen, at_risk)
-        client.order("REPLICAOF", "NO", "ONE")
+        seen = _order_twice_at_most(run, plan, seen, at_risk)
     except (LinkError, ReplyError) as error:
         raise _failed(run, plan, error, at_risk) from error
     run.timeline.add(ROLLED_BACK, plan.old_master, f"{plan.old_master} is the master again")
@@ -62,6 +56,30 @@ def roll_back(run: Run, plan: Plan, seen: Look, at_risk: Position | None = None)
         give_way(run, plan.old_master)
     if why := _why_not_kept(run, plan, at_risk):
         raise writes_lost(run, plan, why)
+
+
+def _order_twice_at_most(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> Look:
+    """As :func:`_order`. If the connection fails and the same process still answers, see what became of the order, and repeat it if necessary."""
+    try:
+        return _order(run, plan, seen, at_risk)
+    except LinkError:
+        if has_restarted(run, plan.old_master) is not False:
+            raise
+    if replication(run, plan.old_master).is_master:
+        return seen
+    return _order(run, plan, seen, at_risk)
+
+
+def _order(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> Look:
+    """Tell the old master to be a master, unless a Sentinel has failed over. Return the last look at the Sentinels."""
+    client = run.fleet.node(plan.old_master)
+    # The node may have closed the connection. A question reconnects, an order does not.
+    client.ask("ROLE")
+    if not _is_good_enough(run, plan, seen, at_risk):
+        seen = decided_look(run, plan.old_master)
+        _require_no_rival(run, plan, seen, at_risk)
+    client.order("REPLICAOF", "NO", "ONE")
+    return seen
 
 
 def writes_lost(run: Run, plan: Plan, why: str) -> FailoverError:

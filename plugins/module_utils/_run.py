@@ -89,8 +89,9 @@ class Run:
             self.record.steps_ms[step.name] = round(self.record.steps_ms.get(step.name, 0.0) + spent_ms, 1)
 
     def note(self, text: str) -> None:
-        """Add a note: something that the caller should know."""
-        self.record.notes.append(text)
+        """Add a note: something that the caller should know. A note that is there already is not repeated."""
+        if text not in self.record.notes:
+            self.record.notes.append(text)
 
     def left(self, text: str) -> None:
         """Add something that is left to do."""

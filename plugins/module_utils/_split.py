@@ -243,7 +243,7 @@ def restore_named_master(run: Run, seen: Look, named: Address, why: str = NO_MAS
         why: What has happened to the node, for the timeline.
 
     Returns:
-        Whether this was tried.
+        Whether the node was made a master. If the order has failed, a note says why.
     """
     agreed = all(run.same_now(said.named, named) for said in seen.said.values())
     at_rest = agreed and not seen.silent and not seen.undecided()
@@ -253,9 +253,9 @@ def restore_named_master(run: Run, seen: Look, named: Address, why: str = NO_MAS
         return False
     if why_not := make_master_again(run, named, why):
         run.note(why_not)
-    else:
-        run.record.agreed_at_s = run.clock.now_s()
-        rewrite_new_master(run, named)
+        return False
+    run.record.agreed_at_s = run.clock.now_s()
+    rewrite_new_master(run, named)
     return True
 
 

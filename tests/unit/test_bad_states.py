@@ -419,6 +419,27 @@ def test_an_operators_failover_before_the_demotion_stops_ours(theirs: Address) -
         assert (named(world), masters(world)) == ({theirs}, [theirs]), number
 
 
+@pytest.mark.parametrize(
+    ("kind", "word", "server"),
+    [
+        ("hang_before", "SENTINEL MASTER", L1),
+        ("hang_before", "ROLE", OM),
+        ("hang_before", "ROLE", S),
+        ("lose_before", "REPLICAOF", OM),
+    ],
+)
+def test_a_master_that_an_operator_has_replaced_is_demoted_although_one_message_fails(
+    kind: str, word: str, server: Address
+) -> None:
+    """Sentinel would leave two masters for ten seconds."""
+    world = rival_at(LAST_LOOK_BEFORE - 4, R, S)
+    fault = Fault(kind, word, server, skip=1 if server == L1 else 0)
+    world.faults.append(Fault("run", "CLIENT UNPAUSE", OM, alone=True, action=lambda: world.faults.append(fault)))
+    result = run(world)
+    assert fault.struck
+    assert (result["error"], masters(world)) == ("rival_won", [S])
+
+
 @pytest.mark.parametrize("preferred", [R, S])
 @pytest.mark.parametrize("word", [PROMOTE, NEWS])
 def test_late_news_and_an_operators_failover(word: str, preferred: Address) -> None:
@@ -542,9 +563,26 @@ def test_a_rival_of_a_later_epoch_that_leads_each_to_the_other_leaves_a_master(s
     assert result["new_master"] == masters(world)[0].as_result()
 
 
+def test_a_lost_order_to_be_a_master_again_is_repeated() -> None:
+    """The leaders close the connections of each node that they give an order."""
+    world = World(1)
+    lost = Fault("lose_before", PROMOTE, R, alone=True)
+
+    def lead_away() -> None:
+        world.follow(world.nodes[R], S)
+        world.faults.append(lost)
+
+    world.faults.append(Fault("run", "CLIENT KILL TYPE normal", OM, action=lead_away))
+    began_s = world.now_s
+    result = run(world)
+    assert lost.struck
+    assert (result["outcome"], result["lossless"], masters(world)) == ("switched", False, [R])
+    assert world.now_s - began_s < 5.0
+
+
 def test_a_node_that_cannot_be_made_a_master_again_is_left_to_do() -> None:
     world = two_leaders()
-    refuse = Fault("refuse", PROMOTE, R, error="NOPERM no permission", times=99)
+    refuse = Fault("refuse", PROMOTE, R, error="NOPERM no permission", times=999)
     world.faults.append(Fault("run", TAKEN, L2, action=lambda: world.faults.append(refuse)))
     result = run(world, timeout_s=5.0)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", False)
@@ -665,13 +703,13 @@ def test_a_replica_that_was_named_beside_one_that_is_finished_is_told(seed: int)
 
 
 # ---- killed at any message -----------------------------------------------------------------------------------------
+# A kill after a message leaves the servers as a kill before the next one does. So only one of the two is tried.
 
 
-@pytest.mark.parametrize("kind", ["kill_before", "kill_after"])
-def test_killed_at_any_message_it_heals_alone(kind: str) -> None:
+def test_killed_at_any_message_it_heals_alone() -> None:
     for number in range(LENGTH):
         world = World(number)
-        fault = Fault(kind, "", skip=number)
+        fault = Fault("kill_before", "", skip=number)
         world.faults.append(fault)
         with contextlib.suppress(Killed):
             run(world)
@@ -684,11 +722,11 @@ def test_killed_at_any_message_it_heals_alone(kind: str) -> None:
         pytest.fail("a run sends more messages than were tried")
 
 
-def run_again_after_a_kill(kind: str, number: int, preferred: Address = R) -> float:
+def run_again_after_a_kill(number: int, preferred: Address = R) -> float:
     """Kill a run and run again, with a leader that prefers this replica. Return how long the second run took, in seconds."""
     world = World(1)
     prefer(world, L0, preferred)
-    world.faults.append(Fault(kind, "", skip=number))
+    world.faults.append(Fault("kill_before", "", skip=number))
     killed(world)
     world.advance(0.1)
     began_s = world.now_s
@@ -705,15 +743,13 @@ SIBLING_FOLLOWS = message(PATTERN, "REPLICAOF 10.0.0.2 6379", S)
 
 
 @pytest.mark.parametrize("preferred", [R, S])
-@pytest.mark.parametrize("kind", ["kill_before", "kill_after"])
-def test_killed_at_any_message_and_run_again_it_is_finished(kind: str, preferred: Address) -> None:
+def test_killed_at_any_message_and_run_again_it_is_finished(preferred: Address) -> None:
     for number in range(len(PATTERN.exchanges)):
-        within_s = 5.0
-        assert run_again_after_a_kill(kind, number, preferred) <= within_s, number
+        assert run_again_after_a_kill(number, preferred) <= 5.0, number
 
 
 def test_a_replica_that_a_killed_run_had_not_yet_told_is_told_by_the_next_at_once() -> None:
-    assert run_again_after_a_kill("kill_before", SIBLING_FOLLOWS) <= 5.0
+    assert run_again_after_a_kill(SIBLING_FOLLOWS) <= 5.0
 
 
 @pytest.mark.parametrize("seed", range(20))

@@ -143,7 +143,7 @@ def test_a_new_master_that_a_second_failover_has_made_a_replica_is_made_a_master
         world.follow(world.nodes[R], S)
         world.follow(world.nodes[S], R)
         if refused:
-            world.faults.append(Fault("refuse", "REPLICAOF NO ONE", R, error="NOPERM no permission"))
+            world.faults.append(Fault("refuse", "REPLICAOF NO ONE", R, error="NOPERM no permission", times=999))
 
     world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=lead_each_to_the_other))
     result = run(world, timeout_s=5.0)
@@ -152,7 +152,7 @@ def test_a_new_master_that_a_second_failover_has_made_a_replica_is_made_a_master
     if refused:
         assert (result["outcome"], result["error"]) == ("incomplete", "left_to_do")
         assert f"{R}: it is a replica of {S}" in result["msg"]
-        assert "could not be made a master again (no permission)" in str(result["notes"])
+        assert str(result["notes"]).count("could not be made a master again (no permission)") == 1
         return
     assert (result["outcome"], masters(world)) == ("switched", [R])
     assert world.lost() == 0

@@ -1924,9 +1924,11 @@ def test_a_caller_who_wants_the_program_to_promote_gets_that_from_far_away_too()
     assert run(far_away(0.045), check_mode=True, promotion="program")["promotion"] == "program"
 
 
-def test_what_the_leader_may_not_promote_is_promoted_for_it() -> None:
+@pytest.mark.parametrize("lost_orders", [0, 1])
+def test_what_the_leader_may_not_promote_is_promoted_for_it(lost_orders: int) -> None:
     """The nodes refuse the orders of the Sentinels, who do not notice that. They would wait until failover-timeout is over."""
     world = World(1)
+    world.faults.append(Fault("lose_before", "REPLICAOF NO ONE", R, alone=True, times=lost_orders))
     for sentinel in world.sentinels.values():
         sentinel.powerless = True
     result = run(world, target=R, promotion="sentinel")
@@ -1934,7 +1936,7 @@ def test_what_the_leader_may_not_promote_is_promoted_for_it() -> None:
     assert any("so this run did: look at the permissions" in note for note in result["notes"])
     assert world.nodes[R].rewritten_master is None, "it stays a master after a restart"
     assert masters(world) == [R]
-    assert world.writes_refused_s < 6
+    assert world.writes_refused_s < 6 + 3 * lost_orders
     assert world.lost() == 0
 
 

@@ -163,6 +163,9 @@ def test_settings_that_cannot_be_put_back_are_told() -> None:
         fence.lift_if_up()
     assert caught.value.code == "fence_left"
     assert "min-replicas-to-write 1" in caught.value.remedy
+    world.nodes[OM].alive = True
+    fence.lift_if_up()
+    assert world.nodes[OM].fenced, "the error stays true"
 
 
 def test_a_pause_that_cannot_be_ended_ends_by_itself() -> None:

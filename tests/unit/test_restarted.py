@@ -179,6 +179,8 @@ def test_where_a_replica_dies_while_the_leader_waits_for_its_promotion_nothing_i
             return
         world.nodes[R].alive = False
         world.kill_clients(world.nodes[R])
+        # The old master may close the connection of the program at any time, too.
+        world.kill_clients(world.nodes[OM])
         if back is not None:
             after_s, master = back
             world.at(world.now_s + after_s, lambda: world.restart(world.nodes[R], master, NOTHING))

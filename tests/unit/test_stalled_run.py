@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import FENCE_MIN_REPLICAS
 from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.faults import Fault
 from unit.runs import kinds, masters, named, run, world_with_quick_copies
@@ -50,6 +51,56 @@ def test_if_sentinel_has_promoted_a_replica_without_the_late_writes_the_loss_is_
     assert world.lost() > 0
     assert (result["error"], result["lossless"], len(masters(world))) == ("promotion_in_doubt", False, 1)
     assert "its last writes may be missing" in result["lossless_reason"]
+
+
+@pytest.mark.parametrize("kind", ["lose_before", "lose_after", "hang_before", "hang_after"])
+def test_a_roll_back_survives_one_failure_of_its_connection(kind: str) -> None:
+    world = world_that_refuses_the_trigger()
+    after_the_demotion(world, Fault(kind, ROLL_BACK, OM))
+    result = run(world)
+    assert (result["outcome"], result["error"]) == ("aborted", "trigger_refused")
+    assert (masters(world), world.lost()) == ([OM], 0)
+
+
+def test_a_roll_back_is_not_repeated_if_the_old_master_has_restarted_without_its_data() -> None:
+    world = world_that_refuses_the_trigger()
+    empty = [("history-x", 0.0)]
+    after_the_demotion(world, Fault("run", ROLL_BACK, OM, action=lambda: world.restart(world.nodes[OM], R, empty)))
+    result = run(world)
+    assert (result["outcome"], result["error"]) == ("unknown", "roll_back_failed")
+    assert masters(world) == []
+
+
+def test_a_master_that_was_replaced_while_its_demotion_was_in_doubt_is_demoted() -> None:
+    """Its machine is frozen for longer than the run asks what became of the demotion. It goes on while the run tries to lift the fence."""
+    world = World(1, modern=False, down_after_ms=2000)
+    old_master = world.nodes[OM]
+
+    def freeze() -> None:
+        old_master.alive = False
+        world.at(world.now_s + 5.5, lambda: setattr(old_master, "alive", True))
+
+    world.faults.append(Fault("run", DEMOTE, OM, action=freeze))
+    result = run(world)
+    assert (result["error"], result["lossless"]) == ("promotion_in_doubt", False)
+    assert masters(world) in ([R], [S])
+
+
+def test_a_fence_that_sentinel_has_written_to_the_file_is_taken_out() -> None:
+    """An operator fails over while this host stands still under the fence of Redis 6.0. Sentinel demotes the old master, and writes its file."""
+    world = World(1, modern=False)
+    in_file = []
+
+    def stand_still() -> None:
+        world.start_failover(world.sentinels[L1])
+        world._advance(world.now_s + 25.0)
+        in_file.append(int(world.nodes[OM].rewritten["min-replicas-to-write"]))
+
+    stall = Fault("run", "INFO replication", R, action=stand_still)
+    world.faults.append(Fault("run", "INFO persistence", OM, action=lambda: world.faults.append(stall)))
+    assert run(world)["failed"]
+    assert in_file == [FENCE_MIN_REPLICAS + 1]
+    assert world.nodes[OM].rewritten["min-replicas-to-write"] == "1"
 
 
 def test_a_roll_back_that_arrives_after_a_failover_is_taken_back() -> None:
