@@ -34,12 +34,12 @@ FOLLOW_POLL_S = 0.02
 
 def has_ended(run: Run, replica: Address) -> bool:
     """Whether the process of a replica has ended since the run began. Another one may have started since, perhaps without the data."""
-    return _refuses_connection(run.fleet.node(replica)) or has_restarted(run, replica) is True
+    return refuses_connection(run.fleet.node(replica)) or has_restarted(run, replica) is True
 
 
 def has_sentinel_ended(run: Run, sentinel: Address) -> bool:
     """Whether the process of a Sentinel has ended. A failover that it led has ended with it, and does not go on after a restart."""
-    return _refuses_connection(run.fleet.sentinel(sentinel))
+    return refuses_connection(run.fleet.sentinel(sentinel))
 
 
 def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address, usual_ms: int) -> bool:
@@ -107,7 +107,7 @@ def is_gone(run: Run, plan: Plan) -> bool:
         return True
     deadline_s = run.clock.now_s() + plan.down_after_ms / 1000 + NOTICED_S
     wait = Wait(run)
-    while _refuses_connection(run.fleet.node(candidate)):
+    while refuses_connection(run.fleet.node(candidate)):
         shown = replicas_shown(run, run.sentinels)
         down = [any(it.down and run.same_now(it.address, candidate) for it in rows) for rows in shown.values()]
         if len(down) == len(run.sentinels) and all(down):
@@ -119,7 +119,8 @@ def is_gone(run: Run, plan: Plan) -> bool:
     return False
 
 
-def _refuses_connection(client: Client) -> bool:
+def refuses_connection(client: Client) -> bool:
+    """Whether the host of a server answers that no process listens at its address."""
     try:
         client.ask("ROLE", timeout_s=FAST_ANSWER_S)
     except LinkError as error:

@@ -37,7 +37,11 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._fence import Fence, LapsedError, fence_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._identity import has_copied
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import MIN_REPLICAS_FENCE, Plan
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replaced import give_way, give_way_to_rival
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._replaced import (
+    give_way,
+    give_way_to_rival,
+    successor,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address, Position, Replication
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._roll_back import roll_back, writes_lost
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait, each
@@ -103,7 +107,8 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         demotion = _demote(run, plan, fence)
     except FailoverError as error:
         fence.lift_if_up()
-        _take_fence_out_of_file(run, plan, fence)
+        if plan.fence == MIN_REPLICAS_FENCE and error.code != "fence_left":
+            _take_fence_out_of_file(run, plan)
         if isinstance(error, AbortedError) or error.code == "demotion_in_doubt":
             _give_way_after_a_stall(run, plan, began_s)
         raise
@@ -128,9 +133,9 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
     )
 
 
-def _take_fence_out_of_file(run: Run, plan: Plan, fence: Fence) -> None:
+def _take_fence_out_of_file(run: Run, plan: Plan) -> None:
     """If Sentinel has demoted the old master under a fence by settings, it has written these to the file. A restart would bring them back."""
-    if plan.fence != MIN_REPLICAS_FENCE or fence.demoted or role(run, plan.old_master) != "replica":
+    if role(run, plan.old_master) != "replica" or successor(run, plan.old_master, look(run)) is None:
         return
     try:
         rewrite(run, run.fleet.node(plan.old_master))

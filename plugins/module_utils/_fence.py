@@ -256,7 +256,7 @@ class SettingsFence(Fence):
             except (LinkError, ReplyError) as again:
                 error = again
             self._clock.sleep(LIFT_POLL_S)
-        # The error must stay true, so there is no further try.
+        # The error says that writes are refused. If a later call lifted the fence, the result would be wrong.
         self._up = False
         settings = ", ".join(f"{name} {value}" for name, value in self._settings)
         raise failure(

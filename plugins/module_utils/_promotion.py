@@ -35,6 +35,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._dead_servers im
     has_sentinel_ended,
     is_gone,
     make_leader_give_up,
+    refuses_connection,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._demotion import Demotion
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
@@ -759,10 +760,10 @@ def _promote_for(run: Run, plan: Plan, led: LedFailover, seen: Look, demotion: D
     holders = demotion.holders if demotion is not None else ()
     if not any(run.same_now(chosen, holder) for holder in holders) or role(run, chosen) != "replica":
         return False
-    if has_restarted(run, chosen):
+    if has_restarted(run, chosen) is not False:
         return False  # It may have lost its data.
-    if role(run, plan.old_master) == "master":
-        return False  # Somebody lost patience, and clients write to it again.
+    if role(run, plan.old_master) != "replica" and not refuses_connection(run.fleet.node(plan.old_master)):
+        return False  # Somebody may have lost patience, and clients write to it again.
     try:
         run.fleet.node(chosen).order("REPLICAOF", "NO", "ONE")
     except (LinkError, ReplyError) as error:

@@ -20,6 +20,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     role,
     sentinels_in_words,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._commands import is_asked
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._dead_servers import has_sentinel_ended
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._disconnect import close_connections
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
     FailoverError,
@@ -40,15 +42,16 @@ HELLO_WAIT_S = 3.0
 def decided_look(run: Run, master: Address) -> Look:
     """Look at the Sentinels until each failover of this master has promoted a replica or has ended. Return the last look, also if the time is over.
 
-    A Sentinel that falls silent in the middle of its failover is taken to go on with it.
+    A Sentinel that falls silent in the middle of its failover is waited for, too, unless its process has ended.
     """
     deadline_s = run.clock.now_s() + DECISION_WAIT_S
     wait = Wait(run)
     leaders: list[Address] = []
     while True:
         seen = look(run)
-        leaders = [*seen.undecided(), *(leader for leader in leaders if leader in seen.silent)]
-        if not leaders or run.clock.now_s() >= deadline_s:
+        silent = [leader for leader in leaders if leader in seen.silent and not has_sentinel_ended(run, leader)]
+        leaders = [*seen.undecided(), *silent]
+        if not leaders or successor(run, master, seen) is not None or run.clock.now_s() >= deadline_s:
             return seen
         wait.tell(lambda: f"a Sentinel has begun a failover of {master}, and has promoted no replica yet")
         run.clock.sleep(DECISION_POLL_S)
@@ -72,7 +75,10 @@ def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
     other = successor(run, master, seen)
     if other is None or role(run, master) != "master" or role(run, other) != "master":
         return False
-    if has_restarted(run, other):
+    restarted = has_restarted(run, other)
+    if restarted is None and is_asked(run.snapshot, other):
+        return False
+    if restarted:
         run.note(
             f"{other} has restarted, perhaps without its data, so {master} was not told to follow it. "
             f"Save the data of {master} now: Sentinel will soon make it a replica"
@@ -81,8 +87,10 @@ def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
     try:
         run.fleet.node(master).order("REPLICAOF", other.host, other.port)
     except (LinkError, ReplyError) as error:
-        run.note(f"{master} was a second master, and could not be told to follow {other} ({error.message})")
-        return isinstance(error, ReplyError)
+        # Perhaps only the answer is lost.
+        if role(run, master) != "replica":
+            run.note(f"{master} was a second master, and could not be told to follow {other} ({error.message})")
+            return isinstance(error, ReplyError)
     run.note(f"{master} was a second master; this run made it follow {other}")
     _retire(run, master)
     return True

@@ -424,8 +424,9 @@ def test_an_operators_failover_before_the_demotion_stops_ours(theirs: Address) -
     [
         ("hang_before", "SENTINEL MASTER", L1),
         ("hang_before", "ROLE", OM),
-        ("hang_before", "ROLE", S),
+        ("hang_before", "INFO server", S),
         ("lose_before", "REPLICAOF", OM),
+        ("lose_after", "REPLICAOF", OM),
     ],
 )
 def test_a_master_that_an_operator_has_replaced_is_demoted_although_one_message_fails(
@@ -437,7 +438,16 @@ def test_a_master_that_an_operator_has_replaced_is_demoted_although_one_message_
     world.faults.append(Fault("run", "CLIENT UNPAUSE", OM, alone=True, action=lambda: world.faults.append(fault)))
     result = run(world)
     assert fault.struck
-    assert (result["error"], masters(world)) == ("rival_won", [S])
+    assert (result["error"], masters(world), world.nodes[OM].rewritten_master) == ("rival_won", [S], S)
+
+
+def test_a_leader_that_has_died_in_its_failover_is_not_waited_for() -> None:
+    world = rival_at(LAST_LOOK_BEFORE - 4, R, S)
+    dies = Fault("die_before", "SENTINEL MASTER", L1, skip=1)
+    world.faults.append(Fault("run", "CLIENT UNPAUSE", OM, alone=True, action=lambda: world.faults.append(dies)))
+    began_s = world.now_s
+    assert run(world)["error"] == "rival_failover"
+    assert world.now_s - began_s < 1.0
 
 
 @pytest.mark.parametrize("preferred", [R, S])

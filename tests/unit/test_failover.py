@@ -1940,6 +1940,20 @@ def test_what_the_leader_may_not_promote_is_promoted_for_it(lost_orders: int) ->
     assert world.lost() == 0
 
 
+def test_no_replica_is_promoted_for_the_leader_while_the_old_master_may_be_a_master_again() -> None:
+    world = World(1)
+    for sentinel in world.sentinels.values():
+        sentinel.powerless = True
+
+    def give_back_unseen() -> None:
+        world.promote(world.nodes[OM])
+        world.cut_off.add(OM)
+
+    world.faults.append(Fault("run", TRIGGER, action=give_back_unseen))
+    result = run(world, target=R, promotion="sentinel", timeout_s=12.0)
+    assert (result["error"], masters(world)) == ("promotion_timeout", [OM])
+
+
 def test_a_far_away_host_that_may_not_raise_priorities_promotes_all_the_same() -> None:
     """Sentinel could not be made to choose the target. The program may come too late, and then the master is moved on."""
     world = far_away(0.040)

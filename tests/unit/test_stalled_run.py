@@ -56,8 +56,10 @@ def test_if_sentinel_has_promoted_a_replica_without_the_late_writes_the_loss_is_
 @pytest.mark.parametrize("kind", ["lose_before", "lose_after", "hang_before", "hang_after"])
 def test_a_roll_back_survives_one_failure_of_its_connection(kind: str) -> None:
     world = world_that_refuses_the_trigger()
-    after_the_demotion(world, Fault(kind, ROLL_BACK, OM))
+    fault = Fault(kind, ROLL_BACK, OM)
+    after_the_demotion(world, fault)
     result = run(world)
+    assert fault.struck
     assert (result["outcome"], result["error"]) == ("aborted", "trigger_refused")
     assert (masters(world), world.lost()) == ([OM], 0)
 
