@@ -134,7 +134,7 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
 
 
 def _take_fence_out_of_file(run: Run, plan: Plan) -> None:
-    """If Sentinel has demoted the old master under a fence by settings, it has written these to the file. A restart would bring them back."""
+    """Rewrite the file of the old master if Sentinel has demoted it. Sentinel may have saved the fence there, and a restart would bring it back."""
     if role(run, plan.old_master) != "replica" or successor(run, plan.old_master, look(run)) is None:
         return
     try:

@@ -131,7 +131,8 @@ def _record_plan(run: Run, plan: Plan) -> None:
     record.plan, record.strategy = plan, plan.strategy
     record.promotion, record.promotion_reason = plan.promotion or None, plan.promotion_reason
     record.old_master, record.new_master = plan.old_master, plan.new_master
-    record.notes += [note for note in plan.notes if note not in record.notes]
+    for note in plan.notes:
+        run.note(note)
 
 
 def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:

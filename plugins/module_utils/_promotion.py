@@ -763,7 +763,7 @@ def _promote_for(run: Run, plan: Plan, led: LedFailover, seen: Look, demotion: D
     if has_restarted(run, chosen) is not False:
         return False  # It may have lost its data.
     if role(run, plan.old_master) != "replica" and not refuses_connection(run.fleet.node(plan.old_master)):
-        return False  # Somebody may have lost patience, and clients write to it again.
+        return False  # Somebody may have made it a master again.
     try:
         run.fleet.node(chosen).order("REPLICAOF", "NO", "ONE")
     except (LinkError, ReplyError) as error:

@@ -70,7 +70,8 @@ def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
     """Make a master follow its successor, unless the successor has restarted.
 
     Returns:
-        Whether that is settled: both were masters, and a second try would change nothing. A note says what the run did.
+        ``True`` if both were masters and there is no use in trying again: the master was demoted, it has refused, or its successor has restarted.
+        A note then says which.
     """
     other = successor(run, master, seen)
     if other is None or role(run, master) != "master" or role(run, other) != "master":

@@ -289,14 +289,19 @@ def prefer(world: World, leader: Address, replica: Address) -> None:
         seen.priority, seen.at_s = (1 if address == replica else 100), world.now_s
 
 
+def fail_over_to(replica: Address, world: World) -> None:
+    """Let an operator tell L1 to fail over, and let L1 choose this replica."""
+    prefer(world, L1, replica)
+    world.start_failover(world.sentinels[L1])
+
+
 def rival_at(number: int, ours: Address, theirs: Address, seed: int = 1) -> World:
     """Let an operator tell L1 to fail over right before a message of the run."""
     world = World(seed)
 
     def trigger() -> None:
         prefer(world, L0, ours)
-        prefer(world, L1, theirs)
-        world.start_failover(world.sentinels[L1])
+        fail_over_to(theirs, world)
 
     world.faults.append(Fault("run", "", skip=number, action=trigger))
     return world
@@ -355,11 +360,6 @@ def stalled_after_the_demotion(meanwhile: Callable[[World], None]) -> World:
 
     world.faults.append(Fault("run", "", skip=DEMOTED + 1, action=let_the_last_look_grow_old))
     return world
-
-
-def fail_over_to(replica: Address, world: World) -> None:
-    prefer(world, L1, replica)
-    world.start_failover(world.sentinels[L1])
 
 
 @pytest.mark.parametrize("theirs", [R, S])
