@@ -144,17 +144,20 @@ def _markdown() -> jinja2.Environment:
 _MARKS = re.compile(r"([\\`*\[\]#~|$]|(?<![^\W_])_|_(?![^\W_]))")
 """Characters with a meaning in Markdown. An underscore within a word has none, so it is not among them."""
 _ENTITIES = {"&": "&amp;", "<": "&lt;", ">": "&gt;", "@": "&#64;"}
+_HTML_MARKS = re.compile("[&<>@]")
+_WWW = re.compile(r"(?i)\bwww\.")
+_LINE_MARK = re.compile(r"^(\s*)([-+=]|\d+(?=[.)](?:\s|$)))")
+"""At the start of a line, these characters would begin a list or draw a rule."""
 
 
 def escape_markdown(value: object) -> str:
     """Escape a text for a paragraph, a list or a table cell: it cannot become markup, HTML, a link or a mention."""
     if value is None:
         return ""
-    text = re.sub("[&<>@]", lambda found: _ENTITIES[found[0]], _MARKS.sub(r"\\\1", str(value)))
-    text = re.sub(r"://", ":&#47;/", text)
-    text = re.sub(r"(?i)\bwww\.", lambda found: f"{found[0][:3]}&#46;", text)
-    # At the start of a line, these characters would begin a list or draw a rule.
-    return re.sub(r"^(\s*)([-+=]|\d+(?=[.)](?:\s|$)))", lambda found: f"{found[1]}{_defused(found[2])}", text)
+    text = _MARKS.sub(lambda found: f"\\{found[0]}", str(value))
+    text = _HTML_MARKS.sub(lambda found: _ENTITIES[found[0]], text).replace("://", ":&#47;/")
+    text = _WWW.sub(lambda found: f"{found[0][:3]}&#46;", text)
+    return _LINE_MARK.sub(lambda found: f"{found[1]}{_defused(found[2])}", text)
 
 
 def _defused(mark: str) -> str:

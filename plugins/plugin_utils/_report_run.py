@@ -242,7 +242,8 @@ def clean(value: object, longest: int = LONGEST_TEXT) -> str:
     """The value as one line of visible characters, cut after `longest`. Characters that could change the direction of the text are removed."""
     if value is None or not isinstance(value, (str, int, float)):
         return ""
-    visible = "".join(_visible(character) for character in str(value)[: longest * 4])
+    text = str(value)[: longest * 4]
+    visible = text if text.isprintable() else "".join(map(_visible, text))
     line = " ".join(visible.split())
     return line if len(line) <= longest else line[: longest - 1] + "…"
 
