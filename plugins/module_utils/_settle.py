@@ -9,6 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import functools
+from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
@@ -77,6 +78,9 @@ POLL_PART_OF_WAIT = 0.05
 """The pause between two looks is this part of the time that was waited, within the two limits above.
 A full synchronisation may take minutes, and each look asks every server."""
 
+MOST_ORDERS = 3
+"""How often a node is told to follow, while it does not. An order may be lost."""
+
 JUST_TAKEN_UP_MS = 10
 """The age of an answer to a ping from which on it is certainly one, and not the moment at which a Sentinel took up the master."""
 
@@ -93,7 +97,7 @@ class Waiting:
         states: For each node what is missing, or an empty text if it follows.
         dead: Nodes that did not answer the last time, and unasked nodes that the Sentinels see down.
         behind: Nodes that follow another node than the new master.
-        told: Nodes that were told once more to follow.
+        told: How often each node was told once more to follow.
         unasked: Nodes that cannot be asked from here, in a move that Sentinel makes. What the Sentinels show of them counts.
         demoted: The answer of the new master, if it says that it is a replica.
         silent_since_s: Since when the new master does not answer, in monotonic seconds. ``None`` if it answers.
@@ -114,7 +118,7 @@ class Waiting:
     dead: set[Address] = field(default_factory=set)
     unasked: tuple[Address, ...] = ()
     behind: set[Address] = field(default_factory=set)
-    told: set[Address] = field(default_factory=set)
+    told: Counter[Address] = field(default_factory=Counter)
     demoted: Replication | None = None
     silent_since_s: float | None = None
     heard_of: bool = False
@@ -332,9 +336,10 @@ def _tell_unled_replicas(run: Run, plan: Plan, master: Address, waiting: Waiting
     stays_master = is_named(run, seen, master) and waiting.split is None and waiting.demoted is None
     if stays_master and (run.record.promotion == PROGRAM or nobody_leads):
         strays = waiting.masters - {master} if run.record.healed else set()
-        for address in (waiting.behind | strays) - waiting.told:
-            waiting.told.add(address)
-            let_follow_anew(run, plan, address, master)
+        for address in waiting.behind | strays:
+            if waiting.told[address] < MOST_ORDERS:
+                waiting.told[address] += 1
+                let_follow_anew(run, plan, address, master)
 
 
 def _late_ones(nodes: Mapping[Address, str], sentinels: Mapping[Address, str]) -> str:

@@ -1316,10 +1316,10 @@ def test_a_third_failover_while_the_run_looks_again_is_the_one_that_is_told() ->
 
 
 def test_the_old_master_is_told_again_to_follow_the_replica_that_sentinel_has_chosen() -> None:
-    """The first order is lost. No leader tells the old master, and Sentinel corrects it only after failover-timeout."""
+    """The first two orders fail. No leader tells the old master, and Sentinel corrects it only after failover-timeout."""
     world = World(1)
     late(world)
-    world.faults.append(Fault("refuse", f"REPLICAOF {S.host}", OM))
+    world.faults.append(Fault("lose_before", f"REPLICAOF {S.host}", OM, times=2))
     result = run(world)
     assert (result["outcome"], masters(world), world.nodes[OM].master) == ("switched", [S], S)
 
