@@ -13,23 +13,31 @@ from __future__ import annotations
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     FAST_ANSWER_S,
+    applied,
     has_restarted,
     look,
     replicas_shown,
+    replication,
     role,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Client, is_refused
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import LinkError, RefusedError, ReplyError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
+    LinkError,
+    RefusedError,
+    ReplyError,
+    failure,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._failover_timeout import lowered_failover_timeout
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._leftovers import GIVES_UP_MS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import Plan
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address, Position, Replication
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run, Wait
 
 NOTICED_S = 2.0
 """How long a Sentinel may take to show what its timers have noticed. Its ticks and pings take a second."""
 LOOK_S = 0.25
 FOLLOW_POLL_S = 0.02
+KEEP_ATTEMPTS = 2
 
 
 def has_ended(run: Run, replica: Address) -> bool:
@@ -55,12 +63,13 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
     Returns:
         Whether it has given up.
     """
+    # The data come first: the leader may be slow, or may refuse the lower timeout.
+    _keep_data(run, plan.old_master)
     try:
         with lowered_failover_timeout(run, leader, usual_ms, GIVES_UP_MS):
-            _keep_data(run, plan.old_master)
             deadline_s = run.clock.now_s() + GIVES_UP_MS / 1000 + NOTICED_S
             while run.clock.now_s() < deadline_s:
-                _let_follow(run, replica, plan.old_master)
+                demote_if_restarted(run, replica, plan.old_master)
                 seen = look(run, of=(leader,))
                 if leader in seen.said and leader not in seen.in_progress():
                     if not run.same_now(seen.said[leader].named, plan.old_master):
@@ -73,19 +82,66 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
     return False
 
 
+def keep_data_if_ended(run: Run, plan: Plan) -> bool:
+    """If the process of the replica to promote has ended, keep the demoted master from copying it. Return whether it has ended."""
+    ended = has_ended(run, plan.replica_to_promote)
+    if ended:
+        _keep_data(run, plan.old_master)
+    return ended
+
+
 def _keep_data(run: Run, old_master: Address) -> None:
-    """Let the old master follow itself. It then stays a replica, and copies nothing from a replica that comes back without its data."""
-    client = run.fleet.node(old_master)
-    try:
-        # The node may have closed the connection. A question reconnects, an order does not.
-        client.ask("ROLE")
-        client.order("REPLICAOF", old_master.host, old_master.port)
-    except (LinkError, ReplyError) as error:
-        run.note(f"{old_master} could not be kept from copying an older state: {error.message}")
+    """Let the demoted master follow itself. It then stays a replica, and copies nothing from a replica that comes back without its data.
+
+    If somebody has made it a master again, it stays one.
+    """
+    why = ""
+    for _attempt in range(KEEP_ATTEMPTS):
+        try:
+            now = replication(run, old_master, FAST_ANSWER_S)
+            if not now.is_master and not run.same_now(now.master, old_master):
+                run.fleet.node(old_master).order("REPLICAOF", old_master.host, old_master.port)
+        except (LinkError, ReplyError) as error:
+            why = error.message
+        else:
+            return
+    run.note(f"{old_master} could not be kept from copying an older state: {why}")
 
 
-def _let_follow(run: Run, replica: Address, old_master: Address) -> None:
-    """If a replica comes back as a master, let it follow the old master. Otherwise the leader would take it for promoted."""
+def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> None:
+    """End the run before the old master is told to follow a new master that has restarted, unless the old master has copied that already.
+
+    A server that has loaded all its data may have a new replication id, too. So the run cannot tell how much is missing, and a person decides.
+    A new master that is a replica again gives nobody a copy of its own data.
+
+    Args:
+        run: The run.
+        plan: What to do.
+        master: The node that Sentinel has promoted.
+        final: The last position that the old master reached as a master.
+
+    Raises:
+        IncompleteError: The old master may have the last copy of the data.
+    """
+    if not has_restarted(run, master):
+        return
+    old_master = plan.old_master
+    new = applied(run, (master,), FAST_ANSWER_S)[master]
+    if isinstance(new, Replication) and (not new.is_master or new.holds(final)):
+        return
+    _keep_data(run, old_master)
+    old = applied(run, (old_master,), FAST_ANSWER_S)[old_master]
+    if isinstance(old, Replication) and not old.holds(final):
+        return
+    kept = isinstance(old, Replication) and run.same_now(old.master, old_master)
+    state = "has every write up to its demotion, and follows itself" if kept else "may copy it at any moment"
+    restarted = f"{master} is the master, but it has restarted, perhaps without its data"
+    run.record.deny_lossless(restarted)
+    raise failure("new_master_restarted", f"{restarted}; {old_master} {state}", old_master=old_master, master=master)
+
+
+def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None:
+    """If a replica comes back as a master, let it follow the old master. Otherwise a leader, or a proxy, would take it for promoted."""
     if role(run, replica) == "master" and has_restarted(run, replica):
         try:
             run.fleet.node(replica).order("REPLICAOF", old_master.host, old_master.port)
@@ -98,25 +154,30 @@ def is_gone(run: Run, plan: Plan) -> bool:
 
     Only another process at its address shows this, or a refused connection where every Sentinel sees it down. A process that stands still may yet
     carry out the order to promote it. A Sentinel notices a closed connection at its next tick, or after ``down-after-milliseconds`` at the latest.
+    A silent Sentinel is asked once more. The replica may come back meanwhile, so the old master is first kept from copying it.
     """
     candidate = plan.replica_to_promote
     known = run.snapshot.node(candidate)
     if known is None or known.is_master:
         return False
-    if has_restarted(run, candidate):
-        return True
+    if not keep_data_if_ended(run, plan):
+        return False
     deadline_s = run.clock.now_s() + plan.down_after_ms / 1000 + NOTICED_S
     wait = Wait(run)
+    may_ask_again = True
     while refuses_connection(run.fleet.node(candidate)):
         shown = replicas_shown(run, run.sentinels)
         down = [any(it.down and run.same_now(it.address, candidate) for it in rows) for rows in shown.values()]
-        if len(down) == len(run.sentinels) and all(down):
+        one_is_silent = len(down) < len(run.sentinels)
+        if all(down) and not one_is_silent:
             return True
-        if len(down) < len(run.sentinels) or run.clock.now_s() >= deadline_s:
+        if one_is_silent and may_ask_again:
+            may_ask_again = False
+        elif one_is_silent or run.clock.now_s() >= deadline_s:
             return False
         wait.tell(lambda: f"{candidate} does not answer, and not every Sentinel sees it down")
         run.clock.sleep(LOOK_S)
-    return False
+    return has_restarted(run, candidate) is True
 
 
 def refuses_connection(client: Client) -> bool:

@@ -204,6 +204,12 @@ ERRORS: dict[str, Kind] = {
         "Look with topology_info whether one master is left. Find out in the logs of the Sentinels why they failed over."
         " They may have seen {master} as down. Or an order to fail over came late, perhaps from this run. Run again if the master should be elsewhere.",
     ),
+    "new_master_restarted": Kind(
+        IncompleteError,
+        "Act at once: after failover-timeout, three minutes by default, Sentinel makes {old_master} copy {master}. Then every write that only it has"
+        " is lost. Send SAVE to {old_master}, and copy its dump file to another folder. Do not run again before that. Then look at the data of {master}."
+        " If they are complete, make {old_master} follow it with REPLICAOF. If not, the dump file has what is missing.",
+    ),
     "joined_failover_unfinished": Kind(
         UnknownOutcomeError, "That failover may still end. Look with topology_info and run again."
     ),

@@ -267,4 +267,7 @@ def _result(run: Run, outcome: str, changed: bool) -> dict[str, Any]:
 
 def _failed(run: Run, error: FailoverError) -> dict[str, Any]:
     timeline = _end(run)
+    if error.code == "new_master_restarted":
+        # On the way back, the old master would first copy the new one.
+        run.record.way_back = None
     return failed_result(run.record, timeline, error)

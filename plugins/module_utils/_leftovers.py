@@ -72,10 +72,11 @@ def _timeouts_left(snapshot: Snapshot) -> Iterator[Repair]:
 def _left_behind(snapshot: Snapshot) -> list[Repair]:
     """Replicas that follow another replica: the master was moved, and they were not told.
 
-    Sentinel leads them to the new master, too, but only after failover-timeout.
+    Sentinel leads them to the new master, too, but only after failover-timeout. A node that follows itself is left alone if the master may lack its
+    data: an earlier run has kept it from copying a replica that has restarted.
     """
     master = snapshot.node(snapshot.master_address)
-    if master is None or not master.is_master or snapshot.master_address is None:
+    if master is None or master.replication is None or not master.is_master or snapshot.master_address is None:
         return []
     replicas = {
         snapshot.identity(node.address): node
@@ -88,6 +89,10 @@ def _left_behind(snapshot: Snapshot) -> list[Repair]:
         if node.replication is not None
         and node.replication.master is not None
         and snapshot.identity(node.replication.master) in replicas
+        and (
+            not snapshot.same(node.replication.master, node.address)
+            or master.replication.holds(node.replication.position)
+        )
     ]
 
 

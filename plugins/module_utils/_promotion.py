@@ -31,9 +31,11 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     role,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._dead_servers import (
+    demote_if_restarted,
     has_ended,
     has_sentinel_ended,
     is_gone,
+    keep_data_if_ended,
     make_leader_give_up,
     refuses_connection,
 )
@@ -597,9 +599,11 @@ def by_sentinel(
 
 def _without_a_leader(run: Run, plan: Plan, told: Sequence[Address], demotion: Demotion | None) -> Promotion:
     """No Sentinel promotes. Promote another replica if the old master has lost its data. Otherwise raise the error of :func:`_rolled_back`."""
+    was_master = demotion is not None and demotion.candidate_is_master
+    dead = plan.strategy == FENCED and (bool(told) or was_master) and is_gone(run, plan)
     if demotion is not None and _has_lost_data(run, plan, demotion):
         return _by_another_holder(run, plan, demotion)
-    raise _rolled_back(run, plan, told, demotion is not None and demotion.candidate_is_master)
+    raise _rolled_back(run, plan, told, was_master and not dead, dead)
 
 
 def _has_lost_data(run: Run, plan: Plan, demotion: Demotion) -> bool:
@@ -645,9 +649,10 @@ def _wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demoti
             now = role(run, plan.replica_to_promote)
             if now == "master" and not candidate_is_master and not has_restarted(run, plan.replica_to_promote):
                 return _promoted(run, plan.replica_to_promote, led, helped)
-            if run.clock.now_s() >= look_around_s or (answered and now is None):
+            fell_silent = answered and now is None
+            if run.clock.now_s() >= look_around_s or fell_silent:
                 look_around_s = run.clock.now_s() + LOOK_AROUND_S
-                seen = look(run)
+                seen = _look_during_promotion(run, plan, guard=fell_silent and demotion is not None)
                 winner = _winner(run, plan, seen)
                 if winner is not None:
                     return _promoted(run, winner, led, helped)
@@ -665,6 +670,13 @@ def _wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demoti
         "promotion_timeout",
         f"no Sentinel named a new master within {run.request.timeout_s:g} s, and Sentinel {led.leader} has not given up",
     )
+
+
+def _look_during_promotion(run: Run, plan: Plan, guard: bool) -> Look:
+    """Look at the Sentinels. With ``guard``, first protect the old master: a slow Sentinel would leave it time to copy a replica that has restarted."""
+    if guard:
+        keep_data_if_ended(run, plan)
+    return look(run)
 
 
 def _chosen(run: Run, led: LedFailover) -> Address | None:
@@ -822,23 +834,22 @@ def _gave_up(run: Run, plan: Plan, led: LedFailover, seen: Look) -> bool:
 # ---- nobody promotes -------------------------------------------------------------------------------------------------
 
 
-def _rolled_back(run: Run, plan: Plan, told: Sequence[Address], candidate_was_master: bool = False) -> FailoverError:
+def _rolled_back(
+    run: Run, plan: Plan, told: Sequence[Address], candidate_was_master: bool, dead: bool
+) -> FailoverError:
     """No Sentinel promotes: make the old master a master again, if that is provably safe. Return the error that says what became of it.
 
     If the candidate was ever a master, the old master stays a replica, even if somebody has made the candidate a replica since. The old master
-    also stays a replica if a Sentinel names another master, or leads a failover. A candidate that has died since this run began does not count:
-    no Sentinel has led a client to it.
+    also stays a replica if a Sentinel names another master, or leads a failover. A candidate that has died since this run began (``dead``) does not
+    count, even if it has come back as a master: no Sentinel has led a client to it.
     """
-    in_doubt = bool(told) or candidate_was_master
-    dead = plan.strategy == FENCED and in_doubt and is_gone(run, plan)
-    candidate_was_master = candidate_was_master and not dead
     seen = look(run)
     may_act = rivals(run, seen, plan.old_master)
     # A silent Sentinel that this run has not told does not count: if it leads somebody else's failover, that loses no more than without this run.
     # If the old master stayed a replica because of it, no node would take writes for half a minute.
     silent = [address for address in told if address in seen.silent and not has_sentinel_ended(run, address)]
     may_act.update(dict.fromkeys(silent, "does not answer"))
-    promoted = _promoted_ones(run, plan, may_be_silent=in_doubt and not dead)
+    promoted = _promoted_ones(run, plan, bool(told) or candidate_was_master, dead)
     if candidate_was_master and not promoted:
         promoted = [f"{plan.replica_to_promote} was a master"]
     if may_act or promoted:
@@ -850,6 +861,8 @@ def _rolled_back(run: Run, plan: Plan, told: Sequence[Address], candidate_was_ma
     if plan.strategy != FENCED:
         return failure("trigger_refused", detail)
     roll_back(run, plan, seen)
+    if dead:
+        demote_if_restarted(run, plan.replica_to_promote, plan.old_master)
     return failure("trigger_refused", f"{detail}; {plan.old_master} is the master again")
 
 
@@ -860,11 +873,16 @@ def _roles(run: Run, plan: Plan) -> dict[Address, str | None]:
     return {address: it if isinstance(it, str) else None for address, it in roles.items()}
 
 
-def _promoted_ones(run: Run, plan: Plan, may_be_silent: bool) -> list[str]:
-    """The replicas that are masters by now, each as a text. Also the replica to promote if it does not answer, where it may be one."""
+def _promoted_ones(run: Run, plan: Plan, may_be_silent: bool, dead: bool) -> list[str]:
+    """The replicas that are masters by now, each as a text.
+
+    The replica to promote counts also if it does not answer, where it may be a master. It never counts if it is ``dead``.
+    """
     roles = _roles(run, plan)
+    if dead:
+        del roles[plan.replica_to_promote]
     found = [f"{address} is a master" for address, it in roles.items() if it == "master"]
-    if may_be_silent and roles[plan.replica_to_promote] is None:
+    if may_be_silent and not dead and roles[plan.replica_to_promote] is None:
         found.append(f"{plan.replica_to_promote} does not answer and may be one")
     return found
 

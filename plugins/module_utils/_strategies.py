@@ -26,6 +26,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     wait_applied,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import assess_replicas
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._dead_servers import spare_last_copy
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._demotion import (
     LATE_BYTES_WAIT_S,
     Demotion,
@@ -153,6 +154,8 @@ def _establish(run: Run, promotion: Promotion, demotion: Demotion | None) -> Pro
 def _complete(
     run: Run, plan: Plan, promotion: Promotion, demotion: Demotion | None, raised: Raised | None = None
 ) -> None:
+    if demotion is not None and promotion.by != PROGRAM:
+        spare_last_copy(run, plan, promotion.master, demotion.final)
     lock_new_master(run, promotion.master)
     deadline_s = run.clock.now_s() + run.request.timeout_s
     if promotion.by == PROGRAM or demotion is not None:

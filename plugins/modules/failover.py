@@ -392,7 +392,9 @@ server_versions:
   type: dict
   sample: {'192.0.2.21:6379': redis 7.0.15}
 way_back:
-  description: The command that moves the master back. Null if it was not moved, or if the old master runs an older version, which may lack writes by now.
+  description:
+    - The command that moves the master back.
+    - Null if it was not moved, or if the old master runs an older version, which may lack writes by now. Also null with the error V(new_master_restarted).
   returned: always
   type: str
   sample: >-

@@ -376,10 +376,11 @@ def _todos(run: Run) -> tuple[Todo, ...]:
     todos = [Todo(reason.detail or reason.name, reason.remedy) for reason in run.reasons]
     if run.outcome == NOT_RUN or run.error == "precheck_failed":
         todos += [Todo(check.detail or check.name, check.remedy) for check in run.before.problems]
-    todos += [Todo(check.detail or check.name, check.remedy) for check in run.after.of_status(CRITICAL, WARNING)]
-    if run.remedy and not run.reasons:
-        told_above = run.outcome != INCOMPLETE or (run.error == "postcheck_failed" and run.after.problems)
-        todos.append(Todo("" if told_above else run.message, run.remedy))
+    found = [Todo(check.detail or check.name, check.remedy) for check in run.after.of_status(CRITICAL, WARNING)]
+    told_above = run.outcome != INCOMPLETE or (run.error == "postcheck_failed" and run.after.problems)
+    own = [Todo("" if told_above else run.message, run.remedy)] if run.remedy and not run.reasons else []
+    # After this error, the last copy of the data has to be saved before anything else is mended.
+    todos += own + found if run.error == "new_master_restarted" else found + own
     if run.after.error:
         todos.append(Todo(f"the checks afterwards failed: {run.after.error}", "Run health_check with phase=after."))
     return tuple(dict.fromkeys(todos))

@@ -333,3 +333,9 @@ def test_a_plan_says_what_a_killed_run_would_cost(if_killed_ms: int | None, long
     planned = {**PLANNED, "plan": {**PLANNED["plan"], "write_stop_if_killed_ms": if_killed_ms}}
     told = fact(words(planned), "Writes would stand still")
     assert told.explanation.endswith(f"; {longest} if the run is killed at the worst moment")
+
+
+def test_saving_the_last_copy_comes_before_what_the_checks_have_found() -> None:
+    result = {**INCOMPLETE, "error": "new_master_restarted", "remedy": "Send SAVE."}
+    said = words(result, after=checks("quorum"))
+    assert [todo.remedy for todo in said.todos] == ["Send SAVE.", "Mend quorum."]

@@ -14,7 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import Look
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._settle import Waiting, _notice_silence
-from unit.builders import L0, NAME, OM, R, S, master_entry
+from unit.builders import L0, L2, NAME, OM, R, S, master_entry
 from unit.faults import Fault
 from unit.runs import assert_never_split, killed, masters, prefer, run
 from unit.world import World
@@ -163,13 +163,17 @@ def test_where_the_only_replica_dies_while_it_is_promoted_the_old_master_is_the_
     assert world.lost() == 0
 
 
-@pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
-@pytest.mark.parametrize("back", [None, (0.1, OM), (0.1, None), (2.0, OM), (2.0, None)])
-@pytest.mark.parametrize("state", ["send_slaveof_noone", "wait_promotion"])
-def test_where_a_replica_dies_while_the_leader_waits_for_its_promotion_nothing_is_lost(
-    state: str, back: tuple[float, Address | None] | None, replicas: tuple[Address, ...]
-) -> None:
-    """It may come back empty, as a replica or as a master. By itself the leader would wait for failover-timeout, and take what comes back."""
+def world_whose_replica_dies(
+    state: str, back: tuple[float, Address | None] | None, replicas: tuple[Address, ...] = (R,), *then: Fault
+) -> World:
+    """A model whose replica dies when a failover reaches a state.
+
+    Args:
+        state: The state of the failover.
+        back: After how many seconds the replica comes back empty, and which node it follows then. ``None`` if it stays dead.
+        replicas: All replicas.
+        then: Faults that strike only after its death.
+    """
     world = World(replicas=replicas)
     world.nodes[OM].settings["min-replicas-to-write"] = "0"
 
@@ -181,11 +185,23 @@ def test_where_a_replica_dies_while_the_leader_waits_for_its_promotion_nothing_i
         world.kill_clients(world.nodes[R])
         # The old master may close the connection of the program at any time, too.
         world.kill_clients(world.nodes[OM])
+        world.faults.extend(then)
         if back is not None:
             after_s, master = back
             world.at(world.now_s + after_s, lambda: world.restart(world.nodes[R], master, NOTHING))
 
     world.faults.append(Fault("run", TRIGGER, action=die_once_it_is_waited_for))
+    return world
+
+
+@pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
+@pytest.mark.parametrize("back", [None, (0.1, OM), (0.1, None), (2.0, OM), (2.0, None)])
+@pytest.mark.parametrize("state", ["send_slaveof_noone", "wait_promotion"])
+def test_where_a_replica_dies_while_the_leader_waits_for_its_promotion_nothing_is_lost(
+    state: str, back: tuple[float, Address | None] | None, replicas: tuple[Address, ...]
+) -> None:
+    """It may come back empty, as a replica or as a master. By itself the leader would wait for failover-timeout, and take what comes back."""
+    world = world_whose_replica_dies(state, back, replicas)
     result = run(world, promotion="sentinel", target=R)
     assert (result["outcome"], result["error"]) == ("aborted", "trigger_refused")
     assert f"{OM} is the master again" in result["msg"]
@@ -195,6 +211,61 @@ def test_where_a_replica_dies_while_the_leader_waits_for_its_promotion_nothing_i
     assert_never_split(world)
     assert masters(world) == [OM]
     assert world.lost() == 0
+
+
+@pytest.mark.parametrize(
+    ("state", "fault", "back"),
+    [
+        ("wait_promotion", Fault("lose_before", f"REPLICAOF {OM.host}", OM), (0.1, None)),
+        ("send_slaveof_noone", Fault("hang_before", "SENTINEL MASTER", L2), (0.1, OM)),
+        ("wait_promotion", Fault("hang_before", "SENTINEL REPLICAS"), None),
+        ("wait_promotion", Fault("hang_before", "SENTINEL REPLICAS"), (2.0, None)),
+    ],
+    ids=[
+        "the order that protects the old master is lost",
+        "a Sentinel is slow to say what it does",
+        "a Sentinel is slow to call the replica down",
+        "the replica comes back as a master meanwhile",
+    ],
+)
+def test_a_failed_message_after_the_death_of_the_replica_loses_nothing(
+    state: str, fault: Fault, back: tuple[float, Address | None] | None
+) -> None:
+    world = world_whose_replica_dies(state, back, (R,), fault)
+    result = run(world, promotion="sentinel")
+    assert fault.struck
+    assert (result["outcome"], result["error"]) == ("aborted", "trigger_refused")
+    assert masters(world) == [OM]
+    assert_never_split(world)
+    assert world.lost() == 0
+
+
+def test_the_old_master_is_not_told_to_copy_an_empty_replica_that_sentinel_has_promoted() -> None:
+    slow_leader = Fault("hang_before", "SENTINEL SET")
+    world = world_whose_replica_dies("send_slaveof_noone", (0.1, OM), (R,), slow_leader)
+    result = run(world, promotion="sentinel")
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "new_master_restarted", False)
+    assert (result["new_master"], result["way_back"]) == (R.as_result(), None)
+    assert f"{OM} has every write up to its demotion, and follows itself" in result["msg"]
+    assert not run(world, target=R)["repaired"], "a second run leaves it alone, too"
+    world.advance(5)
+    assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
+
+
+def test_an_old_master_that_does_not_say_what_it_has_is_not_called_safe() -> None:
+    faults = (Fault("hang_before", "SENTINEL SET"), Fault("hang_before", "INFO replication", OM, times=99))
+    world = world_whose_replica_dies("send_slaveof_noone", (0.1, OM), (R,), *faults)
+    result = run(world, promotion="sentinel")
+    assert result["error"] == "new_master_restarted"
+    assert f"{OM} may copy it at any moment" in result["msg"]
+
+
+def test_an_old_master_that_somebody_has_made_a_master_again_is_not_made_to_follow_itself() -> None:
+    world = world_whose_replica_dies("wait_promotion", None)
+    world.faults.append(Fault("refuse", "SENTINEL SET", error="NOPERM no permission", times=999))
+    world.at(world.now_s + 2.0, lambda: world.promote(world.nodes[OM]))
+    run(world, promotion="sentinel", timeout_s=4)
+    assert masters(world) == [OM]
 
 
 def test_a_master_that_has_copied_an_empty_replica_at_its_demotion_is_not_called_unharmed() -> None:

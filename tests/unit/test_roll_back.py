@@ -50,6 +50,6 @@ def test_the_old_master_is_given_back_only_where_nobody_else_can_be_the_master(
     plan = prepare(run, listen=False)
     meanwhile(world)
     before = len(world.exchanges)
-    assert _promotion._rolled_back(run, plan, (), candidate_was_master).code == error
+    assert _promotion._rolled_back(run, plan, (), candidate_was_master, dead=False).code == error
     sent = [text(command) for _at_s, to, commands in world.exchanges[before:] for command in commands if to == OM]
     assert ("REPLICAOF NO ONE" in sent) == (error == "trigger_refused")

@@ -189,6 +189,29 @@ def test_a_master_that_was_replaced_under_its_fence_is_demoted() -> None:
         assert "\nreplicaof " in master.config_path.read_text()
 
 
+def test_a_new_master_that_comes_back_empty_does_not_overwrite_the_old_master() -> None:
+    with Deployment(replicas=1, down_after_ms=20_000) as deployment:
+        old, (new,) = deployment.master(), deployment.replicas()
+        old.command("SET", "early", "acknowledged")
+        # Since Redis 7.0 a master waits for 5 s before it sends a full copy. The lab does not, unless it is told to.
+        new.command("CONFIG", "SET", "repl-diskless-sync", "yes", "repl-diskless-sync-delay", "600")
+
+        def crash(_run: Run) -> None:
+            wait_for_a_promotion(deployment, old)
+            new.kill()
+            for saved in new.config_path.parent.glob("*.rdb"):
+                saved.unlink()
+            new.start()
+
+        result = run_with({"promoted": crash}, options(deployment, promotion="sentinel"))
+        assert (result["error"], result["lossless"]) == ("new_master_restarted", False), str(result)
+        assert (new.command("ROLE")[0], new.command("DBSIZE")) == ("master", 0)
+        assert not run_with({}, options(deployment, target=new.address))["repaired"]
+        assert old.command("ROLE")[:3] == ["slave", old.host, old.port]
+        assert old.command("GET", "early") == "acknowledged"
+        assert old.command("SAVE"), "its data can be saved"
+
+
 def test_a_replica_that_was_promoted_after_the_new_master_is_made_a_replica_again(deployment: Deployment) -> None:
     target, sibling = deployment.replicas()
 
