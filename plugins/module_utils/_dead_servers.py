@@ -108,11 +108,32 @@ def _keep_data(run: Run, old_master: Address) -> None:
     run.note(f"{old_master} could not be kept from copying an older state: {why}")
 
 
+def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
+    """Why the new master may have lost its data in a restart. Empty if nothing points to that, or if it is a replica again: nobody copies it then."""
+    new = applied(run, (master,), FAST_ANSWER_S)[master]
+    if isinstance(new, Replication) and not new.is_master:
+        return ""
+    if has_restarted(run, master):
+        return f"the new master {master} has restarted during this run, perhaps without its data"
+    old = run.snapshot.node(plan.old_master)
+    if not isinstance(new, Replication) or old is None or old.replication is None:
+        return ""
+    if new.has_broken_with(old.replication):
+        return (
+            f"the new master {master} does not go on with the writes of {plan.old_master}:"
+            " it has restarted, perhaps without its data, or it has copied a node that has"
+        )
+    known = run.snapshot.node(master)
+    was_away = known is None or not known.reachable
+    if was_away and new.replid != old.replication.replid and new.began_at_offset < old.replication.offset:
+        return f"the new master {master} was away when this run began, and lacks earlier writes: it may have restarted with old data"
+    return ""
+
+
 def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> None:
     """End the run before the old master is told to follow a new master that has restarted, unless the old master has copied that already.
 
     A server that has loaded all its data may have a new replication id, too. So the run cannot tell how much is missing, and a person decides.
-    A new master that is a replica again gives nobody a copy of its own data.
 
     Args:
         run: The run.
@@ -123,11 +144,12 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
     Raises:
         IncompleteError: The old master may have the last copy of the data.
     """
-    if not has_restarted(run, master):
+    restarted = why_data_are_in_doubt(run, plan, master)
+    if not restarted:
         return
     old_master = plan.old_master
     new = applied(run, (master,), FAST_ANSWER_S)[master]
-    if isinstance(new, Replication) and (not new.is_master or new.holds(final)):
+    if isinstance(new, Replication) and new.holds(final):
         return
     _keep_data(run, old_master)
     old = applied(run, (old_master,), FAST_ANSWER_S)[old_master]
@@ -135,7 +157,6 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
         return
     kept = isinstance(old, Replication) and run.same_now(old.master, old_master)
     state = "has every write up to its demotion, and follows itself" if kept else "may copy it at any moment"
-    restarted = f"{master} is the master, but it has restarted, perhaps without its data"
     run.record.deny_lossless(restarted)
     raise failure("new_master_restarted", f"{restarted}; {old_master} {state}", old_master=old_master, master=master)
 

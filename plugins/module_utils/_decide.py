@@ -28,6 +28,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import (
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._leftovers import (
     find_repairs,
     is_fence,
+    last_copies,
     plan_to_finish_move,
     plan_to_finish_telling,
     plan_to_join,
@@ -151,13 +152,18 @@ def _require_master_role(snapshot: Snapshot, named: Address) -> None:
 
 
 def _doubts(snapshot: Snapshot, named: Address) -> list[str]:
-    """What the caller should know about a master that stays: it does not answer, or another node is a master, too."""
+    """What the caller should know about a master that stays: it does not answer, another node is a master, too, or it may lack data."""
     node = snapshot.node(named)
     if node is None:
         return []
     if not node.reachable:
         return [f"the Sentinels name {named}, but it could not be asked: {node.error}"]
-    return [f"{check.detail}. {check.remedy}" for check in check_second_masters(snapshot, node)]
+    copies = [
+        f"{address} follows itself, and has data that {named} may lack. Send SAVE to it at once, and copy its dump file to another folder:"
+        f" after failover-timeout, Sentinel makes it copy {named}"
+        for address in last_copies(snapshot)
+    ]
+    return [*copies, *(f"{check.detail}. {check.remedy}" for check in check_second_masters(snapshot, node))]
 
 
 def _require_known_hosts(snapshot: Snapshot, request: Request) -> None:

@@ -210,6 +210,11 @@ ERRORS: dict[str, Kind] = {
         " is lost. Send SAVE to {old_master}, and copy its dump file to another folder. Do not run again before that. Then look at the data of {master}."
         " If they are complete, make {old_master} follow it with REPLICAOF. If not, the dump file has what is missing.",
     ),
+    "new_master_restarted_and_copied": Kind(
+        IncompleteError,
+        "Look at the data of {master} before you go on. Its replicas copy what it has. If data are missing, restore them from a backup."
+        " Find out in its log why it has restarted.",
+    ),
     "joined_failover_unfinished": Kind(
         UnknownOutcomeError, "That failover may still end. Look with topology_info and run again."
     ),
@@ -222,7 +227,7 @@ def failure(code: str, message: str, seen: dict[str, Any] | None = None, **value
     """Return the error of a run.
 
     Args:
-        code: A key of ``ERRORS``. An error with two outcomes has two keys; ``ONE_CODE`` gives the code that the user sees.
+        code: A key of ``ERRORS``. An error with two outcomes or remedies has two keys; ``ONE_CODE`` gives the code that the user sees.
         message: One sentence: what is wrong, and where.
         seen: What was seen last, as plain data for the result.
         values: The values for the names in braces in the remedy.
@@ -235,8 +240,9 @@ ONE_CODE = {
     "contact_lost_halfway": "contact_lost",
     "program_failed_halfway": "program_failed",
     "repair_left": "repair_failed",
+    "new_master_restarted_and_copied": "new_master_restarted",
 }
-"""The second key in ``ERRORS`` of an error with two outcomes -> the code that the user sees."""
+"""The second key in ``ERRORS`` of an error with two outcomes or remedies -> the code that the user sees."""
 
 
 class LinkError(Exception):

@@ -121,6 +121,10 @@ def _carry_out(run: Run, plan: Plan) -> None:
 
 def _outcome(run: Run) -> dict[str, Any]:
     record = run.record
+    if record.restarted:
+        return _failed(
+            run, failure("new_master_restarted_and_copied", record.lossless_reason, master=record.new_master)
+        )
     misplaced = _why_misplaced(run)
     if misplaced or record.left:
         left = "; left to do: " + "; ".join(record.left) if record.left else ""

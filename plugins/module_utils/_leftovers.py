@@ -69,15 +69,29 @@ def _timeouts_left(snapshot: Snapshot) -> Iterator[Repair]:
             yield Repair(sentinel, (("failover-timeout", usual_ms),), on_sentinel=True)
 
 
+def last_copies(snapshot: Snapshot) -> list[Address]:
+    """Nodes that follow themselves, and have data that the master may lack. An earlier run has kept them from copying a replica that had restarted."""
+    master = snapshot.node(snapshot.master_address)
+    if master is None or master.replication is None or not master.is_master:
+        return []
+    return [
+        node.address
+        for node in snapshot.nodes
+        if node.replication is not None
+        and snapshot.same(node.replication.master, node.address)
+        and not master.replication.holds(node.replication.position)
+    ]
+
+
 def _left_behind(snapshot: Snapshot) -> list[Repair]:
     """Replicas that follow another replica: the master was moved, and they were not told.
 
-    Sentinel leads them to the new master, too, but only after failover-timeout. A node that follows itself is left alone if the master may lack its
-    data: an earlier run has kept it from copying a replica that has restarted.
+    Sentinel leads them to the new master, too, but only after failover-timeout. A node that may have the last copy of the data is left alone.
     """
     master = snapshot.node(snapshot.master_address)
-    if master is None or master.replication is None or not master.is_master or snapshot.master_address is None:
+    if master is None or not master.is_master or snapshot.master_address is None:
         return []
+    spared = last_copies(snapshot)
     replicas = {
         snapshot.identity(node.address): node
         for address in known_replicas(snapshot, (snapshot.master_address,))
@@ -89,10 +103,7 @@ def _left_behind(snapshot: Snapshot) -> list[Repair]:
         if node.replication is not None
         and node.replication.master is not None
         and snapshot.identity(node.replication.master) in replicas
-        and (
-            not snapshot.same(node.replication.master, node.address)
-            or master.replication.holds(node.replication.position)
-        )
+        and node.address not in spared
     ]
 
 

@@ -624,7 +624,10 @@ def _by_another_holder(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
     kept = [it for it, said in answers.items() if isinstance(said, Replication) and said.holds(demotion.final)]
     have = [address for address in kept if has_restarted(run, address) is False]
     if not have:
-        raise failure("promotion_in_doubt", f"{copied}, and no other replica was seen to have the writes before that")
+        run.record.loss = (
+            f"{copied}, and no other replica was seen to have the writes before that: all data may be lost"
+        )
+        raise failure("promotion_in_doubt", run.record.loss)
     run.fleet.node(have[0]).order("REPLICAOF", "NO", "ONE")
     run.timeline.add(PROMOTED, have[0], f"{have[0]} is a master")
     promotion = by_news(run, replace(plan, new_master=have[0]), replace(demotion, candidate_is_master=True))

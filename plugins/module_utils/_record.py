@@ -36,6 +36,7 @@ class Record:
         moved: Whether there is a new master.
         demoted_first: Whether the old master was demoted before any replica was promoted. It has acknowledged nothing since.
         healed: Whether Sentinels that named two masters were told of one. Their failovers have ended then, and no Sentinel leads the replicas.
+        restarted: Whether the new master has restarted, or has copied a node that has. It may have lost all data.
         lossless: Whether the new master is shown to have every acknowledged write.
         loss: Why acknowledged writes may be lost although this run has not moved the master. Empty if nothing points to that.
         beside: A replica that this run or an earlier one promoted, and that did not stay the master. It is removed once it is shown that nothing was
@@ -66,6 +67,7 @@ class Record:
     moved: bool = False
     demoted_first: bool = False
     healed: bool = False
+    restarted: bool = False
     lossless: bool = False
     lossless_reason: str = ""
     loss: str = ""

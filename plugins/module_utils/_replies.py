@@ -314,6 +314,26 @@ class Replication:
         """Whether this node has everything up to a position, in its present history or in the one before."""
         return self.has_applied(wanted) or self.continues(wanted)
 
+    @property
+    def began_at_offset(self) -> int:
+        """The offset at which this master began its history. If it does not show that, its present offset, which is not lower."""
+        return self.second_offset - 1 if self.second_offset > 0 else self.offset
+
+    def has_broken_with(self, old_master: Replication) -> bool:
+        """Whether this master does not go on from what the old master had. It has restarted then, or has copied a node that has.
+
+        A server remembers two histories only. But offsets go on over every promotion, and fall back only in a restart.
+
+        Args:
+            old_master: What the old master said earlier. If it was a replica by then, it may have copied this master already. Then the sign is that
+                this master has taken over nothing from another one.
+        """
+        if self.second_offset > 0 and self.replid2 in (old_master.replid, old_master.replid2):
+            return False
+        if not old_master.is_master and self.second_offset <= 1:
+            return True
+        return self.replid != old_master.replid and self.began_at_offset < old_master.offset
+
     def why_link_is_stale(self, master: Replication) -> str:
         """Why the link to a master is dead, though this replica calls it up. Empty if nothing shows that.
 

@@ -29,6 +29,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import unresolved
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._commands import is_asked
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._dead_servers import why_data_are_in_doubt
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
     FailoverError,
     LinkError,
@@ -170,7 +171,7 @@ def settle(run: Run, plan: Plan, raised: Raised | None = None, deadline_s: float
             if waiting.states.get(address):
                 run.note(f"{address} was down before and is not waited for")
         _report_replicas(run, master, waiting, full_before)
-        _deny_if_restarted(run, master, waiting)
+        _notice_restart(run, plan, master, waiting)
         if ended is not None:
             raise ended
         run.timeline.add(NOT_SETTLED if run.record.left else SETTLED, master, "; ".join(run.record.left))
@@ -374,10 +375,11 @@ def _ask_nodes(run: Run, master: Address, waiting: Waiting) -> None:
             waiting.behind.add(address)
 
 
-def _deny_if_restarted(run: Run, master: Address, waiting: Waiting) -> None:
-    """Deny ``lossless`` if the new master has restarted during the run. It may have come back with old data."""
-    if run.record.lossless and master in waiting.asked and has_restarted(run, master):
-        run.record.deny_lossless(f"{master} has restarted since it was promoted: it may have lost data")
+def _notice_restart(run: Run, plan: Plan, master: Address, waiting: Waiting) -> None:
+    """Record whether the new master may have lost its data in a restart."""
+    if master in waiting.asked and (why := why_data_are_in_doubt(run, plan, master)):
+        run.record.restarted = True
+        run.record.deny_lossless(why)
 
 
 def _deny_if_given_back(run: Run, address: Address) -> None:

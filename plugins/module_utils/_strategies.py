@@ -420,6 +420,10 @@ def join(run: Run, plan: Plan) -> None:
         _finish_failed_failover(run, plan)
         return
     run.record.new_master, run.record.moved = new_master, True
+    old = run.snapshot.node(plan.old_master)
+    if old is not None and old.replication is not None and not old.is_master:
+        # An interrupted run has demoted it, and may have kept it from copying a replica that has restarted.
+        spare_last_copy(run, plan, new_master, old.replication.position)
     lock_new_master(run, new_master)
     settle(run, replace(plan, new_master=new_master))
     repair(run, plan.repairs)

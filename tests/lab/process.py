@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 import signal
 import subprocess
 import time
@@ -187,6 +188,14 @@ class Process:
         if self.alive:
             self.stop()
         self.start(server)
+
+    def come_back_empty(self) -> None:
+        """Kill a replica, or a node that was one, delete the data that it has saved, and start it again."""
+        self.kill()
+        (line,) = (it for it in self.config_path.read_text().splitlines() if it.startswith("dir "))
+        # A replica saves the first copy that it gets, also with `save ""`. So there is always a file.
+        (Path(shlex.split(line)[1]) / "dump.rdb").unlink()
+        self.start()
 
     def pause(self) -> None:
         """Freeze the process (SIGSTOP): it keeps its connections and answers nothing."""

@@ -152,7 +152,7 @@ class NodeAnswers:
                 f"slave_priority:{node.settings['replica-priority']}",
                 "slave_read_only:1",
             ]
-        before = node.data[-2] if len(node.data) > 1 else ("0" * 40, -2)
+        before = node.data[-2] if len(node.data) > 1 and node.copied_replid != node.replid else ("0" * 40, -2)
         lines += [
             "master_failover_state:no-failover",
             f"master_replid:{node.replid}",

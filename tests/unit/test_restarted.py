@@ -22,6 +22,7 @@ from unit.world import World
 OLD = [("history-0", 300_000.0)]
 """Data that were saved long before the node became the master."""
 NOTHING = [("history-x", 0.0)]
+TRIGGER = f"SENTINEL FAILOVER {NAME}"
 LAST_MOMENTS_BYTES = 20_000
 """What clients write in a fifth of a second. Replication is asynchronous, so a crash may cost that much."""
 
@@ -91,15 +92,27 @@ def test_a_new_master_that_restarts_during_the_run_is_not_made_a_master_again(
     assert held["history-0"] >= world.acknowledged["history-0"] - LAST_MOMENTS_BYTES
 
 
-def test_nothing_is_called_lossless_if_the_new_master_came_back_with_old_data() -> None:
+def test_a_run_fails_if_the_new_master_came_back_with_old_data() -> None:
     world = World()
     world.faults.append(
         Fault("run", "CONFIG REWRITE", S, alone=True, action=lambda: world.restart(world.nodes[R], None, OLD))
     )
     result = run(world)
     assert world.lost() > 0
-    assert result["lossless"] is False
-    assert f"{R} has restarted since it was promoted" in result["lossless_reason"]
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "new_master_restarted", False)
+    assert f"{R} has restarted during this run" in result["lossless_reason"]
+    assert "backup" in result["remedy"]
+
+
+def test_a_plain_move_fails_too_if_the_new_master_restarts() -> None:
+    world = World()
+    world.faults.append(
+        Fault(
+            "run", TRIGGER, action=lambda: world.at(world.now_s + 5, lambda: world.restart(world.nodes[R], None, OLD))
+        )
+    )
+    result = run(world, strategy="plain", accept_loss=True, target=R)
+    assert (result["outcome"], result["error"]) == ("incomplete", "new_master_restarted")
 
 
 @pytest.mark.parametrize("promotion", ["sentinel", "auto"])
@@ -115,9 +128,6 @@ def test_a_replica_that_came_back_after_the_interruption_and_lacks_writes_is_not
     prefer(world, S)
     result = run(world, target=R, promotion=promotion)
     assert world.lost() == 0, result
-
-
-TRIGGER = f"SENTINEL FAILOVER {NAME}"
 
 
 @pytest.mark.parametrize("modern", [True, False])
@@ -247,9 +257,62 @@ def test_the_old_master_is_not_told_to_copy_an_empty_replica_that_sentinel_has_p
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "new_master_restarted", False)
     assert (result["new_master"], result["way_back"]) == (R.as_result(), None)
     assert f"{OM} has every write up to its demotion, and follows itself" in result["msg"]
-    assert not run(world, target=R)["repaired"], "a second run leaves it alone, too"
+    second = run(world, target=R)
+    assert not second["repaired"], "a second run leaves it alone, too"
+    assert any(note.startswith(f"{OM} follows itself, and has data that {R} may lack") for note in second["notes"])
     world.advance(5)
     assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
+
+
+def test_a_run_that_joins_does_not_tell_the_old_master_to_copy_an_empty_replica() -> None:
+    world = world_whose_replica_dies("send_slaveof_noone", (0.1, OM), (R,), Fault("kill_before", "SENTINEL SET"))
+    killed(world, promotion="sentinel")
+    world.faults.clear()
+    world.advance(0.2)
+    result = run(world)
+    assert (result["plan"]["action"], result["error"]) == ("join", "new_master_restarted"), result
+    world.advance(5)
+    assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
+
+
+@pytest.mark.parametrize("saved", [OLD, NOTHING], ids=["old", "nothing"])
+def test_the_old_master_is_not_told_to_copy_a_replica_that_was_away_and_has_lost_data(
+    saved: list[tuple[str, float]],
+) -> None:
+    """The Sentinels have not missed it yet, and the run cannot raise its priority. It is promoted before it has caught up."""
+    world = World()
+    world.nodes[R].alive = False
+    world.nodes[R].stuck = saved == OLD
+    world.at(world.now_s + 0.1, lambda: world.restart(world.nodes[R], OM, saved))
+    result = run(world, promotion="sentinel")
+    assert (result["error"], result["new_master"]) == ("new_master_restarted", R.as_result())
+    assert f"{OM} has every write up to its demotion, and follows itself" in result["msg"]
+    world.advance(5)
+    assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
+
+
+def test_a_run_fails_if_the_replica_has_copied_an_old_master_that_came_back_empty() -> None:
+    world = World()
+    world.faults.append(Fault("run", TRIGGER, action=lambda: world.restart(world.nodes[OM], None, NOTHING)))
+    result = run(world)
+    assert "history-0" not in held_by_the_master(world)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "new_master_restarted", False)
+    assert f"does not go on with the writes of {OM}" in result["lossless_reason"]
+
+
+@pytest.mark.parametrize(("kill", "action"), [("kill_before", "finish"), ("kill_after", "join")])
+def test_a_run_fails_if_the_old_master_has_copied_an_empty_replica_after_an_interruption(
+    kill: str, action: str
+) -> None:
+    """The run has never seen the data. It sees only that the new master has taken nothing over."""
+    world = World(replicas=(R,))
+    world.faults.append(Fault(kill, TRIGGER))
+    killed(world)
+    world.restart(world.nodes[R], None, NOTHING)
+    world.advance(0.05)
+    result = run(world)
+    assert "history-0" not in held_by_the_master(world)
+    assert (result["plan"]["action"], result["error"], result["lossless"]) == (action, "new_master_restarted", False)
 
 
 def test_an_old_master_that_does_not_say_what_it_has_is_not_called_safe() -> None:
@@ -365,7 +428,7 @@ def test_where_the_old_master_has_copied_an_empty_replica_the_other_replica_beco
     world.faults.append(Fault("run", TRIGGER, action=restart_once_it_is_a_master))
     result = run(world, promotion="sentinel", target=R)
     if len(replicas) == 1:
-        assert result["lossless"] is not True
+        assert (result["failed"], result["lossless"]) == (True, False)
         return
     assert any(f"So {S}, which still had every write, became the master" in note for note in result["notes"])
     assert (result["outcome"], result["lossless"]) == ("switched", True), (

@@ -73,6 +73,8 @@ class Node:
     wants_copy_since_s: float = math.inf
     backlog_from: float = 0.0
     """The offset of its last full synchronisation."""
+    copied_replid: str = ""
+    """The history of its last full synchronisation. It does not remember the one before that."""
     was_told_to_follow: bool = False
     sync_full: int = 0
     sync_partial: int = 0
@@ -295,6 +297,7 @@ class World:
                 return
             master.sync_full += 1
             node.data, node.backlog_from = list(master.data), master.offset
+            node.copied_replid = node.replid
             self._drop_replicas(node)
         node.wants_copy_since_s = math.inf
         node.linked = True

@@ -53,6 +53,12 @@ def break_the_fence(master: Process, replicas: list[Process]) -> None:
     write_ahead(master, replicas)
 
 
+def delay_copies(node: Process) -> None:
+    """Since Redis 7.0 a master waits for 5 s before it sends a full copy. The lab does not, unless it is told to. This outlasts a restart."""
+    node.command("CONFIG", "SET", "repl-diskless-sync", "yes", "repl-diskless-sync-delay", "600")
+    node.command("CONFIG", "REWRITE")
+
+
 def let_go(replicas: list[Process]) -> None:
     for replica in replicas:
         replica.command("CLIENT", "UNPAUSE")
@@ -193,15 +199,11 @@ def test_a_new_master_that_comes_back_empty_does_not_overwrite_the_old_master() 
     with Deployment(replicas=1, down_after_ms=20_000) as deployment:
         old, (new,) = deployment.master(), deployment.replicas()
         old.command("SET", "early", "acknowledged")
-        # Since Redis 7.0 a master waits for 5 s before it sends a full copy. The lab does not, unless it is told to.
-        new.command("CONFIG", "SET", "repl-diskless-sync", "yes", "repl-diskless-sync-delay", "600")
+        delay_copies(new)
 
         def crash(_run: Run) -> None:
             wait_for_a_promotion(deployment, old)
-            new.kill()
-            for saved in new.config_path.parent.glob("*.rdb"):
-                saved.unlink()
-            new.start()
+            new.come_back_empty()
 
         result = run_with({"promoted": crash}, options(deployment, promotion="sentinel"))
         assert (result["error"], result["lossless"]) == ("new_master_restarted", False), str(result)
@@ -210,6 +212,47 @@ def test_a_new_master_that_comes_back_empty_does_not_overwrite_the_old_master() 
         assert old.command("ROLE")[:3] == ["slave", old.host, old.port]
         assert old.command("GET", "early") == "acknowledged"
         assert old.command("SAVE"), "its data can be saved"
+
+
+def test_a_run_fails_if_the_demoted_master_has_copied_a_replica_that_came_back_empty() -> None:
+    with Deployment(replicas=1, down_after_ms=20_000) as deployment:
+        old, (new,) = deployment.master(), deployment.replicas()
+        old.command("SET", "early", "acknowledged")
+        # A run on the host of the replica came this far. Then that host went down.
+        old.command("REPLICAOF", new.host, new.port)
+        new.command("REPLICAOF", "NO", "ONE")
+        new.command("CONFIG", "REWRITE")
+        new.come_back_empty()
+        deployment.wait_for(lambda: history(old) == history(new), 60, "the old master to copy the empty one")
+
+        result = run_with({}, options(deployment))
+        assert (result["error"], result["lossless"]) == ("new_master_restarted", False), str(result)
+        assert "backup" in result["remedy"]
+        assert (old.command("DBSIZE"), new.command("DBSIZE")) == (0, 0)
+
+
+def test_a_replica_that_was_away_and_came_back_empty_does_not_overwrite_the_old_master(copying: Deployment) -> None:
+    """The run cannot raise the priority of a replica that does not answer. The Sentinels have not missed it yet."""
+    copying.ask_every_second()
+    old, (away, other) = copying.master(), copying.replicas()
+    old.command("SET", "early", "acknowledged")
+    other.command("CONFIG", "SET", "replica-priority", "200")
+    delay_copies(old)
+    delay_copies(away)
+    away.kill()
+
+    def is_found_again() -> bool:
+        run_id = away.client().info("server")["run_id"]
+        return all(run_id in str(it.command("SENTINEL", "REPLICAS", "mymaster")) for it in copying.sentinels)
+
+    def come_back(_run: Run) -> None:
+        away.come_back_empty()
+        copying.wait_for(is_found_again, 30, "the Sentinels to find the replica again")
+
+    result = run_with({"fence": come_back}, options(copying, promotion="sentinel"))
+    assert (result["error"], result["lossless"]) == ("new_master_restarted", False), str(result)
+    assert (away.command("ROLE")[0], away.command("DBSIZE")) == ("master", 0)
+    assert old.command("GET", "early") == "acknowledged"
 
 
 def test_a_replica_that_was_promoted_after_the_new_master_is_made_a_replica_again(deployment: Deployment) -> None:

@@ -222,10 +222,7 @@ def test_a_replica_that_dies_while_sentinel_promotes_it_and_comes_back_empty_ove
 
         def crash() -> None:
             deployment.wait_for(is_waited_for, 60, "a Sentinel to promote the replica")
-            replica.kill()
-            for saved in replica.config_path.parent.glob("*.rdb"):
-                saved.unlink()
-            replica.start()
+            replica.come_back_empty()
 
         crashed = pool.submit(crash)
         result = fail_over(deployment, promotion="sentinel")
