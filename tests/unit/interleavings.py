@@ -615,13 +615,15 @@ def _search(scene: Scene, protocol: Protocol, first_only: bool) -> Found:
     while left and not (first_only and found.harms):
         state = left.pop()
         # A list keeps the states in the order in which they were made. A set would have another order in each run.
-        will = [after for after in map(settled, will_happen(state, scene, protocol)) if after != state]
-        if not will:
+        will = [after for after in will_happen(state, scene, protocol) if after != state]
+        # A state that was reached before is settled already. Most are such.
+        new = [settled(after) for after in will if after not in came_from]
+        if len(new) == len(will) and all(after == state for after in new):
             found.ends.add(state.program.at)
             kind = harm(state, scene, protocol)
             if kind and (kind, state.program.at) not in found.harms:
                 found.harms[kind, state.program.at] = way(state, came_from)
-        for after in (*will, *map(settled, may_happen(state, scene, protocol))):
+        for after in (*new, *map(settled, may_happen(state, scene, protocol))):
             if after not in came_from:
                 came_from[after] = state
                 left.append(after)

@@ -131,11 +131,11 @@ def leaves(value: Any, path: tuple[Any, ...] = ()) -> Iterator[tuple[Any, ...]]:
 
 
 def replaced(value: Any, path: tuple[Any, ...], new: Any) -> Any:
-    result = copy.deepcopy(value)
-    place = result
-    for key in path[:-1]:
-        place = place[key]
-    place[path[-1]] = new
+    """A value with something new at a path. Only the containers on that path are copied."""
+    if not path:
+        return new
+    result = copy.copy(value)
+    result[path[0]] = replaced(value[path[0]], path[1:], new)
     return result
 
 
