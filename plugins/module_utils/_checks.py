@@ -776,6 +776,35 @@ def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
     return checks
 
 
+def last_copies(snapshot: Snapshot) -> list[Address]:
+    """Nodes that follow themselves, and have data that the master may lack. An earlier run has kept them from copying a replica that had restarted."""
+    master = snapshot.node(snapshot.master_address)
+    if master is None or master.replication is None or not master.is_master:
+        return []
+    return [
+        node.address
+        for node in snapshot.nodes
+        if node.replication is not None
+        and snapshot.same(node.replication.master, node.address)
+        and not master.replication.holds(node.replication.position)
+    ]
+
+
+def check_last_copies(snapshot: Snapshot) -> list[Check]:
+    """The failed check for each node that may have the last copy of the data. A move would overwrite it."""
+    master = snapshot.master_address
+    return [
+        Check(
+            "last_copy",
+            CRITICAL,
+            f"{address} follows itself, and has data that the master {master} may lack",
+            f"Send SAVE to {address} at once, and copy its dump file to another folder: after failover-timeout, Sentinel makes it copy {master}. "
+            f"Then every write that only it has is lost. If the data of {master} are complete, make {address} follow it with REPLICAOF.",
+        )
+        for address in last_copies(snapshot)
+    ]
+
+
 def wanted_replicas(node: NodeView) -> int:
     """``min-replicas-to-write`` without our fence; 0 if it is switched off."""
     count, lag = node.number("min-replicas-to-write") or 0, node.number("min-replicas-max-lag") or 0

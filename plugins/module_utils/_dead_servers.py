@@ -118,6 +118,9 @@ def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
     old = run.snapshot.node(plan.old_master)
     if not isinstance(new, Replication) or old is None or old.replication is None:
         return ""
+    if plan.epoch is not None and new.replid == old.replication.replid:
+        # Only a Sentinel had missed this move. It may be so long ago that the master has forgotten the history before it.
+        return ""
     if new.has_broken_with(old.replication):
         return (
             f"the new master {master} does not go on with the writes of {plan.old_master}:"
@@ -156,7 +159,7 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
     if isinstance(old, Replication) and not old.holds(final):
         return
     kept = isinstance(old, Replication) and run.same_now(old.master, old_master)
-    state = "has every write up to its demotion, and follows itself" if kept else "may copy it at any moment"
+    state = "still has its data, and follows itself" if kept else "may copy it at any moment"
     run.record.deny_lossless(restarted)
     raise failure("new_master_restarted", f"{restarted}; {old_master} {state}", old_master=old_master, master=master)
 

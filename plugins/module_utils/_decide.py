@@ -17,6 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import (
     MOVE_CHECKS,
     SENTINEL_CHECKS,
     Check,
+    check_last_copies,
     check_master_known,
     check_master_node,
     check_second_masters,
@@ -28,7 +29,6 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import (
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._leftovers import (
     find_repairs,
     is_fence,
-    last_copies,
     plan_to_finish_move,
     plan_to_finish_telling,
     plan_to_join,
@@ -72,8 +72,9 @@ def decide(snapshot: Snapshot, request: Request, deaf: Collection[Address] = ())
         return replace(stays, notes=(*stays.notes, *_doubts(snapshot, old_master)))
     lossy = request.strategy == PLAIN or is_down(snapshot)
     if not lossy:
-        # The further checks judge what a move would lead to. They would only hide this reason.
+        # The further checks judge what a move would lead to. They would only hide these reasons.
         _require_master_role(snapshot, old_master)
+        _require(check_last_copies(snapshot))
     hard = MOVE_CHECKS if lossy else (*MOVE_CHECKS, *LOSSLESS_CHECKS)
     _require([check for demanded in hard for check in demanded(snapshot)])
     plan = plan_move(choose_move(snapshot, request, old_master, deaf), repairs)
@@ -158,12 +159,8 @@ def _doubts(snapshot: Snapshot, named: Address) -> list[str]:
         return []
     if not node.reachable:
         return [f"the Sentinels name {named}, but it could not be asked: {node.error}"]
-    copies = [
-        f"{address} follows itself, and has data that {named} may lack. Send SAVE to it at once, and copy its dump file to another folder:"
-        f" after failover-timeout, Sentinel makes it copy {named}"
-        for address in last_copies(snapshot)
-    ]
-    return [*copies, *(f"{check.detail}. {check.remedy}" for check in check_second_masters(snapshot, node))]
+    found = (*check_last_copies(snapshot), *check_second_masters(snapshot, node))
+    return [f"{check.detail}. {check.remedy}" for check in found]
 
 
 def _require_known_hosts(snapshot: Snapshot, request: Request) -> None:

@@ -22,6 +22,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import (
     access_check,
     assess_replicas,
     check_hidden_replicas,
+    check_last_copies,
     check_master_node,
     check_replicas_exist,
     evicts_less,
@@ -69,8 +70,8 @@ HARMLESS_MODULES = frozenset(
 
 
 def check_master_role(s: Situation) -> list[Check]:
-    """``master_role``: the master is the only node that says that it is a master, and it is fit to be demoted."""
-    return named("master_role", check_master_node(s.snapshot))
+    """``master_role``: the master is the only node that says that it is a master, lacks no data of another node, and is fit to be demoted."""
+    return named("master_role", check_last_copies(s.snapshot) or check_master_node(s.snapshot))
 
 
 EXPLAINED_BY = {

@@ -15,6 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import (
     expected_mismatch,
     fenced_nodes,
     has_restarted_as_replica,
+    last_copies,
     steered_nodes,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._identity import is_foreign, known_replicas, other_names
@@ -67,20 +68,6 @@ def _timeouts_left(snapshot: Snapshot) -> Iterator[Repair]:
     for sentinel, milliseconds in found.items():
         if milliseconds in LOWERED_TIMEOUTS_MS:
             yield Repair(sentinel, (("failover-timeout", usual_ms),), on_sentinel=True)
-
-
-def last_copies(snapshot: Snapshot) -> list[Address]:
-    """Nodes that follow themselves, and have data that the master may lack. An earlier run has kept them from copying a replica that had restarted."""
-    master = snapshot.node(snapshot.master_address)
-    if master is None or master.replication is None or not master.is_master:
-        return []
-    return [
-        node.address
-        for node in snapshot.nodes
-        if node.replication is not None
-        and snapshot.same(node.replication.master, node.address)
-        and not master.replication.holds(node.replication.position)
-    ]
 
 
 def _left_behind(snapshot: Snapshot) -> list[Repair]:

@@ -316,21 +316,24 @@ class Replication:
 
     @property
     def began_at_offset(self) -> int:
-        """The offset at which this master began its history. If it does not show that, its present offset, which is not lower."""
+        """The offset at which the present history of this node began. If it does not show that, its present offset, which is not lower."""
         return self.second_offset - 1 if self.second_offset > 0 else self.offset
 
     def has_broken_with(self, old_master: Replication) -> bool:
-        """Whether this master does not go on from what the old master had. It has restarted then, or has copied a node that has.
+        """Whether this master does not go on from what the old master had, because it has restarted, or has copied a node that has.
 
         A server remembers two histories only. But offsets go on over every promotion, and fall back only in a restart.
 
         Args:
-            old_master: What the old master said earlier. If it was a replica by then, it may have copied this master already. Then the sign is that
-                this master has taken over nothing from another one.
+            old_master: What the old master said earlier. It may have been a replica by then.
         """
         if self.second_offset > 0 and self.replid2 in (old_master.replid, old_master.replid2):
-            return False
+            # From Redis 7.0 on, a master that loads a dump file goes on with the history of that file. A replica that only lags keeps its backlog.
+            ended_at = old_master.offset if self.replid2 == old_master.replid else old_master.began_at_offset
+            has_new_backlog = not self.backlog_active or self.backlog_first_offset == self.second_offset
+            return not old_master.is_master and has_new_backlog and self.began_at_offset < ended_at
         if not old_master.is_master and self.second_offset <= 1:
+            # It has taken over nothing from another node. The old master may have copied it already, so its offset shows nothing.
             return True
         return self.replid != old_master.replid and self.began_at_offset < old_master.offset
 

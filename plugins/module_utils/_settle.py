@@ -377,7 +377,9 @@ def _ask_nodes(run: Run, master: Address, waiting: Waiting) -> None:
 
 def _notice_restart(run: Run, plan: Plan, master: Address, waiting: Waiting) -> None:
     """Record whether the new master may have lost its data in a restart."""
-    if master in waiting.asked and (why := why_data_are_in_doubt(run, plan, master)):
+    # A master that was away when the run began may answer now. If no node answered, this host cannot reach them.
+    can_ask = master in waiting.asked or plan.old_master in waiting.asked
+    if can_ask and (why := why_data_are_in_doubt(run, plan, master)):
         run.record.restarted = True
         run.record.deny_lossless(why)
 

@@ -154,7 +154,7 @@ def _establish(run: Run, promotion: Promotion, demotion: Demotion | None) -> Pro
 def _complete(
     run: Run, plan: Plan, promotion: Promotion, demotion: Demotion | None, raised: Raised | None = None
 ) -> None:
-    if demotion is not None and promotion.by != PROGRAM:
+    if demotion is not None and (promotion.by != PROGRAM or plan.action == FINISH):
         spare_last_copy(run, plan, promotion.master, demotion.final)
     lock_new_master(run, promotion.master)
     deadline_s = run.clock.now_s() + run.request.timeout_s

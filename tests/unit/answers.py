@@ -159,6 +159,7 @@ class NodeAnswers:
             f"master_replid2:{before[0]}",
             f"master_repl_offset:{int(node.offset)}",
             f"second_repl_offset:{int(before[1]) + 1}",
+            "repl_backlog_active:1",
             "repl_backlog_size:1000000000",
             f"repl_backlog_first_byte_offset:{int(node.backlog_from) + 1}",
             f"repl_backlog_histlen:{int(node.offset - node.backlog_from)}",

@@ -256,10 +256,11 @@ def test_the_old_master_is_not_told_to_copy_an_empty_replica_that_sentinel_has_p
     result = run(world, promotion="sentinel")
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "new_master_restarted", False)
     assert (result["new_master"], result["way_back"]) == (R.as_result(), None)
-    assert f"{OM} has every write up to its demotion, and follows itself" in result["msg"]
+    assert f"{OM} still has its data, and follows itself" in result["msg"]
     second = run(world, target=R)
     assert not second["repaired"], "a second run leaves it alone, too"
-    assert any(note.startswith(f"{OM} follows itself, and has data that {R} may lack") for note in second["notes"])
+    assert any(note.startswith(f"{OM} follows itself, and has data that the master") for note in second["notes"])
+    assert run(world)["error"] == "last_copy", "no move overwrites it"
     world.advance(5)
     assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
 
@@ -286,7 +287,7 @@ def test_the_old_master_is_not_told_to_copy_a_replica_that_was_away_and_has_lost
     world.at(world.now_s + 0.1, lambda: world.restart(world.nodes[R], OM, saved))
     result = run(world, promotion="sentinel")
     assert (result["error"], result["new_master"]) == ("new_master_restarted", R.as_result())
-    assert f"{OM} has every write up to its demotion, and follows itself" in result["msg"]
+    assert f"{OM} still has its data, and follows itself" in result["msg"]
     world.advance(5)
     assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
 
@@ -313,6 +314,26 @@ def test_a_run_fails_if_the_old_master_has_copied_an_empty_replica_after_an_inte
     result = run(world)
     assert "history-0" not in held_by_the_master(world)
     assert (result["plan"]["action"], result["error"], result["lossless"]) == (action, "new_master_restarted", False)
+
+
+def test_a_run_that_joins_checks_a_new_master_that_was_away_when_it_began() -> None:
+    world = world_whose_replica_dies("wait_promotion", (0.7, None), (R, S), Fault("kill_before", "", skip=1))
+    killed(world, promotion="sentinel", target=R)
+    world.faults.clear()
+    result = run(world)
+    assert "history-0" not in held_by_the_master(world)
+    assert (result["plan"]["action"], result["error"]) == ("join", "new_master_restarted")
+
+
+def test_a_late_sentinel_is_told_of_a_master_that_has_restarted_since() -> None:
+    """The move may be long over. A master that has loaded its append-only file shows no earlier history either, so that is no sign of a loss."""
+    world = World(replicas=(R,))
+    world.faults.append(Fault("kill_after", f",{NAME},{R.host},{R.port},"))
+    killed(world)
+    world.restart(world.nodes[R], None, NOTHING)
+    world.advance(0.01)
+    result = run(world, target=R)
+    assert (result["plan"]["action"], result["outcome"], result["lossless"]) == ("finish", "switched", False)
 
 
 def test_an_old_master_that_does_not_say_what_it_has_is_not_called_safe() -> None:

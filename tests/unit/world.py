@@ -354,7 +354,7 @@ class World:
         node.pause_until_s = 0.0
         node.sync_full = node.sync_partial = 0
         node.master, node.shown_master = self.real(shown) if shown else None, shown
-        node.data, node.path = list(saved), [(self.now_s, saved[-1][1])]
+        node.data, node.path, node.backlog_from = list(saved), [(self.now_s, saved[-1][1])], saved[-1][1]
         if shown is None:
             self._begin_history(node)
         node.alive, node.linked, node.feeds = True, False, False

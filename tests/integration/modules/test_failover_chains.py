@@ -214,21 +214,22 @@ def test_a_new_master_that_comes_back_empty_does_not_overwrite_the_old_master() 
         assert old.command("SAVE"), "its data can be saved"
 
 
-def test_a_run_fails_if_the_demoted_master_has_copied_a_replica_that_came_back_empty() -> None:
+def test_a_run_that_finishes_a_move_notices_that_the_new_master_has_loaded_an_old_dump_file() -> None:
+    """A replica keeps the file of its first copy, even if it saves nothing. With that file it seems to go on with the history of the old master."""
     with Deployment(replicas=1, down_after_ms=20_000) as deployment:
         old, (new,) = deployment.master(), deployment.replicas()
         old.command("SET", "early", "acknowledged")
         # A run on the host of the replica came this far. Then that host went down.
         old.command("REPLICAOF", new.host, new.port)
         new.command("REPLICAOF", "NO", "ONE")
-        new.command("CONFIG", "REWRITE")
-        new.come_back_empty()
-        deployment.wait_for(lambda: history(old) == history(new), 60, "the old master to copy the empty one")
+        delay_copies(new)
+        new.kill()
+        new.start()
 
         result = run_with({}, options(deployment))
         assert (result["error"], result["lossless"]) == ("new_master_restarted", False), str(result)
-        assert "backup" in result["remedy"]
-        assert (old.command("DBSIZE"), new.command("DBSIZE")) == (0, 0)
+        assert (new.command("GET", "early"), old.command("GET", "early")) == (None, "acknowledged")
+        assert run_with({}, options(deployment))["error"] == "last_copy"
 
 
 def test_a_replica_that_was_away_and_came_back_empty_does_not_overwrite_the_old_master(copying: Deployment) -> None:
