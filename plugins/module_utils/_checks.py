@@ -799,7 +799,7 @@ def check_last_copies(snapshot: Snapshot) -> list[Check]:
             CRITICAL,
             f"{address} follows itself, and has data that the master {master} may lack",
             f"Send SAVE to {address} at once, and copy its dump file to another folder: after failover-timeout, Sentinel makes it copy {master}. "
-            f"Then every write that only it has is lost. If the data of {master} are complete, make {address} follow it with REPLICAOF.",
+            f"Then every write that only {address} has is lost. If the data of {master} are complete, make {address} follow it with REPLICAOF.",
         )
         for address in last_copies(snapshot)
     ]

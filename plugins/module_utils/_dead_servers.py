@@ -20,6 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ask import (
     replication,
     role,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._commands import is_asked
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Client, is_refused
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import (
     LinkError,
@@ -126,9 +127,7 @@ def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
             f"the new master {master} does not go on with the writes of {plan.old_master}:"
             " it has restarted, perhaps without its data, or it has copied a node that has"
         )
-    known = run.snapshot.node(master)
-    was_away = known is None or not known.reachable
-    if was_away and new.replid != old.replication.replid and new.began_at_offset < old.replication.offset:
+    if not is_asked(run.snapshot, master) and new.began_behind(old.replication):
         return f"the new master {master} was away when this run began, and lacks earlier writes: it may have restarted with old data"
     return ""
 
@@ -141,7 +140,7 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
     Args:
         run: The run.
         plan: What to do.
-        master: The node that Sentinel has promoted.
+        master: The new master.
         final: The last position that the old master reached as a master.
 
     Raises:

@@ -206,8 +206,9 @@ ERRORS: dict[str, Kind] = {
     ),
     "new_master_restarted": Kind(
         IncompleteError,
-        "Act at once: after failover-timeout, three minutes by default, Sentinel makes {old_master} copy {master}. Then every write that only it has"
-        " is lost. Send SAVE to {old_master}, and copy its dump file to another folder. Do not run again before that. Then look at the data of {master}."
+        "Act at once: after failover-timeout, three minutes by default, Sentinel makes {old_master} copy {master}."
+        " Then every write that only {old_master} has is lost. Send SAVE to {old_master}, and copy its dump file to another folder."
+        " Do not run again before that. Then look at the data of {master}."
         " If they are complete, make {old_master} follow it with REPLICAOF. If not, the dump file has what is missing.",
     ),
     "new_master_restarted_and_copied": Kind(

@@ -319,6 +319,10 @@ class Replication:
         """The offset at which the present history of this node began. If it does not show that, its present offset, which is not lower."""
         return self.second_offset - 1 if self.second_offset > 0 else self.offset
 
+    def began_behind(self, other: Replication) -> bool:
+        """Whether this node has another history than the other one, and began it before the offset that the other one has reached."""
+        return self.replid != other.replid and self.began_at_offset < other.offset
+
     def has_broken_with(self, old_master: Replication) -> bool:
         """Whether this master does not go on from what the old master had, because it has restarted, or has copied a node that has.
 
@@ -335,7 +339,7 @@ class Replication:
         if not old_master.is_master and self.second_offset <= 1:
             # It has taken over nothing from another node. The old master may have copied it already, so its offset shows nothing.
             return True
-        return self.replid != old_master.replid and self.began_at_offset < old_master.offset
+        return self.began_behind(old_master)
 
     def why_link_is_stale(self, master: Replication) -> str:
         """Why the link to a master is dead, though this replica calls it up. Empty if nothing shows that.
