@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._narration import DrainNarrator
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._told_action import LiveAction
+from ..plugin_utils._action.live import LiveAction
+from ..plugin_utils._action.progress import DrainNarrator
 
 
 class ActionModule(LiveAction):

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._course import address
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._narration import Narrator
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._told_action import LiveAction
+from ..plugin_utils._action.live import LiveAction
+from ..plugin_utils._action.progress import Narrator
+from ..plugin_utils._roles.failover import address
 
 
 class ActionModule(LiveAction):

@@ -15,7 +15,9 @@ from typing import Any
 from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._names import (
+
+from ..plugin_utils._common.host_match import ADDRESS
+from ..plugin_utils._common.variables import (
     CHECKS,
     WAITED_FOR,
     Known,
@@ -27,7 +29,6 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._names import (
     understood,
     unknown_waivers,
 )
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._places import ADDRESS
 
 ALL_MODULES = "group/redis_ha.sentinel.all"
 """The key of ``module_defaults`` for all modules of this collection. The roles set it, too, which replaces what the play has set."""

@@ -8,7 +8,8 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._quiet import quiet
+
+from ..plugin_utils._common.display import quiet
 
 
 class ActionModule(ActionBase):

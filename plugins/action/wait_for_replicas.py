@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import WAIT
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replication import Watch, gave_up
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._looking import RepeatingAction
+from ..module_utils._ansible.argspec import WAIT
+from ..module_utils._wait.replicas import Watch, gave_up
+from ..plugin_utils._action.polling import RepeatingAction
 
 
 class ActionModule(RepeatingAction):

@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import SERVERS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._returned import Watch, gave_up
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._looking import RepeatingAction
+from ..module_utils._ansible.argspec import SERVERS
+from ..module_utils._wait.servers import Watch, gave_up
+from ..plugin_utils._action.polling import RepeatingAction
 
 
 class ActionModule(RepeatingAction):

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report import fleet_report
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report_action import ReportAction, options
+from ..plugin_utils._action.report import ReportAction, options
+from ..plugin_utils._report.main import fleet_report
 
 OPTIONS = options(
     {

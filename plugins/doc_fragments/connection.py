@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Documentation of the connection options, which all modules that ask a server share. It must match CONNECTION in module_utils/_options.py."""
+"""Documentation of the connection options, which all modules that ask a server share. It must match CONNECTION in module_utils/_ansible/argspec.py."""
 
 from __future__ import annotations
 

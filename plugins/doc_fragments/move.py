@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Documentation of the options that say how a master is moved. It must match MOVE in module_utils/_options.py."""
+"""Documentation of the options that say how a master is moved. It must match MOVE in module_utils/_ansible/argspec.py."""
 
 from __future__ import annotations
 

@@ -55,11 +55,7 @@ _value:
 from collections.abc import Mapping
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._drain_words import (
-    drain_failure,
-    drain_summary,
-    must_stop,
-)
+from ..plugin_utils._roles.drain import drain_failure, drain_summary, must_stop
 
 
 def drain_course(

@@ -40,7 +40,7 @@ _value:
 
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._drain_words import drain_lines
+from ..plugin_utils._roles.drain import drain_lines
 
 
 class FilterModule:

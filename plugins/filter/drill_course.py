@@ -38,7 +38,7 @@ _value:
 
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._drill import course
+from ..plugin_utils._roles.drill import course
 
 
 class FilterModule:

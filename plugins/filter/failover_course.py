@@ -40,7 +40,7 @@ _value:
 
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._course import course
+from ..plugin_utils._roles.failover import course
 
 
 class FilterModule:

@@ -55,7 +55,7 @@ _value:
 from collections.abc import Mapping
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._course import closing_lines
+from ..plugin_utils._roles.failover import closing_lines
 
 
 def failover_lines(

@@ -50,7 +50,7 @@ _value:
 from collections.abc import Mapping
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._course import summary
+from ..plugin_utils._roles.failover import summary
 
 
 def failover_summary(

@@ -39,7 +39,7 @@ _value:
 from collections.abc import Mapping
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._fleet import entry, handed_on_as
+from ..plugin_utils._report.fleet import entry, handed_on_as
 
 
 def fleet_entry(seen: Mapping[str, Any]) -> dict[str, Any]:

@@ -45,7 +45,8 @@ _value:
 from typing import Callable
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._history import table
+
+from ..plugin_utils._roles.history import table
 
 
 def history_lines(text: str, master_name: str = "") -> list[str]:

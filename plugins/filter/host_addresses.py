@@ -38,7 +38,7 @@ _value:
 
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._places import host_addresses
+from ..plugin_utils._common.host_match import host_addresses
 
 
 class FilterModule:

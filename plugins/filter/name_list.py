@@ -39,7 +39,7 @@ _value:
 
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._names import listed
+from ..plugin_utils._common.variables import listed
 
 
 def name_list(value: Any) -> list[str]:

@@ -99,7 +99,8 @@ _value:
 from typing import Any, Callable
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report import report as make_report
+
+from ..plugin_utils._report.main import report as make_report
 
 
 def report(result: Any, *args: Any, **more: Any) -> dict[str, str]:

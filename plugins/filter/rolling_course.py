@@ -39,7 +39,7 @@ _value:
 
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._rolling import course
+from ..plugin_utils._roles.rolling.flow import course
 
 
 class FilterModule:

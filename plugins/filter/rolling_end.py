@@ -43,7 +43,7 @@ _value:
 
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._rolling import end
+from ..plugin_utils._roles.rolling.flow import end
 
 
 class FilterModule:

@@ -39,7 +39,7 @@ _value:
 import os
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._rolling import maintenance_file
+from ..plugin_utils._roles.rolling.flow import maintenance_file
 
 
 def rolling_file(asked: str) -> str:

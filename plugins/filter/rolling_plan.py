@@ -38,7 +38,7 @@ _value:
 
 from typing import Any, Callable
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._rolling import plan
+from ..plugin_utils._roles.rolling.flow import plan
 
 
 class FilterModule:

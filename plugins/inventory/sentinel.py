@@ -111,18 +111,12 @@ from typing import Any
 
 from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._census import take_snapshots, watched_masters
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import CONNECTION
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._access import opened_fleet
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._hosts import (
-    GroupNameTakenError,
-    Inventory,
-    Row,
-    inventory_of,
-    server_rows,
-    warnings,
-)
+
+from ..module_utils._ansible.argspec import CONNECTION
+from ..module_utils._client.connection import Fleet
+from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
+from ..plugin_utils._inventory.connect import opened_fleet
+from ..plugin_utils._inventory.hosts import GroupNameTakenError, Inventory, Row, inventory_of, server_rows, warnings
 
 ENDINGS = ("sentinel.yml", "sentinel.yaml")
 BRACES = "If it has braces of its own, write !unsafe before it, or give it in the environment."

@@ -66,10 +66,11 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._census import ask_sentinels
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import CONNECTION
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._access import opened_fleet
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._agreement import agreement
+
+from ..module_utils._ansible.argspec import CONNECTION
+from ..module_utils._client.snapshot_many import ask_sentinels
+from ..plugin_utils._inventory.connect import opened_fleet
+from ..plugin_utils._inventory.majority import agreement
 
 
 class LookupModule(LookupBase):

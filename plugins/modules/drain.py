@@ -267,20 +267,15 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain import DrainRequest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain_record import drain_result, nothing_drained
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain_run import drain
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._live import ENTRIES_FILE, EntriesFile
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._module import run_module, stop_on_signals
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import (
-    DRAIN,
-    address_of,
-    check_ranges,
-    invalid,
-    move_request,
-)
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import Clock
+
+from ..module_utils._ansible.argspec import DRAIN, address_of, check_ranges, invalid, move_request
+from ..module_utils._ansible.module import run_module, stop_on_signals
+from ..module_utils._client.connection import Fleet
+from ..module_utils._client.progress_file import ENTRIES_FILE, EntriesFile
+from ..module_utils._client.timeline import Clock
+from ..module_utils._drain.main import drain
+from ..module_utils._drain.placement import DrainRequest
+from ..module_utils._drain.result import drain_result, nothing_drained
 
 SWITCH_INTERVAL_S = 0.0005
 """How long a thread may compute before another one gets its turn, in seconds. Python's default of 5 ms is half a write stop, and the thread

@@ -411,14 +411,15 @@ notes:
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._failover import fail_over
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._live import ENTRIES_FILE, EntriesFile
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._module import run_module, stop_on_signals
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import FAILOVER, failover_request
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._record import Record, nothing_done
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import Clock, Timeline
+
+from ..module_utils._ansible.argspec import FAILOVER, failover_request
+from ..module_utils._ansible.module import run_module, stop_on_signals
+from ..module_utils._client.connection import Fleet
+from ..module_utils._client.progress_file import ENTRIES_FILE, EntriesFile
+from ..module_utils._client.timeline import Clock, Timeline
+from ..module_utils._move.context import Run
+from ..module_utils._move.main import fail_over
+from ..module_utils._move.result import Record, nothing_done
 
 
 def move(module: AnsibleModule, fleet: Fleet) -> dict[str, object]:

@@ -197,34 +197,23 @@ from datetime import datetime, timezone
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import Check
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._commands import PROBED_COMMANDS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health import examine, is_healthy, may_recover
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health_before import planned
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health_files import role_changers
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._masked import is_masked
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._module import run_module
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import HEALTH, invalid, master_name
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import MOVE, Plan
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._probes import (
-    gather_evidence,
-    save_role,
-    save_sentinel_configs,
-)
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._situation import (
-    BEFORE,
-    Baseline,
-    Evidence,
-    Situation,
-    Thresholds,
-    parse_baseline,
-    unmasked,
-)
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._snapshot import Snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import Clock
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._topology import take_snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._views import deployment_view, require_master
+
+from ..module_utils._ansible.argspec import HEALTH, invalid, master_name
+from ..module_utils._ansible.module import run_module
+from ..module_utils._checks.commands import PROBED_COMMANDS
+from ..module_utils._checks.required import Check
+from ..module_utils._client.connection import Fleet
+from ..module_utils._client.snapshot_one import take_snapshot
+from ..module_utils._client.timeline import Clock
+from ..module_utils._health.before import planned
+from ..module_utils._health.config_files import role_changers
+from ..module_utils._health.context import BEFORE, Baseline, Evidence, Situation, Thresholds, parse_baseline, unmasked
+from ..module_utils._health.probes import gather_evidence, save_role, save_sentinel_configs
+from ..module_utils._health.registry import examine, is_healthy, may_recover
+from ..module_utils._info.output import deployment_view, require_master
+from ..module_utils._model.no_log import is_masked
+from ..module_utils._model.snapshot import Snapshot
+from ..module_utils._plan.plan import MOVE, Plan
 
 LOOK_AGAIN_S = 0.25
 

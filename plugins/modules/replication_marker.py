@@ -135,12 +135,13 @@ import time
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import LinkError, ReplyError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._module import run_module
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import MARKER, addresses, invalid, master_name
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._topology import take_snapshot
+
+from ..module_utils._ansible.argspec import MARKER, addresses, invalid, master_name
+from ..module_utils._ansible.module import run_module
+from ..module_utils._client.connection import Fleet
+from ..module_utils._client.snapshot_one import take_snapshot
+from ..module_utils._model.errors import LinkError, ReplyError
+from ..module_utils._model.replies import Address
 
 POLL_S = 0.01
 

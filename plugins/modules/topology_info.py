@@ -385,15 +385,13 @@ remedy:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._census import take_snapshots, watched_masters
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._module import run_module
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import TOPOLOGY
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._topology import take_snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._views import (
-    deployment_view,
-    require_master,
-)
+
+from ..module_utils._ansible.argspec import TOPOLOGY
+from ..module_utils._ansible.module import run_module
+from ..module_utils._client.connection import Fleet
+from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
+from ..module_utils._client.snapshot_one import take_snapshot
+from ..module_utils._info.output import deployment_view, require_master
 
 
 def show(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:

@@ -218,14 +218,12 @@ remedy:
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._module import run_module
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import WAIT, addresses, master_name
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replication import (
-    nobody_knows,
-    replication_progress,
-)
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._topology import take_snapshot
+
+from ..module_utils._ansible.argspec import WAIT, addresses, master_name
+from ..module_utils._ansible.module import run_module
+from ..module_utils._client.connection import Fleet
+from ..module_utils._client.snapshot_one import take_snapshot
+from ..module_utils._wait.replicas import nobody_knows, replication_progress
 
 
 def look(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:

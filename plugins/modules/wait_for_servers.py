@@ -138,20 +138,14 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._census import take_snapshots, watched_masters
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import LinkError, RefusedError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._module import run_module
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import SERVERS, addresses, invalid
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._returned import (
-    Expected,
-    Missing,
-    everything,
-    mark,
-    missing,
-    no_sentinel,
-)
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._snapshot import Snapshot
+
+from ..module_utils._ansible.argspec import SERVERS, addresses, invalid
+from ..module_utils._ansible.module import run_module
+from ..module_utils._client.connection import Fleet
+from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
+from ..module_utils._model.errors import LinkError, RefusedError
+from ..module_utils._model.snapshot import Snapshot
+from ..module_utils._wait.servers import Expected, Missing, everything, mark, missing, no_sentinel
 
 PASSING = ("unreachable", "clients")
 """Why a Sentinel cannot be asked, where that may end by itself. A refused login does not."""

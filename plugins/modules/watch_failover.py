@@ -191,7 +191,18 @@ from collections.abc import Iterator
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._automatic import (
+
+from ..module_utils._ansible.argspec import WATCH, addresses, master_name
+from ..module_utils._ansible.module import run_module
+from ..module_utils._client.connection import Fleet
+from ..module_utils._client.snapshot_one import take_snapshot
+from ..module_utils._client.timeline import utc
+from ..module_utils._info.output import require_master
+from ..module_utils._model.errors import RefusedError
+from ..module_utils._model.replies import Address
+from ..module_utils._model.snapshot import Snapshot
+from ..module_utils._watch.poller import Watcher
+from ..module_utils._watch.timing import (
     CAME_BACK,
     DONE,
     NOT_STOPPED,
@@ -206,16 +217,6 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._automatic impor
     verdict,
     write_gap_ms,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import RefusedError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._module import run_module
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import WATCH, addresses, master_name
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._snapshot import Snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import utc
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._topology import take_snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._views import require_master
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._watcher import Watcher
 
 POLL_S = 0.05
 NOTHING: dict[str, Any] = {

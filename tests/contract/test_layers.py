@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Code that decides is apart from code that asks servers: each file imports only what its layer in CONTRIBUTING.md allows."""
+"""The folders are the architecture: a package imports only packages below it, and code that decides is apart from code that asks servers."""
 
 from __future__ import annotations
 
@@ -18,10 +18,25 @@ import pytest
 from lab.modules import COLLECTIONS
 
 ROOT = Path(__file__).resolve().parents[2]
+PLUGINS = ROOT / "plugins"
 PREFIX = "ansible_collections.redis_ha.sentinel.plugins."
-LAYERS = ("pure", "servers", "run", "strategies", "module")
-MAP = dict(re.findall(r"^\| `(_\w+)\.py` \| (\w+) \|", (ROOT / "CONTRIBUTING.md").read_text(), re.MULTILINE))
-PURE = sorted(name for name, layer in MAP.items() if layer == "pure")
+FILES = {
+    ".".join(path.relative_to(PLUGINS).with_suffix("").parts): path
+    for folder in ("module_utils", "plugin_utils")
+    for path in sorted((PLUGINS / folder).rglob("*.py"))
+}
+ROWS = re.findall(r"^\| `\w+_utils/(_\w+)` \| .* \|(.*)\|$", (ROOT / "CONTRIBUTING.md").read_text(), re.MULTILINE)
+BELOW = {package: re.findall(r"`(\w+)`", imported) for package, imported in ROWS}
+"""The packages that each package stands on, from the table of CONTRIBUTING.md."""
+
+PURE_PACKAGES = ("_model", "_checks", "_plan", "_info", "_wait", "_health")
+PURE_FILES = ("_watch.timing", "_move.result", "_drain.placement", "_drain.result")
+PURE = sorted(
+    name
+    for name in FILES
+    if (name.split(".")[1] in PURE_PACKAGES and name != "module_utils._health.probes")
+    or name.removeprefix("module_utils.") in PURE_FILES
+)
 
 FORBIDDEN = {
     "ansible",
@@ -37,7 +52,7 @@ FORBIDDEN = {
 }
 """Packages that a pure file must not load, neither directly nor through an import. ``ansible_collections`` is allowed: the file itself is in it."""
 
-HARMLESS = {"__future__", "collections", "dataclasses", "functools", "re", "shlex", "typing"}
+HARMLESS = {"__future__", "collections", "dataclasses", "enum", "functools", "re", "shlex", "typing"}
 """The only packages outside the collection that a pure file may import. None of them tells the time, draws a random number or reads a file."""
 
 LOAD = """
@@ -49,80 +64,72 @@ print(json.dumps([sorted(before), sorted(sys.modules)]))
 """
 
 
-def imports(path: Path) -> set[str]:
-    """The modules that a file imports, also inside functions."""
+def imports(name: str) -> set[str]:
+    """The modules that a file imports, also inside functions. Those of the collection are named as in `FILES`."""
     found = set()
-    for node in ast.walk(ast.parse(path.read_text())):
+    for node in ast.walk(ast.parse(FILES[name].read_text())):
         if isinstance(node, ast.Import):
             found |= {alias.name for alias in node.names}
+        elif isinstance(node, ast.ImportFrom) and node.level == 0:
+            found.add(str(node.module))
         elif isinstance(node, ast.ImportFrom):
-            assert node.level == 0, f"{path}: imports are absolute"
-            module = str(node.module)
+            module = ".".join([*name.split(".")[: -node.level], *filter(None, [node.module])])
             # "from package import module" imports the module, too.
-            found |= {f"{module}.{alias.name}" for alias in node.names} if module + "." in PACKAGES else {module}
+            found |= {module} if module in FILES else {f"{module}.{alias.name}" for alias in node.names}
+            assert module.partition(".")[0].endswith("_utils"), f"{name} imports a plugin"
     return found
 
 
-PACKAGES = {f"{PREFIX}module_utils.", f"{PREFIX}plugin_utils.", PREFIX}
+def package_of(name: str) -> str:
+    return name.split(".")[1]
 
 
-def own_imports(path: Path) -> set[str]:
-    """The files of the collection that a file imports, as ``folder.name``."""
-    return {name.removeprefix(PREFIX) for name in imports(path) if name.startswith(PREFIX)}
+def reachable(package: str) -> set[str]:
+    return {package}.union(*(reachable(lower) for lower in BELOW[package]))
 
 
-def files(folder: str) -> list[Path]:
-    return sorted((ROOT / "plugins" / folder).glob("*.py"))
+def loaded(name: str) -> tuple[set[str], set[str]]:
+    """The top-level packages that a new interpreter has loaded before and after it imports a file."""
+    code = LOAD.format(collections=str(COLLECTIONS), module=PREFIX + name)
+    shown = subprocess.run([sys.executable, "-I", "-c", code], capture_output=True, text=True, check=True).stdout
+    before, after = ({module.partition(".")[0] for module in modules} for modules in json.loads(shown))
+    return before, after
 
 
-def test_every_layer_is_known_and_none_is_empty() -> None:
-    assert set(MAP.values()) == set(LAYERS)
+def test_every_file_is_in_a_package_of_the_table() -> None:
+    assert {package_of(name) for name in FILES} == set(BELOW)
 
 
 @pytest.mark.parametrize("name", PURE)
 def test_a_pure_file_loads_nothing_that_asks(name: str) -> None:
-    code = LOAD.format(collections=str(COLLECTIONS), module=f"{PREFIX}module_utils.{name}")
-    shown = subprocess.run([sys.executable, "-I", "-c", code], capture_output=True, text=True, check=True).stdout
-    before, after = ({module.partition(".")[0] for module in modules} for modules in json.loads(shown))
+    before, after = loaded(name)
     assert not before & FORBIDDEN, "the interpreter itself has loaded it: nothing can be told"
     assert "ansible_collections" in after
     assert not after & FORBIDDEN
 
 
 def test_a_file_that_asks_is_seen_to_load_what_a_pure_one_must_not() -> None:
-    code = LOAD.format(collections=str(COLLECTIONS), module=f"{PREFIX}module_utils._connection")
-    shown = subprocess.run([sys.executable, "-I", "-c", code], capture_output=True, text=True, check=True).stdout
-    assert {"redis", "socket", "ssl"} <= {module.partition(".")[0] for module in json.loads(shown)[1]}
+    assert {"redis", "socket", "ssl"} <= loaded("module_utils._client.connection")[1]
 
 
 @pytest.mark.parametrize("name", PURE)
 def test_a_pure_file_does_not_know_the_time(name: str) -> None:
-    others = {module for module in imports(ROOT / f"plugins/module_utils/{name}.py") if not module.startswith(PREFIX)}
-    assert {module.partition(".")[0] for module in others} <= HARMLESS
+    assert {module.partition(".")[0] for module in imports(name) - set(FILES)} <= HARMLESS
+    assert imports(name) & set(FILES) <= set(PURE)
 
 
-@pytest.mark.parametrize("name", sorted(MAP))
-def test_no_import_leads_to_a_layer_above(name: str) -> None:
-    height = LAYERS.index(MAP[name])
-    for imported in own_imports(ROOT / f"plugins/module_utils/{name}.py"):
-        folder, _dot, other = imported.partition(".")
-        assert folder == "module_utils"
-        assert LAYERS.index(MAP[other]) <= height, f"{name} ({MAP[name]}) imports {other} ({MAP[other]})"
+@pytest.mark.parametrize("name", FILES)
+def test_no_import_leads_upward(name: str) -> None:
+    assert {package_of(other) for other in imports(name) & set(FILES)} <= reachable(package_of(name))
 
 
-@pytest.mark.parametrize("path", files("plugin_utils"), ids=lambda path: path.stem)
-def test_what_plugins_share_imports_no_plugin(path: Path) -> None:
-    assert {name.partition(".")[0] for name in own_imports(path)} <= {"module_utils", "plugin_utils"}
+def test_the_files_of_the_collection_import_each_other_relatively() -> None:
+    assert [path.name for path in PLUGINS.rglob("*.py") if f"from {PREFIX}" in path.read_text()] == []
 
 
 def test_there_is_no_circle() -> None:
-    graph = {
-        f"{folder}.{path.stem}": own_imports(path)
-        for folder in ("module_utils", "plugin_utils")
-        for path in files(folder)
-    }
-    order = list(TopologicalSorter(graph).static_order())
-    assert set(graph) <= set(order)
+    graph = {name: imports(name) & set(FILES) for name in FILES}
+    assert set(TopologicalSorter(graph).static_order()) == set(FILES)
 
 
 def prints(source: str) -> bool:
@@ -139,3 +146,11 @@ def test_plugins_print_nothing() -> None:
 
 def test_a_print_is_seen() -> None:
     assert prints("def run():\n    print('here')\n")
+
+
+def test_what_proves_a_promise_is_there() -> None:
+    page = (ROOT / "CONTRIBUTING.md").read_text()
+    section = page.split("## Which promise is proved where", 1)[1].split("\n## ", 1)[0]
+    named = re.findall(r"`((?:tests|molecule)/[\w/.]+)`", section)
+    assert named
+    assert [path for path in named if not (ROOT / path).exists()] == []

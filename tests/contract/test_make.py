@@ -138,5 +138,7 @@ def test_the_demonstration_needs_no_more_than_what_runs_it(typed: Mapping[str, l
 
 @pytest.mark.parametrize("suite", ["unit", "coverage"])
 def test_a_named_test_takes_the_place_of_the_folder(suite: str) -> None:
-    command = check.command_of(suite, ["tests/unit/test_plan.py"])
-    assert [word for word in command if word.startswith("tests/")] == ["tests/unit/test_plan.py"]
+    command = check.command_of(suite, ["tests/unit/plugins/module_utils/_plan/test_plan.py"])
+    assert [word for word in command if word.startswith("tests/")] == [
+        "tests/unit/plugins/module_utils/_plan/test_plan.py"
+    ]

@@ -17,11 +17,11 @@ import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.action import write_fleet_report, write_report
 from ansible_collections.redis_ha.sentinel.plugins.doc_fragments import connection, move
-from ansible_collections.redis_ha.sentinel.plugins.module_utils import _module
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import REPLICA_REMEDIES
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import redis_py_to_install
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import ERRORS, ONE_CODE
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import CONNECTION, MOVE, RANGES
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import module as _module
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION, MOVE, RANGES
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.required import REPLICA_REMEDIES
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import redis_py_to_install
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ERRORS, ONE_CODE
 
 from lab import Deployment
 from lab.modules import modules_that_run, quick_starts, run_module
@@ -206,21 +206,21 @@ def _called(node: ast.Call) -> str:
     return node.func.id if isinstance(node.func, ast.Name) else getattr(node.func, "attr", "")
 
 
-DECIDING = ("_checks.py", "_commands.py", "_candidate.py", "_decide.py", "_drain.py", "_ways.py")
-"""The files whose critical checks can refuse a failover."""
+DECIDING = ("_checks", "_plan", "_drain")
+"""The packages whose critical checks can refuse a failover."""
 
 
 def error_codes() -> set[str]:
     """Every code that the source can put into ``error``.
 
-    The name of a check is such a code if the check can refuse a failover: it is critical, and it stands in a file of `DECIDING`.
+    The name of a check is such a code if the check can refuse a failover: it is critical, and it stands in a package of `DECIDING`.
     """
     codes = {f"{kind}_{code}" for kind in ("sentinel", "node") for code in ACCESS} | set(REPLICA_REMEDIES)
     for path in (ROOT / "plugins").rglob("*.py"):
         for node in ast.walk(ast.parse(path.read_text())):
             if isinstance(node, ast.Call) and node.args:
                 critical = len(node.args) > 1 and ast.unparse(node.args[1]) in ("CRITICAL", "'critical'")
-                may_refuse = _called(node) == "Check" and critical and path.name in DECIDING
+                may_refuse = _called(node) == "Check" and critical and path.parent.name in DECIDING
                 if (
                     _called(node) in RAISED
                     or may_refuse
@@ -234,7 +234,7 @@ def error_codes() -> set[str]:
     codes = {ONE_CODE.get(code, code) for code in codes}
     texts = {
         text
-        for name in ("_replication", "_returned")
+        for name in ("_wait/replicas", "_wait/servers")
         for node in ast.walk(ast.parse((ROOT / f"plugins/module_utils/{name}.py").read_text()))
         for text in _texts(node)
     }
@@ -244,7 +244,7 @@ def error_codes() -> set[str]:
 def test_every_error_of_a_run_is_raised_somewhere() -> None:
     raised = {
         code
-        for path in (ROOT / "plugins/module_utils").glob("*.py")
+        for path in (ROOT / "plugins/module_utils").rglob("*.py")
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Call) and _called(node) == "failure"
         for code in _texts(node.args[0])

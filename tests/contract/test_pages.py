@@ -24,7 +24,7 @@ from ansible.parsing.splitter import parse_kv
 from ansible_collections.redis_ha.sentinel.plugins.action.guard import SHARED
 from ansible_collections.redis_ha.sentinel.plugins.doc_fragments.connection import ModuleDocFragment
 from ansible_collections.redis_ha.sentinel.plugins.inventory import sentinel as inventory
-from ansible_collections.redis_ha.sentinel.plugins.module_utils import _options
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import argspec as _options
 
 from lab.modules import CHECKOUT, COLLECTIONS
 from lab.pages import (

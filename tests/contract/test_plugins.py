@@ -17,9 +17,9 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.doc_fragments.connection import ModuleDocFragment
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import ConnectionOptions
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import CONNECTION
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils import _hosts
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import ConnectionOptions
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory import hosts as _hosts
 from unit.builders import L0, NAME, snapshot
 
 from lab.modules import COLLECTIONS, modules_that_run

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import (
     CONNECTION,
     DRAIN,
     FAILOVER,
@@ -27,8 +27,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import 
     WATCH,
 )
 from ansible_collections.redis_ha.sentinel.plugins.modules import failover as failover_module
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._course import NOTHING
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._names import CHECKS, HANDED_ON, ROLE_RESULTS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import CHECKS, HANDED_ON, ROLE_RESULTS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover import NOTHING
 from jinja2 import Undefined
 from jinja2.nativetypes import NativeEnvironment
 

@@ -113,7 +113,7 @@ def test_a_supported_case_fails_its_session_and_one_for_information_does_not(
 def test_ansible_test_finds_the_unit_tests_and_runs_them(tmp_path: Path) -> None:
     log = tmp_path / "log"
     in_use = f"{sys.version_info.major}.{sys.version_info.minor}"
-    assert run_units(in_use, Path(sys.prefix), log, "tests/unit/test_lines.py") == 0, log.read_text()
+    assert run_units(in_use, Path(sys.prefix), log, "tests/unit/plugins/filter/test_lines.py") == 0, log.read_text()
     assert counted(log.read_text()).endswith(" passed")
     assert run_units(in_use, Path(sys.prefix), log, "tests/unit/no_such_test.py") != 0
 

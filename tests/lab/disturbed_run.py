@@ -19,24 +19,24 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import redis
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._failover import fail_over
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._news import Route, routes
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import (
     CONNECTION,
     FAILOVER,
     connection_options,
     failover_request,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import PROGRAM, Clock, Entry, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.hello import Route, routes
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import (
     Address,
     MasterEntry,
     parse_address,
     parse_master_entry,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._steps import ENTRY_KINDS, STEP_BEGINS, STEPS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import PROGRAM, Clock, Entry, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import ENTRY_KINDS, STEP_BEGINS, STEPS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 
 _COMES_WITHIN_S = 60.0
 

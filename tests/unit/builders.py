@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import (
     Address,
     MasterEntry,
     PeerEntry,
@@ -16,7 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import 
     Replication,
     Role,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._snapshot import NodeView, SentinelView, Snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 
 NAME = "mymaster"
 OM, R, S, S2 = (

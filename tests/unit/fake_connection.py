@@ -10,15 +10,15 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import (
     Access,
     Client,
     ConnectionOptions,
     Fleet,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import LinkError, ReplyError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address, Event
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import Clock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, Event
 from redis import exceptions
 from unit.answers import NodeAnswers, SentinelAnswers, error
 from unit.fake_sentinel import FakeSentinel

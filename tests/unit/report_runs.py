@@ -10,8 +10,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import parse_event
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._steps import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import PROGRAM, Entry
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_event
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import (
     AGREE,
     AGREED,
     ANNOUNCE,
@@ -52,7 +53,6 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._steps import (
     TRIGGERED,
     Step,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import PROGRAM, Entry
 
 OLD, NEW, OTHER = "192.0.2.21:6379", "192.0.2.22:6379", "192.0.2.23:6379"
 LEADER, SECOND, THIRD = "192.0.2.12:26379", "192.0.2.11:26379", "192.0.2.13:26379"

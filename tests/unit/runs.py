@@ -9,11 +9,11 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._failover import fail_over
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._request import Request
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from unit.builders import L0, NAME, OM, R, S
 from unit.fake_connection import FakeClock, FakeFleet
 from unit.faults import Fault, Killed

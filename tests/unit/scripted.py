@@ -8,14 +8,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import (
     Access,
     Client,
     ConnectionOptions,
     Fleet,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import LinkError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
 
 Answer = Callable[[Sequence[object]], Any]
 """Answers a command. It returns an error of the server, and raises an error of the connection."""

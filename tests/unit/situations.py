@@ -9,10 +9,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import Check
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health import examine
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._situation import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.required import Check
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import (
     AFTER,
     BEFORE,
     Baseline,
@@ -21,8 +19,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._situation impor
     Thresholds,
     parse_baseline,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._snapshot import NodeView, SentinelView, Snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._views import deployment_view
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 from unit.builders import (
     L0,
     L1,

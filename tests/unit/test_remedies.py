@@ -12,14 +12,14 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._decide import decide
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._errors import RefusedError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health import examine
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replication import replication_progress
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._request import Request
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._returned import everything, missing
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._snapshot import SentinelView
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import SentinelView
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.replicas import replication_progress
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.servers import everything, missing
 from unit.builders import L2, NAME, OM, master_entry, peer_entry
 from unit.situations import after, before, nodes, unreachable, views
 

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Any, Self
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._steps import STEPS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import STEPS
 
 from lab import Deployment
 from lab.adhoc import ad_hoc_command

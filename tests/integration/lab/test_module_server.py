@@ -21,7 +21,7 @@ from lab import LabError, modules
 from lab.module_server import ModuleServer
 from lab.modules import COLLECTIONS, PYTHON, RunningModule, environment_of_modules, run_module
 
-PURE = "ansible_collections.redis_ha.sentinel.plugins.module_utils"
+PURE = "ansible_collections.redis_ha.sentinel.plugins.module_utils._model"
 NOBODY: dict[str, Any] = {"sentinels": ["127.0.0.1:1"], "master_name": "mymaster"}
 
 
@@ -122,17 +122,17 @@ def test_what_is_loaded_is_taken_only_where_the_archive_has_the_same(server: Mod
     folder = COLLECTIONS / PURE.replace(".", "/")
     archive = tmp_path / "archive.zip"
     with zipfile.ZipFile(archive, "w") as packed:
-        for package in ("ansible_collections", "redis_ha", "sentinel", "plugins", "module_utils"):
+        for package in ("ansible_collections", "redis_ha", "sentinel", "plugins", "module_utils", "_model"):
             path = PURE[: PURE.index(package) + len(package)].replace(".", "/")
             packed.writestr(f"{path}/__init__.py", "")
-        for name in ("_errors", "_steps"):
-            changed = "CHANGED = True\n" if name == "_steps" else ""
+        for name in ("errors", "steps"):
+            changed = "CHANGED = True\n" if name == "steps" else ""
             packed.writestr(f"{PURE.replace('.', '/')}/{name}.py", (folder / f"{name}.py").read_text() + changed)
     code = (
         f"import sys; sys.path.insert(0, {str(archive)!r})\n"
-        f"from {PURE} import _errors, _steps\n"
-        "print(type(_errors.__loader__).__name__, type(_steps.__loader__).__name__, hasattr(_steps, 'CHANGED'))\n"
-        f"import {PURE}._request\n"
+        f"from {PURE} import errors, steps\n"
+        "print(type(errors.__loader__).__name__, type(steps.__loader__).__name__, hasattr(steps, 'CHANGED'))\n"
+        f"import {PURE}.request\n"
     )
     ran = python(server, input=code)
     assert ran.stdout == "SourceFileLoader zipimporter True\n", ran.stderr

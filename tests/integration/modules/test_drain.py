@@ -10,11 +10,15 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils import _drain_run
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain_record import Ended, drain_result
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import CONNECTION, DRAIN, connection_options
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import Clock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import (
+    CONNECTION,
+    DRAIN,
+    connection_options,
+)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain import main as _drain_run
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.result import Ended, drain_result
 from ansible_collections.redis_ha.sentinel.plugins.modules.drain import drain_request
 
 from bench.light_writers import LightWriters

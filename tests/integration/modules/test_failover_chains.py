@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 import redis
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 
 from lab import Deployment, Process
 from lab.disturbed_run import run_with

@@ -13,17 +13,17 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._connection import Client, Fleet
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._failover import fail_over as run_to_the_end
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._options import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import (
     CONNECTION,
     FAILOVER,
     connection_options,
     failover_request,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._replies import Address
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._run import Run
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._timeline import Clock, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Client, Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over as run_to_the_end
 
 from lab import Deployment, Process
 from lab.modules import CHECKOUT, moved_by_program, run_module

@@ -3,7 +3,7 @@
 
 # The controller loses the master before Sentinel is told anything.
 # `step` is the moment of the cut: the beginning of a step, or a kind of entry of the timeline.
-# There is one case for each state in which the servers can be. `tests/unit/test_failover.py` lets every step fail, in a model.
+# There is one case for each state in which the servers can be. `tests/unit/plugins/module_utils/_move/test_failover.py` lets every step fail, in a model.
 ---
 cases:
   - case: {name: master lost before anything, step: discover, cut: controller, host: master}

@@ -3,7 +3,7 @@
 
 # The controller loses the old master after its demotion.
 # `step` is the moment of the cut: the beginning of a step, or a kind of entry of the timeline.
-# There is one case for each state in which the servers can be. `tests/unit/test_failover.py` lets every step fail, in a model.
+# There is one case for each state in which the servers can be. `tests/unit/plugins/module_utils/_move/test_failover.py` lets every step fail, in a model.
 ---
 cases:
   - case: {name: master lost before the trigger, step: trigger, cut: controller, host: master, options: {timeout: 6}}

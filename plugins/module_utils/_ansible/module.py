@@ -1,0 +1,94 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What all modules share: build the AnsibleModule, run it, and turn errors into ``fail_json``.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import signal
+import threading
+from typing import Any, Callable
+
+from ansible.module_utils.basic import AnsibleModule, missing_required_lib
+
+from .._client.connection import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, Fleet, redis_py_to_install, redis_py_version
+from .._model.errors import FailoverError, LinkError, ReplyError
+from .argspec import CONNECTION, CONNECTION_CONSTRAINTS, check_tls_files, connection_options
+
+Run = Callable[[AnsibleModule, Fleet], "dict[str, Any]"]
+
+
+def run_module(own_options: dict[str, dict[str, Any]], run: Run, result_on_error: dict[str, Any] | None = None) -> None:
+    """Build the module, open the fleet, run, and exit with the result.
+
+    Args:
+        own_options: The options of this module, without those of the connection.
+        run: What the module does. It returns the result, with ``failed`` if it failed.
+        result_on_error: Further keys of the result if ``run`` ends with an exception, or cannot even begin.
+    """
+    module = AnsibleModule(
+        argument_spec={**CONNECTION, **own_options}, supports_check_mode=True, **CONNECTION_CONSTRAINTS
+    )
+    base: dict[str, Any] = {"changed": False, **(result_on_error or {})}
+    wanted = redis_py_to_install()
+    if REDIS_IMPORT_ERROR is not None:
+        module.fail_json(
+            msg=missing_required_lib("redis (redis-py)"),
+            exception=REDIS_IMPORT_ERROR,
+            **{
+                **base,
+                "error": "library_missing",
+                "remedy": f"Install redis-py {wanted} or later for the Python that runs the module.",
+            },
+        )
+    if redis_py_version() < MINIMUM_REDIS_PY:
+        module.fail_json(
+            msg=f"redis-py {'.'.join(map(str, redis_py_version()))} is too old, {wanted} is the oldest that will do.",
+            **{
+                **base,
+                "error": "library_too_old",
+                "remedy": f"Install redis-py {wanted} or later for the Python that runs the module.",
+            },
+        )
+    try:
+        options = connection_options(module.params)
+        check_tls_files(options)
+        fleet = Fleet(options)
+        try:
+            result = run(module, fleet)
+        finally:
+            fleet.close()
+    except FailoverError as error:
+        result = {
+            **base,
+            "failed": True,
+            "msg": error.sentence,
+            "error": error.code,
+            "phase": error.phase,
+            "remedy": error.remedy,
+        }
+    except (LinkError, ReplyError) as error:
+        result = {
+            **base,
+            "failed": True,
+            "msg": str(error),
+            "error": "sentinel_" + getattr(error, "code", "not_permitted"),
+            "remedy": "Look at this server and at the options that lead to it.",
+        }
+    if result.get("failed"):
+        module.fail_json(**result)
+    module.exit_json(**result)
+
+
+def stop_on_signals() -> Callable[[], bool]:
+    """Catch SIGTERM and SIGINT. Return a function that says whether one of them has come.
+
+    The program asks that function only where it can end safely. Ended in the middle of a move, it would leave more to repair than if it went on.
+    """
+    stop = threading.Event()
+    for number in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(number, lambda _number, _frame: stop.set())
+    return stop.is_set

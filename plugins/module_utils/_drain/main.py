@@ -1,0 +1,243 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Moves many masters away from some hosts. Each master is moved by a run of its own.
+
+All servers are asked once for all masters, and all runs share one connection to each Sentinel for its events. This module is private to the
+collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import queue
+import threading
+from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from typing import Any, Callable
+
+from .._checks.commands import PROBED_COMMANDS
+from .._client.connection import Fleet
+from .._client.snapshot_many import take_snapshots, watched_masters, with_settings
+from .._client.snapshot_one import with_hellos
+from .._client.timeline import Clock, Timeline
+from .._model.errors import LinkError
+from .._model.identity import unexplained_watchers
+from .._model.replies import Address, Event
+from .._model.snapshot import Snapshot
+from .._move.context import Run, Shared
+from .._move.main import fail_over
+from .._move.result import Record, tried_again
+from .placement import DrainPlan, DrainRequest, Row, pace, plan_drain, servers_on
+from .result import Ended
+
+SNAPSHOT_IS_GOOD_S = 20.0
+"""How old a snapshot may be when a move begins. What matters is checked again right before writes stop."""
+
+CHANGED_SINCE = ("master_changed", "failover_started")
+"""Errors that show that the shared snapshot is out of date: somebody has moved the master since. The move is tried again with a new one."""
+
+EVENTS_LOST = "events-lost"
+"""The channel of the event that says that a Sentinel has closed the connection."""
+
+OnEvent = Callable[[Address, float, Event], None]
+OnEnded = Callable[[Ended], None]
+
+
+def drain(
+    fleet: Fleet,
+    request: DrainRequest,
+    clock: Clock,
+    check_mode: bool = False,
+    stop_requested: Callable[[], bool] = lambda: False,
+    on_ended: OnEnded = lambda _ended: None,
+) -> tuple[DrainPlan, dict[str, dict[str, Any]]]:
+    """Move every master that is on the hosts to leave, or in check mode only plan it.
+
+    Args:
+        fleet: The clients.
+        request: What the caller asks for.
+        clock: The clock.
+        check_mode: Whether to change nothing.
+        stop_requested: Whether the user wants the drain to end. Then no further move begins.
+        on_ended: Called with each move that has ended, in the thread that made the move.
+
+    Returns:
+        The plan, and the result of each move that was made, by the name of the master.
+
+    Raises:
+        RefusedError: No Sentinel can be asked, or no server is on these hosts.
+    """
+    began_s = clock.now_s()
+    snapshots = ask_everybody(fleet, request)
+    asked_at_s = clock.now_s()
+    plan = plan_drain(snapshots, request)
+    refused = any(row.refused for row in plan.rows)
+    if check_mode or (refused and request.stop_on_failure):
+        return plan, {}
+    moves = Moves(fleet, request, clock, stop_requested, snapshots, asked_at_s, began_s, on_ended)
+    # Interrupted moves come first: they may have left no master, and then writes stand still until they are finished.
+    to_do = sorted((row for row in plan.rows if row.is_to_do), key=lambda row: row.moves)
+    return plan, moves.make(to_do)
+
+
+def ask_everybody(fleet: Fleet, request: DrainRequest) -> dict[str, Snapshot]:
+    """Take a snapshot of each master. If one of its servers is on a host to leave, the snapshot has all that a move needs."""
+    names = request.master_names or watched_masters(fleet)
+    snapshots = take_snapshots(fleet, names, settings=False, probe=True, hosts=request.hosts, targets=request.targets)
+    concerned = {name: it for name, it in snapshots.items() if servers_on(it, request.hosts)}
+    concerned = with_settings(fleet, concerned, PROBED_COMMANDS)
+    strange = {name: it for name, it in concerned.items() if unexplained_watchers(it)}
+    with ThreadPoolExecutor(max_workers=max(1, len(strange)), thread_name_prefix="hears") as pool:
+        heard = dict(zip(strange, pool.map(lambda snapshot: with_hellos(fleet, snapshot), strange.values())))
+    return {**snapshots, **concerned, **heard}
+
+
+class Events:
+    """Receives the events of each Sentinel over one connection, and passes them to the runs whose masters they are about."""
+
+    def __init__(self, fleet: Fleet) -> None:
+        self._fleet = fleet
+        self._lock = threading.Lock()
+        self._heard: dict[Address, str] = {}
+        self._runs: dict[str, dict[Address, OnEvent]] = {}
+
+    def subscribe(self, master_name: str, sentinel: Address, on_event: OnEvent) -> None:
+        """Pass to a run the events of a Sentinel about one master, and those about no master.
+
+        Raises:
+            LinkError: The Sentinel sends no events to this program.
+        """
+        with self._lock:
+            if sentinel not in self._heard:
+                self._heard[sentinel] = self._begin(sentinel)
+            if self._heard[sentinel]:
+                raise LinkError(str(sentinel), self._heard[sentinel])
+            self._runs = {**self._runs, master_name: {**self._runs.get(master_name, {}), sentinel: on_event}}
+
+    def _begin(self, sentinel: Address) -> str:
+        """Listen to a Sentinel, once for all runs. Return why that is not possible, or an empty text."""
+        try:
+            self._fleet.listen(sentinel, self._hand_on)
+        except LinkError as error:
+            return error.message
+        return ""
+
+    def leave(self, master_name: str) -> None:
+        """Pass on no further events about a master."""
+        with self._lock:
+            self._runs = {name: them for name, them in self._runs.items() if name != master_name}
+
+    def _hand_on(self, sentinel: Address, at_s: float, event: Event) -> None:
+        if event.channel == EVENTS_LOST:
+            with self._lock:
+                self._heard.pop(sentinel, None)
+        runs = self._runs
+        for name in [event.master_name] if event.master_name else list(runs):
+            on_event = runs.get(name, {}).get(sentinel)
+            if on_event is not None:
+                on_event(sentinel, at_s, event)
+
+
+@dataclass
+class Moves:
+    """The moves of a drain. Several run at the same time, each in its own thread.
+
+    Attributes:
+        fleet: The clients that all moves share for events. Each thread also has its own clients.
+        request: What the caller asks for.
+        clock: The clock.
+        stop_requested: Whether the user wants the drain to end.
+        snapshots: The snapshot of each master, by name.
+        asked_at_s: When the snapshots were complete, in monotonic seconds.
+        began_s: When the drain began, in monotonic seconds.
+        on_ended: Called with each move that has ended.
+        results: The result of each move that has ended, by the name of the master.
+    """
+
+    fleet: Fleet
+    request: DrainRequest
+    clock: Clock
+    stop_requested: Callable[[], bool]
+    snapshots: Mapping[str, Snapshot]
+    asked_at_s: float
+    began_s: float
+    on_ended: OnEnded
+    results: dict[str, dict[str, Any]] = field(default_factory=dict)
+
+    def make(self, rows: Sequence[Row]) -> dict[str, dict[str, Any]]:
+        """Make the moves. Return the result of each, by the name of the master. A move that did not begin has no result."""
+        self._events = Events(self.fleet)
+        self._write_stop = threading.Lock()
+        self._failed = threading.Event()
+        self._turn = threading.Condition()
+        self._under_way, self._at_once = 0, self.request.max_parallel
+        self._count = len(rows)
+        waiting: queue.SimpleQueue[Row] = queue.SimpleQueue()
+        for row in rows:
+            waiting.put(row)
+        workers = min(self.request.max_parallel, len(rows))
+        with ThreadPoolExecutor(max_workers=max(1, workers), thread_name_prefix="moves") as pool:
+            for ended in [pool.submit(self._work, waiting) for _worker in range(workers)]:
+                ended.result()
+        return self.results
+
+    def _work(self, waiting: queue.SimpleQueue[Row]) -> None:
+        fleet = self.fleet.another()
+        try:
+            while self._work_on_next(fleet, waiting):
+                pass
+        finally:
+            fleet.close()
+
+    def _work_on_next(self, fleet: Fleet, waiting: queue.SimpleQueue[Row]) -> bool:
+        """Wait for a turn, and move one master. Return whether to go on with another one."""
+        with self._turn:
+            self._turn.wait_for(lambda: self._under_way < self._at_once)
+            self._under_way += 1
+        recheck_ms: float | None = None
+        try:
+            if self.stop_requested() or (self.request.stop_on_failure and self._failed.is_set()):
+                return False
+            row = waiting.get_nowait()
+            result = self._move(fleet, row)
+            self._put_down(row, result)
+            recheck_ms = result["phases_ms"].get("recheck")
+            if result.get("failed"):
+                self._failed.set()
+            return True
+        except queue.Empty:
+            return False
+        finally:
+            with self._turn:
+                self._under_way -= 1
+                self._at_once = pace(self._at_once, self.request.max_parallel, recheck_ms)
+                self._turn.notify_all()
+
+    def _put_down(self, row: Row, result: dict[str, Any]) -> None:
+        with self._turn:
+            self.results[row.name] = result
+            at_ms = 1000 * (self.clock.now_s() - self.began_s)
+            self.on_ended(Ended(at_ms, len(self.results), self._count, row, result))
+
+    def _move(self, fleet: Fleet, row: Row) -> dict[str, Any]:
+        is_good = row.moves and self.clock.now_s() - self.asked_at_s <= SNAPSHOT_IS_GOOD_S
+        result = self._fail_over(fleet, row, self.snapshots[row.name] if is_good else None)
+        if is_good and result["error"] in CHANGED_SINCE:
+            result = tried_again(result, self._fail_over(fleet, row, None))
+        return result
+
+    def _fail_over(self, fleet: Fleet, row: Row, snapshot: Snapshot | None) -> dict[str, Any]:
+        timeline = Timeline(self.clock)
+        shared = Shared(
+            snapshot=snapshot,
+            listen=lambda sentinel, on_event: self._events.subscribe(row.name, sentinel, on_event),
+            write_stop=lambda: self._write_stop,
+        )
+        run = Run(fleet, row.request, self.clock, timeline, self.stop_requested, record=Record(), shared=shared)
+        try:
+            return fail_over(run)
+        finally:
+            # This also releases the lock on the old master, which ends with its connection.
+            fleet.close_nodes()
+            self._events.leave(row.name)

@@ -1,0 +1,361 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decides which masters leave some hosts, and where each of them goes.
+
+Each master is planned like a single move (``_decide.decide``). A drain adds the choice among equally suited replicas: it spreads the new masters
+over the hosts that stay. Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, deque
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from .._checks.required import Check
+from .._model.errors import RefusedError
+from .._model.replies import Address
+from .._model.request import Request
+from .._model.snapshot import Host, Snapshot
+from .._plan.candidate import equally_suited
+from .._plan.decide import decide
+from .._plan.plan import MOVE, NOTHING, Plan, refuse
+
+QUICK_MS = 15.0
+SLOW_MS = 30.0
+"""Limits for the time that all Sentinels and nodes need to answer once (see :func:`pace`). The program has about 100 ms for the promotion,
+which takes several such answers (``_promotion.LATEST_PROMOTION_MS``)."""
+
+
+@dataclass(frozen=True)
+class DrainRequest:
+    """What the caller asks for: the options of ``redis_ha.sentinel.drain``.
+
+    Attributes:
+        hosts: The hosts to leave.
+        each: The request for every master, without its name, its target and the hosts to leave.
+        master_names: The masters to look at; empty for all that the Sentinels watch.
+        targets: Where a master is to go, by its name.
+        max_parallel: How many masters are moved at once, at most.
+        stop_on_failure: Whether no further move is begun once a move has failed.
+    """
+
+    hosts: tuple[str, ...]
+    each: Request
+    master_names: tuple[str, ...] = ()
+    targets: Mapping[str, Address] = field(default_factory=dict)
+    max_parallel: int = 4
+    stop_on_failure: bool = False
+
+    def of(self, master_name: str) -> Request:
+        """The request for one master."""
+        return replace(self.each, master_name=master_name, target=self.targets.get(master_name), avoid=self.hosts)
+
+
+@dataclass(frozen=True)
+class Row:
+    """What is planned for one master.
+
+    Attributes:
+        name: Its name.
+        request: The request for its single move.
+        plan: What that move would do; ``None`` if it is refused.
+        refused: Why the move is refused.
+    """
+
+    name: str
+    request: Request
+    plan: Plan | None = None
+    refused: RefusedError | None = None
+
+    @property
+    def action(self) -> str:
+        """The action of the plan; ``refused`` if the move is refused."""
+        return self.plan.action if self.plan else "refused"
+
+    @property
+    def is_to_do(self) -> bool:
+        """Whether something is to be done for this master."""
+        return self.plan is not None and (self.plan.action != NOTHING or bool(self.plan.repairs))
+
+    @property
+    def moves(self) -> bool:
+        """Whether the plan is a move that nobody has begun yet."""
+        return self.action == MOVE
+
+    def as_result(self) -> dict[str, Any]:
+        """The row as the module returns it."""
+        plan = self.plan
+        new_master = plan.new_master if plan and plan.new_master else None
+        return {
+            "name": self.name,
+            "action": self.action,
+            "old_master": str(plan.old_master) if plan else None,
+            "planned_master": str(new_master) if new_master else None,
+            "reason": self.refused.message if self.refused else None,
+        }
+
+
+@dataclass(frozen=True)
+class DrainPlan:
+    """Where each master goes.
+
+    Attributes:
+        rows: What is planned for each master, by name.
+        load: How many masters each host has now, by its IP address.
+        load_after: How many masters each host is to have afterwards.
+        spelled: The name of each of these hosts in the tables of the Sentinels.
+        unknown_hosts: The hosts to leave on which no server was found.
+    """
+
+    rows: tuple[Row, ...]
+    load: Mapping[str, int]
+    load_after: Mapping[str, int]
+    spelled: Mapping[str, str]
+    unknown_hosts: tuple[str, ...] = ()
+
+    def hosts_as_result(self) -> list[dict[str, Any]]:
+        """How many masters each host has and is to have, as the module returns it."""
+        return [
+            {
+                "host": self.spelled.get(host, host),
+                "masters": self.load.get(host, 0),
+                "masters_planned": self.load_after.get(host, 0),
+            }
+            for host in sorted({*self.load, *self.load_after})
+        ]
+
+
+def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> DrainPlan:
+    """Plan what is to be done for each master.
+
+    Args:
+        snapshots: The snapshot of each master, by its name. Where a server is on a host to leave, it includes settings and probes.
+        request: What the caller asks for.
+
+    Raises:
+        RefusedError: No server of these masters is on a host to leave, or a target is given for a master that is not among them.
+    """
+    unknown = _require_known_hosts(snapshots, request)
+    _require_known_targets(snapshots, request)
+    rows = {name: _row(snapshot, request.of(name)) for name, snapshot in sorted(snapshots.items())}
+    load = _load(snapshots)
+    free = {
+        name: equally_suited(snapshots[name], row.request)
+        for name, row in rows.items()
+        if row.moves and row.request.target is None
+    }
+    others = _without(load, snapshots, (name for name, row in rows.items() if row.moves))
+    fixed = [
+        _host(snapshots[name], row.plan.new_master)
+        for name, row in rows.items()
+        if row.plan and row.plan.new_master and row.moves and name not in free
+    ]
+    chosen = _spread(snapshots, free, Counter(others) + Counter(fixed))
+    for name, order in chosen.items():
+        rows[name] = _first_that_may(snapshots[name], rows[name], order)
+    after = Counter(others)
+    after.update(
+        _host(snapshots[name], row.plan.new_master)
+        for name, row in rows.items()
+        if row.plan and row.plan.new_master and row.moves
+    )
+    return DrainPlan(tuple(rows.values()), load, after, _spelled(snapshots), unknown)
+
+
+def _row(snapshot: Snapshot, request: Request) -> Row:
+    """What a single move would do for this master."""
+    if not servers_on(snapshot, request.avoid):
+        master = snapshot.master_address
+        note = f"no server of {request.master_name} is on a host to leave"
+        if master is not None:
+            return Row(request.master_name, request, Plan(NOTHING, master, notes=(note,)))
+    try:
+        return Row(request.master_name, request, decide(snapshot, request))
+    except RefusedError as refused:
+        row = Row(request.master_name, request, refused=refused)
+        if request.target is not None or snapshot.master_address is None:
+            return row
+        # The reason may concern the first replica alone, for example if it takes no more connections.
+        tried = _first_that_may(snapshot, row, equally_suited(snapshot, request))
+        return replace(tried, request=request, refused=None) if tried.plan else row
+
+
+def _first_that_may(snapshot: Snapshot, row: Row, order: Sequence[Address]) -> Row:
+    """Return the row with the first replica of ``order`` that may be promoted. The replica that the row already plans to promote passes."""
+    for address in order:
+        if row.plan is not None and snapshot.same(address, row.plan.new_master):
+            break
+        try:
+            request = replace(row.request, target=address, is_proposal=True)
+            return replace(row, request=request, plan=decide(snapshot, request))
+        except RefusedError:
+            continue
+    if row.plan is None:
+        return row
+    return replace(row, request=replace(row.request, target=row.plan.new_master, is_proposal=True))
+
+
+def pace(at_once: int, most: int, recheck_ms: float | None) -> int:
+    """Return how many masters may be moved at once from now on.
+
+    Args:
+        at_once: How many may be moved at once now, at least 1.
+        most: The highest number that is allowed.
+        recheck_ms: How long all Sentinels and nodes took to answer right before the last write stop; ``None`` if they were not asked.
+    """
+    if recheck_ms is None or QUICK_MS < recheck_ms <= SLOW_MS:
+        return at_once
+    return max(1, at_once // 2) if recheck_ms > SLOW_MS else min(most, at_once + 1)
+
+
+# ---- hosts -----------------------------------------------------------------------------------------------------------
+
+
+def servers_on(snapshot: Snapshot, hosts: Iterable[str]) -> list[Address]:
+    """The nodes and Sentinels of a master that are on one of these hosts."""
+    wanted = tuple(hosts)
+    return [address for address in snapshot.servers if snapshot.on_host(address, wanted)]
+
+
+def _require_known_hosts(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> tuple[str, ...]:
+    """Return the hosts to leave that have no server. The caller may give all addresses of one host, so it is enough if one has a server.
+
+    Raises:
+        RefusedError: No host has one. If the run went on, the caller might take down a host that no master has left.
+    """
+    unknown = tuple(
+        host for host in request.hosts if not any(servers_on(snapshot, (host,)) for snapshot in snapshots.values())
+    )
+    if not snapshots or len(unknown) < len(request.hosts):
+        return unknown
+    known = sorted({address.host for snapshot in snapshots.values() for address in snapshot.servers})
+    raise refuse(
+        [
+            Check(
+                "hosts_unknown",
+                "critical",
+                f"no server is on {', '.join(request.hosts)}; the servers are on {', '.join(known)}",
+                "Name the host as Sentinel shows it. All addresses of a host may be given (ansible_all_ipv4_addresses): one of them must be among these.",
+            )
+        ]
+    )
+
+
+def _require_known_targets(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> None:
+    strangers = sorted(set(request.targets) - set(snapshots))
+    if strangers:
+        raise refuse(
+            [
+                Check(
+                    "targets_unknown",
+                    "critical",
+                    f"targets names {', '.join(strangers)}, which is not among the masters to look at",
+                    "Name masters as Sentinel does (topology_info lists them), and among master_names if that is given.",
+                )
+            ]
+        )
+
+
+# ---- load ------------------------------------------------------------------------------------------------------------
+
+
+def _host(snapshot: Snapshot, address: Address | None) -> str:
+    return snapshot.identity(address).host if address is not None else ""
+
+
+def _master_hosts(snapshots: Mapping[str, Snapshot]) -> list[Host]:
+    """The host of every known master, including masters that this drain does not look at."""
+    known = next((dict(snapshot.master_hosts) for snapshot in snapshots.values()), {})
+    for name, snapshot in snapshots.items():
+        if (address := snapshot.master_address) is not None:
+            known[name] = Host(_host(snapshot, address), address.host)
+    return list(known.values())
+
+
+def _load(snapshots: Mapping[str, Snapshot]) -> Counter[str]:
+    """How many masters each host has. Hosts that have only replicas are included, with 0."""
+    load = Counter(host.address for host in _master_hosts(snapshots))
+    for snapshot in snapshots.values():
+        for node in snapshot.nodes:
+            load.setdefault(_host(snapshot, node.address), 0)
+    return load
+
+
+def _without(load: Counter[str], snapshots: Mapping[str, Snapshot], leaving: Iterable[str]) -> Counter[str]:
+    left = Counter(load)
+    left.subtract(_host(snapshots[name], snapshots[name].master_address) for name in leaving)
+    return left
+
+
+def _spelled(snapshots: Mapping[str, Snapshot]) -> dict[str, str]:
+    spelled = {host.address: host.spelled for host in reversed(_master_hosts(snapshots))}
+    for snapshot in snapshots.values():
+        for node in snapshot.nodes:
+            spelled.setdefault(_host(snapshot, node.address), node.address.host)
+    return spelled
+
+
+def _spread(
+    snapshots: Mapping[str, Snapshot], free: Mapping[str, Sequence[Address]], load: Mapping[str, int]
+) -> dict[str, list[Address]]:
+    """For each master, its replicas in the order in which to try them: first the one on the host that the master is given, then by load."""
+    by_host = {name: _best_on_each_host(snapshots[name], candidates) for name, candidates in free.items()}
+    given, final = spread({name: list(hosts) for name, hosts in by_host.items()}, load)
+    return {
+        name: [
+            by_host[name][host] for host in sorted(hosts, key=lambda host: (host != given[name], final.get(host, 0)))
+        ]
+        for name, hosts in by_host.items()
+    }
+
+
+def _best_on_each_host(snapshot: Snapshot, candidates: Iterable[Address]) -> dict[str, Address]:
+    """The first candidate on each host, by host. The hosts stand in the order of these candidates."""
+    found: dict[str, Address] = {}
+    for address in candidates:
+        found.setdefault(_host(snapshot, address), address)
+    return found
+
+
+def spread(choices: Mapping[str, Sequence[str]], load: Mapping[str, int]) -> tuple[dict[str, str], dict[str, int]]:
+    """Give each master one of its hosts, so that the fullest host has as few masters as possible, and the others are as even as possible.
+
+    The masters are placed one after the other. Earlier masters may move to another of their hosts to make room. Each time, the emptiest host that
+    can be reached in this way gets one master more. The result is optimal (an optimal semi-matching: Harvey, Ladner, Lovasz, Tamir 2006).
+
+    Args:
+        choices: For each master the hosts that it may go to, the best first.
+        load: How many masters each host has without these.
+
+    Returns:
+        The host of each master, and how many masters each host has then.
+    """
+    given: dict[str, str] = {}
+    final = dict(load)
+    for name in sorted(choices, key=lambda name: (len(choices[name]), name)):
+        if choices[name]:
+            _take(name, choices, given, final)
+    return given, final
+
+
+def _take(name: str, choices: Mapping[str, Sequence[str]], given: dict[str, str], load: dict[str, int]) -> None:
+    """Give one more master a host. Other masters move along the way to the emptiest host that can be reached."""
+    came_by: dict[str, tuple[str, str | None]] = dict.fromkeys(choices[name], (name, None))
+    to_look_at = deque(came_by)
+    while to_look_at:
+        host = to_look_at.popleft()
+        for other in sorted(it for it, on in given.items() if on == host):
+            for further in choices[other]:
+                if further not in came_by:
+                    came_by[further] = (other, host)
+                    to_look_at.append(further)
+    # Of several emptiest hosts the first is taken: it needs the fewest moves, and suits the new master best.
+    end: str | None = min(came_by, key=lambda host: load.get(host, 0))
+    load[str(end)] = load.get(str(end), 0) + 1
+    while end is not None:
+        mover, before = came_by[end]
+        given[mover] = end
+        end = before

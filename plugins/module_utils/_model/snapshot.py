@@ -1,0 +1,266 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A snapshot: what each Sentinel and each node said, at about one moment.
+
+Pure. ``identity.py`` finds out who is who in a snapshot. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from .replies import Address, Hello, MasterEntry, PeerEntry, ReplicaEntry, Replication, Role
+
+
+@dataclass(frozen=True)
+class SentinelView:
+    """What one Sentinel says about one master; ``error`` says why if it could not be asked.
+
+    ``run_id`` stays the same after a restart; Redis 6.0 does not tell it. ``process_id`` changes at each start; every version tells it.
+    ``masters`` holds all masters that the Sentinel watches, this one included, if it watches several. In a snapshot that was taken for many
+    masters at once, it holds only those on the servers of this snapshot.
+    """
+
+    address: Address
+    error: str = ""
+    error_code: str = ""
+    version: tuple[int, int, int] = (0, 0, 0)
+    run_id: str = ""
+    process_id: str = ""
+    tilt: bool = False
+    tilt_total: int = -1
+    master: MasterEntry | None = None
+    current: Address | None = None
+    replicas: tuple[ReplicaEntry, ...] = ()
+    peers: tuple[PeerEntry, ...] = ()
+    quorum_ok: bool = False
+    quorum_detail: str = ""
+    failover_refused: str = ""
+    hello_refused: str = ""
+    coordinated: bool = False
+    masters: tuple[MasterEntry, ...] = ()
+
+    @property
+    def reachable(self) -> bool:
+        return not self.error
+
+    @property
+    def replaced(self) -> bool:
+        """Whether another run id has taken its address. Before 7.0 the other Sentinels then list it with port 0 (``+sentinel-invalid-addr``)."""
+        return self.address.port == 0
+
+    def replica(self, same: Iterable[Address]) -> ReplicaEntry | None:
+        """The row of the replica that has one of these addresses."""
+        wanted = set(same)
+        return next((entry for entry in self.replicas if entry.address in wanted), None)
+
+
+@dataclass(frozen=True)
+class NodeView:
+    """What one data node says of itself; ``error`` says why if it could not be asked.
+
+    ``watchers`` counts the subscriptions of each Sentinel on this node, by the first eight digits of its run id. A Sentinel has one for each
+    name under which it watches the node. ``None`` means that the node does not tell. A node of another deployment is asked only for INFO and
+    ROLE; its other fields keep their defaults.
+    """
+
+    address: Address
+    error: str = ""
+    error_code: str = ""
+    product: str = ""
+    version: tuple[int, int, int] = (0, 0, 0)
+    compatible_version: tuple[int, int, int] = (0, 0, 0)
+    run_id: str = ""
+    role: Role | None = None
+    replication: Replication | None = None
+    info: Mapping[str, str] = field(default_factory=dict)
+    config: Mapping[str, str] = field(default_factory=dict)
+    master_auth_set: bool | None = None
+    password_set: bool | None = None
+    modules: tuple[str, ...] | None = None
+    refused: Mapping[str, str] = field(default_factory=dict)
+    write_pause: bool = False
+    watchers: Mapping[str, int] | None = None
+
+    @property
+    def reachable(self) -> bool:
+        return not self.error
+
+    @property
+    def is_master(self) -> bool:
+        return self.role is not None and self.role.is_master
+
+    @property
+    def uptime_s(self) -> int | None:
+        """For how many seconds its process has run; ``None`` if it does not tell."""
+        value = self.info.get("uptime_in_seconds", "")
+        return int(value) if value.isdigit() else None
+
+    @property
+    def sync_counters(self) -> tuple[int, int]:
+        """Full and partial resynchronisations that this node has served since it started."""
+        return int(self.info.get("sync_full", 0)), int(self.info.get("sync_partial_ok", 0))
+
+    @property
+    def was_never_followed(self) -> bool:
+        """Whether it has served no replica since it started. Then no run has demoted this process: it has restarted, perhaps without its last writes."""
+        return self.sync_counters == (0, 0)
+
+    @property
+    def dotted_version(self) -> str:
+        return ".".join(map(str, self.version))
+
+    def same_series(self, other: NodeView) -> bool:
+        """Whether both run the same version, apart from the patch level. The patch level does not change what nodes send each other."""
+        return self._series(other) == other._series(self)
+
+    def older_than(self, other: NodeView) -> bool:
+        """Whether ``other`` runs a newer version, and so may send what this node does not understand."""
+        return self._series(other) < other._series(self)
+
+    def _series(self, other: NodeView) -> tuple[int, ...]:
+        return (self.version if self.product == other.product else self.compatible_version)[:2]
+
+    def number(self, name: str) -> int | None:
+        """A setting as a number; ``None`` if it could not be read."""
+        value = self.config.get(name, "")
+        return int(value) if value.lstrip("-").isdigit() else None
+
+
+@dataclass(frozen=True)
+class Host:
+    """A host: its IP address as seen from here, and the host as Sentinel spells it."""
+
+    address: str
+    spelled: str
+
+
+@dataclass(frozen=True)
+class Snapshot:
+    """What all Sentinels and nodes say about one master, at about one moment.
+
+    ``identities`` maps every address and name that was seen to the one resolved address of that server. ``hellos`` holds what Sentinels were
+    heard to say on a node. The program listens only on nodes whose connections do not fit what the Sentinels tell. ``master_hosts`` maps
+    the name of every master that the Sentinels watch to its host. It is filled only if the snapshot was taken for many masters at once. ``stuck`` has
+    the replicas that did not keep up while the program waited for them, each with what was seen.
+    """
+
+    master_name: str
+    sentinels: tuple[SentinelView, ...]
+    nodes: tuple[NodeView, ...]
+    identities: Mapping[Address, Address] = field(default_factory=dict)
+    hosts: Mapping[str, str] = field(default_factory=dict)
+    hellos: Mapping[Address, tuple[Hello, ...]] = field(default_factory=dict)
+    master_hosts: Mapping[str, Host] = field(default_factory=dict)
+    stuck: Mapping[Address, str] = field(default_factory=dict)
+
+    def identity(self, address: Address) -> Address:
+        return self.identities.get(address, address)
+
+    def same(self, one: Address | None, other: Address | None) -> bool:
+        return one is not None and other is not None and self.identity(one) == self.identity(other)
+
+    def aliases(self, address: Address) -> set[Address]:
+        """Every address at which this server was seen."""
+        identity = self.identity(address)
+        return {address, identity} | {name for name, known in self.identities.items() if known == identity}
+
+    def on_host(self, address: Address, hosts: Iterable[str]) -> bool:
+        """Whether a server is on one of these hosts, each given by name or by IP address.
+
+        A host may have two networks. Then the address at which its Sentinel was asked stands for the host, too.
+        """
+        own = {address.host.lower(), self.identity(address).host}
+        spellings = {spelling for host in hosts for spelling in (host.lower(), self.hosts.get(host, host))}
+        return bool(own & spellings) or any(asked in spellings and listed in own for asked, listed in self._networks)
+
+    @cached_property
+    def _networks(self) -> frozenset[tuple[str, str]]:
+        """For each Sentinel the host at which it was asked, and the host at which the other Sentinels know it."""
+        return frozenset(
+            (self.identity(view.address).host, self.identity(listed).host)
+            for view in self.sentinels
+            if (listed := self.listed(view)) is not None and not is_loopback(self.identity(view.address).host)
+        )
+
+    def listed(self, view: SentinelView) -> Address | None:
+        """The address at which other Sentinels know this one; ``None`` if none of them does."""
+        rows = [entry for other in self.sentinels for entry in other.peers]
+        by_run_id = (entry.address for entry in rows if view.run_id and entry.run_id == view.run_id)
+        same = (entry.address for entry in rows if self.same(entry.address, view.address))
+        return next(by_run_id, None) or next(same, None)
+
+    @property
+    def servers(self) -> tuple[Address, ...]:
+        """The nodes and Sentinels of this master whose hosts are known.
+
+        The address at which a Sentinel was asked does not tell its host if it is on the loopback interface and the nodes are elsewhere, or if the
+        other Sentinels know it at another one that cannot be matched. Then the Sentinel is left out.
+        """
+        nodes = [node.address for node in self.nodes]
+        nodes += [entry.address for view in self.informed_sentinels for entry in view.replicas]
+        all_here = any(is_loopback(self.identity(address).host) for address in nodes)
+        alone = len(self.sentinels) == 1
+        sentinels = [
+            view.address
+            for view in self.sentinels
+            if all_here or (not is_loopback(self.identity(view.address).host) and (alone or self.listed(view)))
+        ]
+        return tuple(dict.fromkeys([*sentinels, *nodes]))
+
+    @property
+    def present_sentinels(self) -> tuple[SentinelView, ...]:
+        """The Sentinels that may be running. One that was replaced still counts for the majority, but can do nothing and will not come back."""
+        return tuple(view for view in self.sentinels if not view.replaced)
+
+    @property
+    def reachable_sentinels(self) -> tuple[SentinelView, ...]:
+        return tuple(view for view in self.sentinels if view.reachable)
+
+    @property
+    def informed_sentinels(self) -> tuple[SentinelView, ...]:
+        """The Sentinels that answer and know this master."""
+        return tuple(view for view in self.sentinels if view.master is not None)
+
+    @property
+    def master_address(self) -> Address | None:
+        """The address that every Sentinel names, spelled as the first of them spells it; ``None`` if they disagree."""
+        named = [view.current for view in self.informed_sentinels if view.current is not None]
+        return named[0] if named and all(self.same(named[0], other) for other in named[1:]) else None
+
+    def node(self, address: Address | None) -> NodeView | None:
+        return next((node for node in self.nodes if self.same(node.address, address)), None)
+
+    @property
+    def down_after_ms(self) -> int:
+        """The smallest ``down-after-milliseconds`` of all Sentinels. A write stop must stay well below it."""
+        return min(view.master.down_after_ms for view in self.informed_sentinels if view.master)
+
+    @property
+    def link_down_limit_ms(self) -> int:
+        """For how long the link of a replica may have been down if any of the Sentinels is to choose the replica."""
+        return max(view.master.link_down_limit_ms for view in self.informed_sentinels if view.master)
+
+
+def runs_older_version(snapshot: Snapshot, node: Address | None, other: Address | None) -> bool:
+    """Whether a node runs an older version than another one. Redis 6.0 does not know ``SET ... PXAT``, which 7.0 sends to its replicas for ``SET ... EX``."""
+    one, two = snapshot.node(node), snapshot.node(other)
+    return one is not None and two is not None and one.reachable and two.reachable and one.older_than(two)
+
+
+def is_loopback(host: str) -> bool:
+    """Whether a host is the one that asks, by its name or by an address of the loopback interface."""
+    return host.startswith("127.") or host in ("::1", "localhost")
+
+
+def lag_bytes(snapshot: Snapshot, replication: Replication) -> int | None:
+    """How many bytes a replica was behind the master; ``None`` for a master, or if the two offsets cannot be compared."""
+    master = snapshot.node(snapshot.master_address)
+    if replication.is_master or master is None or master.replication is None:
+        return None
+    if master.replication.replid != replication.replid:
+        return None
+    return max(0, master.replication.offset - replication.applied_offset)

@@ -1,0 +1,156 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""One run: the services that its steps use, and the record that they fill.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from dataclasses import dataclass, field
+from typing import Callable
+
+from .._client.connection import Fleet
+from .._client.timeline import Clock, Timeline
+from .._model.errors import failure
+from .._model.replies import Address, Event
+from .._model.request import Request
+from .._model.snapshot import Snapshot
+from .._model.steps import WAITING, Step
+from .result import Record
+
+TELL_EVERY_S = 2.0
+"""How often a run that waits reports what it waits for."""
+
+
+Subscribe = Callable[[Address, Callable[[Address, float, Event], None]], None]
+
+
+@dataclass(frozen=True)
+class Shared:
+    """What a run shares with runs that move other masters at the same time. A single run shares nothing.
+
+    Attributes:
+        snapshot: A recent snapshot, so that nobody has to be asked again.
+        listen: Subscribes to a Sentinel over a connection that all runs share. ``None`` if the run opens its own.
+        write_stop: A context for the time in which writes are stopped and the program moves the master. Only one run at a time is
+            inside it, so each write stop is as short as that of a single run.
+    """
+
+    snapshot: Snapshot | None = None
+    listen: Subscribe | None = None
+    write_stop: Callable[[], AbstractContextManager[object]] = nullcontext
+
+    @property
+    def is_alone(self) -> bool:
+        """Whether no other master is moved at the same time."""
+        return self.listen is None
+
+
+@dataclass
+class Run:
+    """What every step of a run needs.
+
+    Attributes:
+        fleet: The clients.
+        request: What the caller asks for.
+        clock: The clock.
+        timeline: The timeline, which gets the entries.
+        stop_requested: Whether the user wants the run to end. It is asked until the fence goes up.
+        snapshot: What everybody said when the run began.
+        record: What the result is made from.
+        shared: What this run shares with runs that move other masters.
+        deaf: The Sentinels that send no events. ``None`` before the run has subscribed.
+    """
+
+    fleet: Fleet
+    request: Request
+    clock: Clock
+    timeline: Timeline
+    stop_requested: Callable[[], bool] = lambda: False
+    snapshot: Snapshot = field(default_factory=lambda: Snapshot("", (), ()))
+    record: Record = field(default_factory=Record)
+    shared: Shared = field(default_factory=Shared)
+    deaf: tuple[Address, ...] | None = None
+
+    @contextmanager
+    def step(self, step: Step) -> Iterator[None]:
+        """Run the ``with`` block as part of a step, and add its time to that step."""
+        began_s = self.clock.now_s()
+        self.record.step = step.name
+        self.timeline.begin(step.name, at_s=began_s)
+        try:
+            yield
+        finally:
+            spent_ms = (self.clock.now_s() - began_s) * 1000
+            self.record.steps_ms[step.name] = round(self.record.steps_ms.get(step.name, 0.0) + spent_ms, 1)
+
+    def note(self, text: str) -> None:
+        """Add a note: something that the caller should know. A note that is there already is not repeated."""
+        if text not in self.record.notes:
+            self.record.notes.append(text)
+
+    def left(self, text: str) -> None:
+        """Add something that is left to do."""
+        self.record.left.append(text)
+
+    def left_or_noted(self, text: str) -> None:
+        """Add something that is left to do. If the master was not moved, it is only a note."""
+        (self.left if self.record.moved else self.note)(text)
+
+    def stop_if_requested(self) -> None:
+        """End the run here if the user wants it to end.
+
+        Raises:
+            RefusedError: The user wants it to end.
+        """
+        if self.stop_requested():
+            raise failure("interrupted", "the run was asked to end")
+
+    def same_now(self, one: Address | None, other: Address | None) -> bool:
+        """Whether two addresses are one server. A name that is not in the snapshot is resolved now."""
+        if one is None or other is None:
+            return False
+        return self.snapshot.same(one, other) or self.fleet.endpoint(one) == self.fleet.endpoint(other)
+
+    @property
+    def sentinels(self) -> list[Address]:
+        """The Sentinels that answered when the run began, and know this master."""
+        return [view.address for view in self.snapshot.informed_sentinels]
+
+
+class Wait:
+    """Reports every two seconds what a run still waits for. The wait begins when the object is made.
+
+    Every report is shown while the run goes on. The result keeps fewer and fewer of them, so that a wait of a day does not fill it.
+    """
+
+    def __init__(self, run: Run) -> None:
+        self._run = run
+        self._began_s = run.clock.now_s()
+        self._tell_s = self._began_s + TELL_EVERY_S
+        self._keep_after_s = TELL_EVERY_S
+
+    def tell(self, what: Callable[[], str]) -> None:
+        """Report what is waited for, if two seconds have passed since the last report.
+
+        Args:
+            what: Returns the text: what is waited for, or why it has not come. It is called only when a report is due.
+        """
+        now_s = self._run.clock.now_s()
+        if now_s < self._tell_s:
+            return
+        self._tell_s = now_s + TELL_EVERY_S
+        waited_s = now_s - self._began_s
+        kept = waited_s >= self._keep_after_s
+        if kept:
+            self._keep_after_s = 2 * waited_s
+        self._run.timeline.add(WAITING, detail=what(), kept=kept)
+
+
+def each(states: Mapping[Address, str], kind: str = "") -> str:
+    """The state of each of several servers, as one text for a person. ``kind`` stands before each address."""
+    return "; ".join(f"{kind}{address}: {text}" for address, text in states.items())

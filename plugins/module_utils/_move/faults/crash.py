@@ -1,0 +1,201 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a run does if the process of a server ends while a replica is promoted.
+
+If it is the replica, the Sentinel that leads waits for ``failover-timeout``, three minutes unless it is set, and there is no master. If the replica
+comes back meanwhile, it may have lost its data. Then the others would copy what it has.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._checks.commands import is_asked
+from ..._client.connection import Client, is_refused
+from ..._model.errors import LinkError, RefusedError, ReplyError, failure
+from ..._model.replies import Address, Position, Replication
+from ..._plan.plan import Plan
+from ..._plan.recovery import GIVES_UP_MS
+from ..context import Run, Wait
+from ..queries import FAST_ANSWER_S, applied, has_restarted, look, replicas_shown, replication, role
+from .failover_timeout import lowered_failover_timeout
+
+NOTICED_S = 2.0
+"""How long a Sentinel may take to show what its timers have noticed. Its ticks and pings take a second."""
+LOOK_S = 0.25
+FOLLOW_POLL_S = 0.02
+KEEP_ATTEMPTS = 2
+
+
+def has_ended(run: Run, replica: Address) -> bool:
+    """Whether the process of a replica has ended since the run began. Another one may have started since, perhaps without the data."""
+    return refuses_connection(run.fleet.node(replica)) or has_restarted(run, replica) is True
+
+
+def has_sentinel_ended(run: Run, sentinel: Address) -> bool:
+    """Whether the process of a Sentinel has ended. A failover that it led has ended with it, and does not go on after a restart."""
+    return refuses_connection(run.fleet.sentinel(sentinel))
+
+
+def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address, usual_ms: int) -> bool:
+    """Make a Sentinel give up a failover to a replica whose process has ended.
+
+    Args:
+        run: The run.
+        plan: What to do.
+        replica: The replica that the Sentinel promotes.
+        leader: The Sentinel.
+        usual_ms: The ``failover-timeout`` of this Sentinel.
+
+    Returns:
+        Whether it has given up.
+    """
+    # The data come first: the leader may be slow, or may refuse the lower timeout.
+    _keep_data(run, plan.old_master)
+    try:
+        with lowered_failover_timeout(run, leader, usual_ms, GIVES_UP_MS):
+            deadline_s = run.clock.now_s() + GIVES_UP_MS / 1000 + NOTICED_S
+            while run.clock.now_s() < deadline_s:
+                demote_if_restarted(run, replica, plan.old_master)
+                seen = look(run, of=(leader,))
+                if leader in seen.said and leader not in seen.in_progress():
+                    if not run.same_now(seen.said[leader].named, plan.old_master):
+                        break  # It has seen the replica as a master before that was told to follow the old one.
+                    run.note(f"{replica} has ended while Sentinel {leader} promoted it; this run made {leader} give up")
+                    return True
+                run.clock.sleep(FOLLOW_POLL_S)
+    except RefusedError as error:
+        run.note(f"{replica} has ended while Sentinel {leader} promoted it, and {leader} goes on: {error.message}")
+    return False
+
+
+def keep_data_if_ended(run: Run, plan: Plan) -> bool:
+    """If the process of the replica to promote has ended, keep the demoted master from copying it. Return whether it has ended."""
+    ended = has_ended(run, plan.replica_to_promote)
+    if ended:
+        _keep_data(run, plan.old_master)
+    return ended
+
+
+def _keep_data(run: Run, old_master: Address) -> None:
+    """Let the demoted master follow itself. It then stays a replica, and copies nothing from a replica that comes back without its data.
+
+    If somebody has made it a master again, it stays one.
+    """
+    why = ""
+    for _attempt in range(KEEP_ATTEMPTS):
+        try:
+            now = replication(run, old_master, FAST_ANSWER_S)
+            if not now.is_master and not run.same_now(now.master, old_master):
+                run.fleet.node(old_master).order("REPLICAOF", old_master.host, old_master.port)
+        except (LinkError, ReplyError) as error:
+            why = error.message
+        else:
+            return
+    run.note(f"{old_master} could not be kept from copying an older state: {why}")
+
+
+def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
+    """Why the new master may have lost its data in a restart. Empty if nothing points to that, or if it is a replica again: nobody copies it then."""
+    new = applied(run, (master,), FAST_ANSWER_S)[master]
+    if isinstance(new, Replication) and not new.is_master:
+        return ""
+    if has_restarted(run, master):
+        return f"the new master {master} has restarted during this run, perhaps without its data"
+    old = run.snapshot.node(plan.old_master)
+    if not isinstance(new, Replication) or old is None or old.replication is None:
+        return ""
+    if plan.epoch is not None and new.replid == old.replication.replid:
+        # Only a Sentinel had missed this move. It may be so long ago that the master has forgotten the history before it.
+        return ""
+    if new.has_broken_with(old.replication):
+        return (
+            f"the new master {master} does not go on with the writes of {plan.old_master}:"
+            " it has restarted, perhaps without its data, or it has copied a node that has"
+        )
+    if not is_asked(run.snapshot, master) and new.began_behind(old.replication):
+        return f"the new master {master} was away when this run began, and lacks earlier writes: it may have restarted with old data"
+    return ""
+
+
+def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> None:
+    """End the run before the old master is told to follow a new master that has restarted, unless the old master has copied that already.
+
+    A server that has loaded all its data may have a new replication id, too. So the run cannot tell how much is missing, and a person decides.
+
+    Args:
+        run: The run.
+        plan: What to do.
+        master: The new master.
+        final: The last position that the old master reached as a master.
+
+    Raises:
+        IncompleteError: The old master may have the last copy of the data.
+    """
+    restarted = why_data_are_in_doubt(run, plan, master)
+    if not restarted:
+        return
+    old_master = plan.old_master
+    new = applied(run, (master,), FAST_ANSWER_S)[master]
+    if isinstance(new, Replication) and new.holds(final):
+        return
+    _keep_data(run, old_master)
+    old = applied(run, (old_master,), FAST_ANSWER_S)[old_master]
+    if isinstance(old, Replication) and not old.holds(final):
+        return
+    kept = isinstance(old, Replication) and run.same_now(old.master, old_master)
+    state = "still has its data, and follows itself" if kept else "may copy it at any moment"
+    run.record.deny_lossless(restarted)
+    raise failure("new_master_restarted", f"{restarted}; {old_master} {state}", old_master=old_master, master=master)
+
+
+def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None:
+    """If a replica comes back as a master, let it follow the old master. Otherwise a leader, or a proxy, would take it for promoted."""
+    if role(run, replica) == "master" and has_restarted(run, replica):
+        try:
+            run.fleet.node(replica).order("REPLICAOF", old_master.host, old_master.port)
+        except (LinkError, ReplyError) as error:
+            run.note(f"{replica} could not be told to follow {old_master}: {error.message}")
+
+
+def is_gone(run: Run, plan: Plan) -> bool:
+    """Whether the process that was the replica to promote has certainly ended. It was no master before this run.
+
+    Only another process at its address shows this, or a refused connection where every Sentinel sees it down. A process that stands still may yet
+    carry out the order to promote it. A Sentinel notices a closed connection at its next tick, or after ``down-after-milliseconds`` at the latest.
+    A silent Sentinel is asked once more. The replica may come back meanwhile, so the old master is first kept from copying it.
+    """
+    candidate = plan.replica_to_promote
+    known = run.snapshot.node(candidate)
+    if known is None or known.is_master:
+        return False
+    if not keep_data_if_ended(run, plan):
+        return False
+    deadline_s = run.clock.now_s() + plan.down_after_ms / 1000 + NOTICED_S
+    wait = Wait(run)
+    may_ask_again = True
+    while refuses_connection(run.fleet.node(candidate)):
+        shown = replicas_shown(run, run.sentinels)
+        down = [any(it.down and run.same_now(it.address, candidate) for it in rows) for rows in shown.values()]
+        one_is_silent = len(down) < len(run.sentinels)
+        if all(down) and not one_is_silent:
+            return True
+        if one_is_silent and may_ask_again:
+            may_ask_again = False
+        elif one_is_silent or run.clock.now_s() >= deadline_s:
+            return False
+        wait.tell(lambda: f"{candidate} does not answer, and not every Sentinel sees it down")
+        run.clock.sleep(LOOK_S)
+    return has_restarted(run, candidate) is True
+
+
+def refuses_connection(client: Client) -> bool:
+    """Whether the host of a server answers that no process listens at its address."""
+    try:
+        client.ask("ROLE", timeout_s=FAST_ANSWER_S)
+    except LinkError as error:
+        return is_refused(error)
+    except ReplyError:
+        pass
+    return False

@@ -1,0 +1,53 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Lowers the ``failover-timeout`` of one Sentinel for a short time.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from ..._model.errors import LinkError, ReplyError, failure
+from ..._model.replies import Address
+from ..context import Run
+
+
+@contextmanager
+def lowered_failover_timeout(run: Run, sentinel: Address, usual_ms: int, wanted_ms: int) -> Iterator[None]:
+    """Lower the ``failover-timeout`` of a Sentinel to ``wanted_ms`` for the ``with`` block. One that is low already stays as it is.
+
+    If it cannot be put back, the result says so.
+
+    Raises:
+        RefusedError: The Sentinel does not permit it, or does not answer.
+    """
+    if usual_ms <= wanted_ms:
+        yield
+        return
+    try:
+        run.fleet.sentinel(sentinel).order(*_setting(run, wanted_ms))
+    except (LinkError, ReplyError) as error:
+        if isinstance(error, LinkError) and error.sent:
+            _put_back(run, sentinel, usual_ms)
+        raise failure("sentinel_not_permitted", f"failover-timeout cannot be set: {error}") from error
+    try:
+        yield
+    finally:
+        _put_back(run, sentinel, usual_ms)
+
+
+def _put_back(run: Run, sentinel: Address, milliseconds: int) -> None:
+    """Put failover-timeout back, however the run ends. If that fails, the result says so."""
+    try:
+        run.fleet.sentinel(sentinel).ask(*_setting(run, milliseconds))
+    except (LinkError, ReplyError) as error:
+        run.record.altered = True
+        run.left(f"set failover-timeout {milliseconds} on Sentinel {sentinel}: {error}")
+
+
+def _setting(run: Run, milliseconds: int) -> tuple[object, ...]:
+    return ("SENTINEL", "SET", run.request.master_name, "failover-timeout", milliseconds)

@@ -1,0 +1,123 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Makes a demoted master the master again, and finds out whether that has cost writes.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._model.errors import FailoverError, LinkError, ReplyError, failure
+from ..._model.replies import Position, Replication
+from ..._model.steps import ROLLED_BACK
+from ..._plan.plan import Plan
+from ..context import Run
+from ..queries import FAST_ANSWER_S, Look, applied, has_restarted, is_young, replication, rivals, sentinels_in_words
+from .concurrent_failover import decided_look, give_way, successor
+
+
+def roll_back(run: Run, plan: Plan, seen: Look, at_risk: Position | None = None) -> None:
+    """Make the old master a master again. Call this only if no Sentinel was told to fail over, or none can still act on it.
+
+    This host or the old master may stand still at any moment, and Sentinel may fail over meanwhile. So if the last look is old,
+    the Sentinels are asked again, before the order and after it.
+
+    Args:
+        run: The run.
+        plan: The move that is given up.
+        seen: The last look at the Sentinels. It showed no failover.
+        at_risk: The position up to which the old master has acknowledged writes, if a replica may lack some of them.
+
+    Raises:
+        UnknownOutcomeError: The old master could not be reached or has refused, or a Sentinel has failed over.
+        IncompleteError: The old master is the master again, and may have lost writes.
+    """
+    try:
+        seen = _order_twice_at_most(run, plan, seen, at_risk)
+    except (LinkError, ReplyError) as error:
+        raise _failed(run, plan, error, at_risk) from error
+    run.timeline.add(ROLLED_BACK, plan.old_master, f"{plan.old_master} is the master again")
+    if not is_young(run, seen):
+        give_way(run, plan.old_master)
+    if why := _why_not_kept(run, plan, at_risk):
+        raise writes_lost(run, plan, why)
+
+
+def _order_twice_at_most(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> Look:
+    """As :func:`_order`. If the connection fails and the same process still answers, see what became of the order, and repeat it if necessary."""
+    try:
+        return _order(run, plan, seen, at_risk)
+    except LinkError:
+        if has_restarted(run, plan.old_master) is not False:
+            raise
+    if replication(run, plan.old_master).is_master:
+        return seen
+    return _order(run, plan, seen, at_risk)
+
+
+def _order(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> Look:
+    """Tell the old master to be a master, unless a Sentinel has failed over. Return the last look at the Sentinels."""
+    client = run.fleet.node(plan.old_master)
+    # The node may have closed the connection. A question reconnects, an order does not.
+    client.ask("ROLE")
+    if not _is_good_enough(run, plan, seen, at_risk):
+        seen = decided_look(run, plan.old_master)
+        _require_no_rival(run, plan, seen, at_risk)
+    client.order("REPLICAOF", "NO", "ONE")
+    return seen
+
+
+def writes_lost(run: Run, plan: Plan, why: str) -> FailoverError:
+    """Record that the old master is the master again and may have lost writes. Return the error that says so."""
+    run.record.new_master = plan.old_master
+    run.record.loss = f"{plan.old_master} is the master again, but {why}"
+    return failure("writes_lost", run.record.loss)
+
+
+def _failed(run: Run, plan: Plan, error: LinkError | ReplyError, at_risk: Position | None) -> FailoverError:
+    message = f"{plan.old_master} could not be made a master again: {error.message}"
+    if "is loading" in error.message:
+        message = run.record.loss = f"{message}; its data are being replaced, and writes that only it had are lost"
+    elif at_risk is not None:
+        message = run.record.loss = f"{message}; if it copies a replica, writes that only it has are lost"
+    return failure("roll_back_failed", message, if_left_alone=plan.if_left_alone)
+
+
+def _is_good_enough(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> bool:
+    """Whether the order may go out without a new look.
+
+    If writes are at risk, a copy is on its way, and one slow Sentinel would let it win. Then it is enough that no Sentinel can have called the
+    old master down since.
+    """
+    age_ms = 1000 * (run.clock.now_s() - seen.sent_at_s)
+    return is_young(run, seen) or (at_risk is not None and age_ms < plan.down_after_ms)
+
+
+def _require_no_rival(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> None:
+    found = rivals(run, seen, plan.old_master)
+    if not found:
+        return
+    message = f"{sentinels_in_words(found)}; {plan.old_master} stays a replica"
+    if at_risk is not None:
+        other = successor(run, plan.old_master, seen)
+        chosen = (other,) if other is not None else (plan.replica_to_promote, *plan.siblings)
+        answers = applied(run, chosen, FAST_ANSWER_S)
+        lacking = [str(node) for node, it in answers.items() if not (isinstance(it, Replication) and it.holds(at_risk))]
+        if lacking:
+            message = run.record.loss = f"{message}, and its last writes may be missing on {', '.join(lacking)}"
+    raise failure("promotion_in_doubt", message)
+
+
+def _why_not_kept(run: Run, plan: Plan, at_risk: Position | None) -> str:
+    """Why the old master may lack what it had acknowledged, or an empty text. As a replica it may have copied a node that had less."""
+    if at_risk is None:
+        return "it has restarted, perhaps without its last writes" if has_restarted(run, plan.old_master) else ""
+    try:
+        if replication(run, plan.old_master).continues(at_risk):
+            return ""
+    except (LinkError, ReplyError) as error:
+        return f"it does not say whether it has kept its last writes ({error.message})"
+    return (
+        f"it no longer has all that it had at offset {at_risk}: it has copied {plan.replica_to_promote}, or restarted"
+    )

@@ -1,0 +1,275 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The questions that several steps of a run ask.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Callable
+
+from .._client.connection import Client
+from .._model.errors import FailoverError, LinkError, ReplyError, failure
+from .._model.hello import LOOK_IS_GOOD_MS
+from .._model.replies import (
+    Address,
+    MasterEntry,
+    Position,
+    ReplicaEntry,
+    Replication,
+    parse_info,
+    parse_master_entry,
+    parse_replica_entries,
+    parse_replication,
+    parse_role,
+)
+from .context import Run, Wait, each
+
+FAST_POLL_S = 0.001
+FAST_ANSWER_S = 0.25
+"""How long an answer may take while writes wait."""
+SENTINEL_ANSWER_S = 0.5
+NOT_ASKED = "not asked"
+
+
+def replication(run: Run, address: Address, timeout_s: float | None = None) -> Replication:
+    """``INFO replication`` of a node.
+
+    Raises:
+        LinkError, ReplyError: The node cannot be asked.
+    """
+    return parse_replication(parse_info(run.fleet.node(address).ask("INFO", "replication", timeout_s=timeout_s)))
+
+
+def role(run: Run, address: Address, default: str | None = None) -> str | None:
+    """The role that a node reports: ``master`` or ``replica``. ``default`` if the node cannot be asked."""
+    try:
+        return parse_role(run.fleet.node(address).ask("ROLE", timeout_s=FAST_ANSWER_S)).role
+    except (LinkError, ReplyError):
+        return default
+
+
+def has_restarted(run: Run, address: Address) -> bool | None:
+    """Whether a node is another process than when the run began. Such a node may have lost data. ``None`` if that is not known."""
+    known = run.snapshot.node(address)
+    try:
+        info = parse_info(run.fleet.node(address).ask("INFO", "server", timeout_s=FAST_ANSWER_S))
+    except (LinkError, ReplyError):
+        return None
+    return info.get("run_id") != known.run_id if known is not None and known.run_id else None
+
+
+def replicas_shown(run: Run, sentinels: Collection[Address]) -> dict[Address, tuple[ReplicaEntry, ...]]:
+    """The replicas that each of these Sentinels shows. A Sentinel that does not answer is left out."""
+    answers = run.fleet.gather(
+        sentinels,
+        lambda address: parse_replica_entries(
+            run.fleet.sentinel(address).ask("SENTINEL", "REPLICAS", run.request.master_name)
+        ),
+    )
+    return {address: entries for address, entries in answers.items() if isinstance(entries, tuple)}
+
+
+def named_master(run: Run, sentinel: Address) -> Address | None:
+    """The master that a Sentinel names to clients.
+
+    Raises:
+        LinkError, ReplyError: The Sentinel cannot be asked.
+    """
+    return parse_named(run.fleet.sentinel(sentinel).ask(*_named_question(run), timeout_s=SENTINEL_ANSWER_S))
+
+
+def _named_question(run: Run) -> tuple[str, str, str]:
+    return ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", run.request.master_name)
+
+
+def parse_named(reply: Any) -> Address | None:
+    """The address in a reply of ``SENTINEL GET-MASTER-ADDR-BY-NAME``."""
+    return Address(str(reply[0]), int(reply[1])) if reply else None
+
+
+HAS_PROMOTED = frozenset({"reconf_slaves", "update_config"})
+"""The states of a failover whose leader has seen the promotion and has adopted the new epoch (``sentinelRefreshInstanceInfo``)."""
+
+
+@dataclass(frozen=True)
+class SentinelSaid:
+    """What one Sentinel said in a look.
+
+    ``named`` is the master that it names to clients. The leader names the new master as soon as it has seen the promotion. Its ``entry``
+    shows the old master until its failover is over.
+    """
+
+    entry: MasterEntry
+    named: Address | None
+    tilt: bool = False
+
+
+def parse_said(replies: Sequence[Any]) -> SentinelSaid:
+    """Read the replies to the questions of a look, in the order of the questions."""
+    entry, named, *info = replies
+    tilt = bool(info) and parse_info(info[0]).get("sentinel_tilt", "0") != "0"
+    return SentinelSaid(parse_master_entry(entry), parse_named(named), tilt)
+
+
+def look_questions(run: Run) -> list[tuple[object, ...]]:
+    """The questions that a look sends to each Sentinel."""
+    return [("SENTINEL", "MASTER", run.request.master_name), _named_question(run)]
+
+
+@dataclass(frozen=True)
+class Look:
+    """What every Sentinel said at about one moment.
+
+    Attributes:
+        sent_at_s: When the questions were sent, in monotonic seconds. The answers show every failover that had begun by then.
+        said: The answer of each Sentinel that answered.
+        silent: For each other Sentinel, why it did not answer.
+    """
+
+    sent_at_s: float
+    said: Mapping[Address, SentinelSaid]
+    silent: Mapping[Address, str]
+
+    def in_progress(self) -> list[Address]:
+        """Sentinels that lead a failover."""
+        return [address for address, said in self.said.items() if said.entry.failover_in_progress]
+
+    def undecided(self) -> list[Address]:
+        """Sentinels that lead a failover and have not seen a promotion yet. After it, a leader only makes replicas follow the node that it names."""
+        return [it for it in self.in_progress() if self.said[it].entry.failover_state not in HAS_PROMOTED]
+
+
+def is_named(run: Run, seen: Look, node: Address) -> bool:
+    """Whether at least one Sentinel names this node as the master in a look."""
+    return any(run.same_now(said.named, node) for said in seen.said.values())
+
+
+def look(run: Run, tilt: bool = False, of: Iterable[Address] | None = None) -> Look:
+    """Ask every Sentinel, side by side, what it holds for the master and whether it leads a failover.
+
+    Args:
+        run: The run.
+        tilt: Also ask whether each Sentinel is in TILT.
+        of: Ask only these Sentinels.
+    """
+    questions = look_questions(run) + ([("INFO", "sentinel")] if tilt else [])
+    sent_at_s = run.clock.now_s()
+    answers = run.fleet.gather(
+        run.sentinels if of is None else of,
+        lambda address: parse_said(run.fleet.sentinel(address).ask_many(questions, timeout_s=SENTINEL_ANSWER_S)),
+    )
+    said = {address: it for address, it in answers.items() if isinstance(it, SentinelSaid)}
+    silent = {address: it.message for address, it in answers.items() if not isinstance(it, SentinelSaid)}
+    return Look(sent_at_s, said, silent)
+
+
+def is_young(run: Run, seen: Look) -> bool:
+    """Whether a look is recent enough to act on: no failover that began after it has promoted a replica yet."""
+    return (run.clock.now_s() - seen.sent_at_s) * 1000 <= LOOK_IS_GOOD_MS
+
+
+def rivals(run: Run, seen: Look, old_master: Address, leader: Address | None = None) -> dict[Address, str]:
+    """Sentinels that name another master than the old one, or lead a failover and are not ``leader``. Each with a text that says what it does."""
+    found = {}
+    for address, said in seen.said.items():
+        if said.named is not None and not run.same_now(said.named, old_master):
+            found[address] = f"names {said.named}"
+        elif said.entry.failover_in_progress and address != leader:
+            found[address] = f"has begun a failover of its own ({said.entry.failover_state})"
+    return found
+
+
+def sentinels_in_words(found: Mapping[Address, str]) -> str:
+    """What :func:`rivals` has found, as one text."""
+    return "; ".join(f"Sentinel {address} {text}" for address, text in found.items())
+
+
+def sentinels_missing(seen: Look) -> FailoverError:
+    """The error that names the Sentinels that have stopped answering."""
+    silent = "; ".join(f"Sentinel {address} has stopped answering: {text}" for address, text in seen.silent.items())
+    return failure("sentinels_missing", silent)
+
+
+def wait_applied(
+    run: Run,
+    addresses: Sequence[Address],
+    wanted: Position,
+    deadline_s: float,
+    meanwhile: Callable[[], None] = lambda: None,
+) -> dict[Address, str]:
+    """Wait until every node has applied a position.
+
+    Args:
+        run: The run.
+        addresses: The nodes.
+        wanted: The position.
+        deadline_s: When to give up, in monotonic seconds.
+        meanwhile: Called before each look.
+
+    Returns:
+        The nodes that had not applied it by the deadline, each with the reason.
+    """
+    behind = dict.fromkeys(addresses, NOT_ASKED)
+    wait = Wait(run)
+    while behind:
+        left_s = deadline_s - run.clock.now_s()
+        if left_s <= 0:
+            break
+        meanwhile()
+        answers = applied(run, tuple(behind), min(left_s, FAST_ANSWER_S))
+        # In the last round a node may not have enough time to answer. Then its earlier reason stays.
+        cut_short = left_s < FAST_ANSWER_S
+        behind = {
+            address: behind[address]
+            if cut_short and isinstance(it, LinkError) and behind[address] != NOT_ASKED
+            else text
+            for address, it in answers.items()
+            if (text := why_behind(it, wanted))
+        }
+        if behind:
+            wait.tell(functools.partial(each, behind))
+            run.clock.sleep(FAST_POLL_S)
+    return behind
+
+
+def applied(
+    run: Run, addresses: Sequence[Address], timeout_s: float
+) -> dict[Address, Replication | LinkError | ReplyError]:
+    """``INFO replication`` of several nodes, which are asked side by side."""
+    return run.fleet.gather(addresses, lambda address: replication(run, address, timeout_s=timeout_s))
+
+
+def why_behind(answer: Replication | LinkError | ReplyError, wanted: Position) -> str:
+    """Why a node has not applied a position. Empty if it has."""
+    if isinstance(answer, (LinkError, ReplyError)):
+        return answer.message
+    if answer.has_applied(wanted):
+        return ""
+    if answer.replid != wanted.replid:
+        return "it follows another history of writes: its master has restarted, or is another one"
+    return f"applied {answer.applied_offset} of {wanted}, link {'up' if answer.link_up else 'down'}"
+
+
+def rewrite(run: Run, client: Client) -> None:
+    """Send CONFIG REWRITE to a node. If the node refuses, the result says so.
+
+    A server that was started without a configuration file has none to rewrite. That is only a note.
+
+    Raises:
+        LinkError: The node cannot be asked.
+    """
+    try:
+        client.ask("CONFIG", "REWRITE")
+    except ReplyError as error:
+        if "without a config file" in error.message:
+            run.note(f"{client.address} has no configuration file: after a restart it does not know its role")
+        else:
+            run.left(
+                f"{client.address}: CONFIG REWRITE failed ({error.message}); after a restart it has its old settings and role"
+            )

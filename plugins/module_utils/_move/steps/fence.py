@@ -1,0 +1,282 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Stops writes on the old master: by a pause with a lease, or by settings if the server has no pause that can be trusted.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+
+from ..._checks.required import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
+from ..._client.connection import Client
+from ..._client.timeline import Clock
+from ..._model.errors import LinkError, ReplyError, failure
+from ..._model.replies import Address, Position, Replication, parse_info, parse_replication
+from ..._plan.plan import PAUSE_FENCE, Plan
+
+FENCE_SETTINGS = ("min-replicas-to-write", "min-replicas-max-lag")
+CHANGES = ("rdb_changes_since_last_save", "rdb_last_save_time")
+SURE_PART_OF_LEASE = 0.9
+"""The part of a lease in which a demotion may be sent. The rest is for a message that is slower than the one that paused."""
+PING_BYTES = 14
+"""What the ping of a master adds to its offset. Every write is longer."""
+LIFT_AGAIN_FOR_S = 3.0
+"""How long the program goes on trying to lift a fence by settings, after the first try has failed."""
+LIFT_POLL_S = 0.05
+
+
+class LapsedError(Exception):
+    """The fence may have ended, so the demotion was not sent."""
+
+
+class Fence(ABC):
+    """A fence on one node.
+
+    Attributes:
+        address: The node.
+        position: The position of the node when writes stopped.
+        raised_at_s: When writes stopped, in monotonic seconds.
+        demoted: Whether this fence has told the node to become a replica.
+        held: Whether it is known that no client wrote between the fence and the demotion. For a pause this is never known: only the offset counts.
+    """
+
+    def __init__(self, client: Client, plan: Plan, clock: Clock) -> None:
+        self._client = client
+        self._plan = plan
+        self._clock = clock
+        self._up = False
+        self.address = client.address
+        self.position = Position("", -1)
+        self.demoted = False
+        self.held = False
+        self.raised_at_s = 0.0
+
+    def raise_up(self) -> None:
+        """Stop writes, and read the position at that instant.
+
+        Raises:
+            LinkError, ReplyError: Writes could not be stopped. If a pause has begun all the same, it ends with its lease.
+        """
+        self._up = True
+        info = self._stop_writes()
+        self.raised_at_s = self._clock.now_s()
+        self.position = _master_position(self.address, info)
+
+    def demote(self, new_master: Address) -> Position:
+        """Make this node a replica of ``new_master`` and lift the fence, in one transaction.
+
+        Returns:
+            The last position that this node reached as a master.
+
+        Raises:
+            LinkError, ReplyError: The demotion has failed, or is in doubt.
+            LapsedError: The lease is over. The node is still a master.
+        """
+        position = self._demote(("REPLICAOF", new_master.host, new_master.port))
+        self._up = False
+        return position
+
+    def lift(self) -> None:
+        """Let writes go on.
+
+        Raises:
+            LinkError, ReplyError: The fence could not be lifted.
+        """
+        self._let_writes_go()
+        self._up = False
+
+    def lift_if_up(self) -> float:
+        """Let writes go on, if this fence still stops them. If that fails, a pause ends with its lease.
+
+        Returns:
+            When writes go on, in monotonic seconds.
+
+        Raises:
+            UnknownOutcomeError: The settings could not be put back, and still refuse writes. The next run puts them back.
+        """
+        if self._up:
+            try:
+                self.lift()
+            except (LinkError, ReplyError) as error:
+                return self._not_lifted(error)
+        return self._clock.now_s()
+
+    def forget(self) -> None:
+        """Note that the fence is gone: the transaction that demoted the node has lifted it."""
+        self._up = False
+
+    @abstractmethod
+    def has_ended_early(self, final: Position) -> bool:
+        """Whether the last position of the demoted node shows that this fence had ended before the demotion."""
+
+    @abstractmethod
+    def renew_if_due(self) -> None:
+        """Prolong the fence if it is of the kind that ends by itself."""
+
+    @abstractmethod
+    def _stop_writes(self) -> str:
+        """Stop writes, and return ``INFO replication`` of that instant."""
+
+    @abstractmethod
+    def _demote(self, follow: tuple[object, ...]) -> Position:
+        """Make the node a replica and lift the fence, in one transaction. Return the last position that it reached as a master."""
+
+    @abstractmethod
+    def _let_writes_go(self) -> None:
+        """Let writes go on."""
+
+    @abstractmethod
+    def _not_lifted(self, error: LinkError | ReplyError) -> float:
+        """Handle the error that kept the fence from being lifted. Return when writes go on all the same, in monotonic seconds."""
+
+
+class PauseFence(Fence):
+    """A fence by ``CLIENT PAUSE ms WRITE``: writes wait. The lease is renewed, but never beyond half of down-after-milliseconds in all."""
+
+    def __init__(self, client: Client, plan: Plan, clock: Clock) -> None:
+        super().__init__(client, plan, clock)
+        self._renewed_at_s = 0.0
+        self._ends_at_s = 0.0
+        self._stands_until_s = 0.0
+
+    @property
+    def stands(self) -> bool:
+        """Whether this fence has stood without a break by the clock of this host, and will stand when the next message arrives."""
+        return self._clock.now_s() < self._stands_until_s
+
+    def has_ended_early(self, final: Position) -> bool:
+        return final.offset > self.position.offset + PING_BYTES
+
+    def renew_if_due(self) -> None:
+        """Prolong the lease when a third of it has passed. A second CLIENT PAUSE can prolong a pause, but never shorten it."""
+        now_s = self._clock.now_s()
+        left_s = self.raised_at_s + self._plan.fence_budget_ms / 1000 - now_s
+        # A pause also holds up Sentinel's own connection. If it lasted longer than down-after-milliseconds, Sentinel would call this node down.
+        lease_ms = min(self._plan.lease_ms, int((self.raised_at_s - now_s) * 1000) + self._plan.down_after_ms // 2)
+        if self.stands and now_s - self._renewed_at_s > self._plan.lease_ms / 3000 and left_s > 0 and lease_ms > 0:
+            self._client.order(*_pause(lease_ms), timeout_s=self._plan.lease_ms / 2000)
+            if self.stands:
+                self._stands_until_s = max(self._stands_until_s, now_s + SURE_PART_OF_LEASE * lease_ms / 1000)
+            self._renewed_at_s = now_s
+            self._ends_at_s = max(self._ends_at_s, self._clock.now_s() + lease_ms / 1000)
+
+    def _begin_lease(self) -> None:
+        self._stands_until_s = self._clock.now_s() + SURE_PART_OF_LEASE * self._plan.lease_ms / 1000
+
+    def _require_lease(self) -> None:
+        if not self.stands:
+            raise LapsedError
+
+    def _stop_writes(self) -> str:
+        _ok, info = self._client.transact(
+            _pause(self._plan.lease_ms), ("INFO", "replication"), before_sending=self._begin_lease
+        )
+        self._renewed_at_s = self._clock.now_s()
+        self._ends_at_s = self._renewed_at_s + self._plan.lease_ms / 1000
+        return str(info)
+
+    def _demote(self, follow: tuple[object, ...]) -> Position:
+        info, _ok, _unpaused = self._client.transact(
+            ("INFO", "replication"), follow, ("CLIENT", "UNPAUSE"), before_sending=self._require_lease
+        )
+        self._up, self.demoted = False, True
+        return _master_position(self.address, info)
+
+    def _let_writes_go(self) -> None:
+        self._client.ask("CLIENT", "UNPAUSE")
+
+    def _not_lifted(self, error: LinkError | ReplyError) -> float:
+        """Try nothing else: the pause ends with its lease."""
+        self._up = False
+        return self._ends_at_s
+
+
+class SettingsFence(Fence):
+    """A fence by a ``min-replicas-to-write`` that no master can meet: writes are refused. The old values can be read off the new ones.
+
+    The servers that need this fence do not refuse what a script writes. Some of them do not refuse a transaction that was begun before. So the
+    node's own count of changes is read when the fence is up, and again after the demotion. Writes count in it, pings and expired keys do not.
+    """
+
+    def __init__(self, client: Client, plan: Plan, clock: Clock) -> None:
+        super().__init__(client, plan, clock)
+        self._settings: tuple[tuple[str, int], ...] = ()
+        self._changes: tuple[str, ...] = ()
+
+    def has_ended_early(self, final: Position) -> bool:
+        return False
+
+    def renew_if_due(self) -> None:
+        """Do nothing: the settings stand until they are put back."""
+
+    def _stop_writes(self) -> str:
+        count, lag = (int(self._client.ask("CONFIG", "GET", name)[1]) for name in FENCE_SETTINGS)
+        self._settings = tuple(zip(FENCE_SETTINGS, (count, lag)))
+        self._client.transact(
+            ("CONFIG", "SET", "min-replicas-max-lag", FENCE_MAX_LAG + lag),
+            ("CONFIG", "SET", "min-replicas-to-write", FENCE_MIN_REPLICAS + count),
+        )
+        self._changes, info = self._changes_and_info()
+        return info
+
+    def _demote(self, follow: tuple[object, ...]) -> Position:
+        # On 6.0 an INFO inside MULTI enters the replication stream. The replica would miss it, and this node would have to resynchronise in full.
+        self._client.transact(follow, *_restored(self._settings))
+        self._up, self.demoted = False, True
+        changes, info = self._changes_and_info()
+        self.held = changes == self._changes and all(changes)
+        return _replication(info).position
+
+    def _changes_and_info(self) -> tuple[tuple[str, ...], str]:
+        """The count of changes, with the time of the save since which it counts, and ``INFO replication``, which is read after the count."""
+        persistence, info = self._client.ask_many([("INFO", "persistence"), ("INFO", "replication")])
+        fields = parse_info(persistence)
+        return tuple(fields.get(name, "") for name in CHANGES), str(info)
+
+    def _let_writes_go(self) -> None:
+        if self._settings:
+            self._client.transact(*_restored(self._settings))
+
+    def _not_lifted(self, error: LinkError | ReplyError) -> float:
+        """Try again for some seconds: these settings do not end by themselves. To put them back twice does no harm."""
+        deadline_s = self._clock.now_s() + LIFT_AGAIN_FOR_S
+        while self._clock.now_s() < deadline_s:
+            try:
+                self.lift()
+                return self._clock.now_s()
+            except (LinkError, ReplyError) as again:
+                error = again
+            self._clock.sleep(LIFT_POLL_S)
+        # The error says that writes are refused. If a later call lifted the fence, the result would be wrong.
+        self._up = False
+        settings = ", ".join(f"{name} {value}" for name, value in self._settings)
+        raise failure(
+            "fence_left", f"writes on {self.address} are still refused: {error}", settings=settings
+        ) from error
+
+
+def fence_of(client: Client, plan: Plan, clock: Clock) -> Fence:
+    """The kind of fence that the plan names. It is not raised yet."""
+    return (PauseFence if plan.fence == PAUSE_FENCE else SettingsFence)(client, plan, clock)
+
+
+def _pause(milliseconds: int) -> tuple[object, ...]:
+    return ("CLIENT", "PAUSE", milliseconds, "WRITE")
+
+
+def _restored(settings: tuple[tuple[str, int], ...]) -> list[tuple[object, ...]]:
+    return [("CONFIG", "SET", name, value) for name, value in settings]
+
+
+def _replication(info: str) -> Replication:
+    return parse_replication(parse_info(info))
+
+
+def _master_position(address: Address, info: str) -> Position:
+    replication = _replication(info)
+    if not replication.is_master:
+        raise ReplyError(str(address), "READONLY", "it stopped being a master before the fence was up")
+    return replication.position

@@ -1,0 +1,257 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which replica is promoted, and which others a Sentinel could choose.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from .._checks.commands import is_asked
+from .._checks.required import (
+    REPLICA_REMEDIES,
+    Check,
+    Fitness,
+    assess_replicas,
+    check_failover_permitted,
+    critical,
+    hidden_check,
+    skipped_writes,
+    too_few_after,
+)
+from .._model.hello import SENTINEL, Promoter
+from .._model.identity import known_replicas
+from .._model.replies import Address
+from .._model.request import Request
+from .._model.snapshot import NodeView, SentinelView, Snapshot
+from .leader import find_promoter, fit_leaders
+from .plan import Steering, refuse
+
+
+@dataclass(frozen=True)
+class Move:
+    """Everything that a strategy needs to know to plan the move.
+
+    Attributes:
+        snapshot: What all Sentinels and nodes say.
+        request: What the caller asks for.
+        old_master: The master now.
+        target: The replica to promote.
+        wanted: Whether it must be this replica: the caller names it or hosts to leave, or it is preferred for its version.
+        others: All other replicas that should follow the new master afterwards.
+        electable: The other replicas that a Sentinel could choose.
+        leaders: Sentinels that could lead, and that permit SENTINEL FAILOVER.
+        promoter: Who promotes if the master is fenced.
+        notes: What the caller should know.
+    """
+
+    snapshot: Snapshot
+    request: Request
+    old_master: Address
+    target: Fitness
+    wanted: bool
+    others: tuple[Address, ...]
+    electable: tuple[Fitness, ...]
+    leaders: tuple[SentinelView, ...]
+    promoter: Promoter
+    notes: tuple[str, ...]
+
+    @property
+    def chosen_by_caller(self) -> bool:
+        """Whether the caller names the replica, or hosts to leave."""
+        return self.request.target is not None or bool(self.request.avoid)
+
+    @property
+    def waited(self) -> tuple[Fitness, ...]:
+        """The electable replicas that are in step and answer. A replica that does not answer cannot be waited for."""
+        return tuple(it for it in self.electable if it.in_step and is_asked(self.snapshot, it.address))
+
+    @property
+    def lagging(self) -> tuple[Address, ...]:
+        """The other electable replicas. Sentinel must not choose one of them."""
+        return tuple(it.address for it in self.electable if it not in self.waited)
+
+    @property
+    def rivals(self) -> tuple[Fitness, ...]:
+        """The electable replicas that Sentinel may prefer to the replica to promote, because their priority number is not higher."""
+        return tuple(it for it in self.electable if it.priority <= self.target.priority)
+
+    @property
+    def steering(self) -> tuple[Steering, ...]:
+        """The priorities to raise so that Sentinel itself chooses the replica to promote."""
+        return tuple(Steering(it.address, it.priority) for it in self.rivals if not it.hidden)
+
+
+def choose_move(snapshot: Snapshot, request: Request, old_master: Address, deaf: Collection[Address]) -> Move:
+    """Choose the replica to promote, and collect what a plan needs to know.
+
+    Raises:
+        RefusedError: No replica may be promoted, or no Sentinel may be told to fail over.
+    """
+    fitness = assess_replicas(snapshot, request.max_lag_bytes)
+    target, preference = _choose(snapshot, request, fitness)
+    leaders = fit_leaders(snapshot, target.address)
+    permitted = critical(check_failover_permitted(snapshot, leaders))
+    if permitted:
+        raise refuse(permitted)
+    leaders = [view for view in leaders if not view.failover_refused]
+    move = Move(
+        snapshot,
+        request,
+        old_master,
+        target,
+        wanted=request.target is not None or bool(request.avoid) or bool(preference),
+        others=known_replicas(snapshot, (old_master, target.address)),
+        electable=tuple(it for it in fitness if it.electable and it.address != target.address),
+        leaders=tuple(leaders),
+        promoter=find_promoter(snapshot, request, target.address, leaders, deaf),
+        notes=(*preference, *_warning_of(snapshot, target.address)),
+    )
+    unwanted = _unwanted_hidden(move)
+    if unwanted and move.promoter.by == SENTINEL:
+        text = f"is not shown by Sentinel, which might promote it instead of {target.address}"
+        raise refuse([hidden_check(unwanted, text)])
+    return move
+
+
+def _warning_of(snapshot: Snapshot, target: Address) -> tuple[str, ...]:
+    skipped = skipped_writes(snapshot.node(target))
+    return (f"{target} may lack writes: {skipped}",) if skipped else ()
+
+
+def _choose(snapshot: Snapshot, request: Request, fitness: list[Fitness]) -> tuple[Fitness, tuple[str, ...]]:
+    """Return the replica to promote, and a note if it is neither the caller's choice nor Sentinel's own."""
+    if request.target is not None:
+        return _named(snapshot, request, request.target, fitness), ()
+    allowed = [it for it in fitness if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
+    if request.avoid and not allowed:
+        raise refuse(
+            [
+                Check(
+                    "avoid_leaves_nobody",
+                    "critical",
+                    f"every replica of {snapshot.master_name} is on a host to leave ({', '.join(request.avoid)})",
+                    "Leave fewer hosts at a time, or add a replica elsewhere.",
+                )
+            ]
+        )
+    if not allowed:
+        raise refuse([hidden_check(fitness, "is shown by no Sentinel, so none can be told to promote it")])
+    suited, notes = _suited(snapshot, allowed)
+    if not suited:
+        raise refuse(
+            [
+                Check(
+                    "no_suitable_replica",
+                    "critical",
+                    f"{it.address} cannot be promoted: {it.why_not}",
+                    REPLICA_REMEDIES.get(it.objections[0][0], ""),
+                )
+                for it in allowed
+            ]
+        )
+    return suited[0], notes
+
+
+def equally_suited(snapshot: Snapshot, request: Request) -> tuple[Address, ...]:
+    """The replica that would be promoted, and after it all that are as good: they have the same priority, and their version suits as well."""
+    fitness = assess_replicas(snapshot, request.max_lag_bytes)
+    allowed = [it for it in fitness if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
+    return tuple(it.address for it in _suited(snapshot, allowed)[0])
+
+
+def _suited(snapshot: Snapshot, allowed: list[Fitness]) -> tuple[list[Fitness], tuple[str, ...]]:
+    """Return the fit replicas that suit best and equally well, and a note if the first one is not Sentinel's own choice."""
+    fit = [it for it in allowed if it.fit]
+    if not fit:
+        return [], ()
+    takes_writes = [it for it in fit if not too_few_after(snapshot, it.address)] or fit
+    complete = [it for it in takes_writes if not skipped_writes(snapshot.node(it.address))]
+    suited, notes = _suited_by_version(snapshot, complete or takes_writes)
+    passed_over = takes_writes[0]
+    if complete and passed_over not in complete:
+        why = skipped_writes(snapshot.node(passed_over.address))
+        notes = (f"{suited[0].address} is preferred to {passed_over.address}, which may lack writes: {why}", *notes)
+    return suited, notes
+
+
+def _named(snapshot: Snapshot, request: Request, target: Address, fitness: list[Fitness]) -> Fitness:
+    """The replica that the caller names, if it may be promoted."""
+    named = next((it for it in fitness if snapshot.same(it.address, target)), None)
+    if named is None:
+        raise refuse(
+            [
+                Check(
+                    "target_unknown",
+                    "critical",
+                    f"{target} is no replica of {snapshot.master_name}; its replicas are {', '.join(sorted(str(it.address) for it in fitness))}",
+                    "Name a replica as Sentinel shows it (topology_info lists them).",
+                )
+            ]
+        )
+    if request.avoid and snapshot.on_host(named.address, request.avoid):
+        raise refuse(
+            [
+                Check(
+                    "target_avoided",
+                    "critical",
+                    f"the target {named.address} is on a host to leave",
+                    "Name a target on another host.",
+                )
+            ]
+        )
+    if named.hidden:
+        raise refuse([hidden_check([named], "is shown by no Sentinel, so none can be told to promote it")])
+    if not named.fit:
+        raise refuse(
+            [
+                Check(code, "critical", f"{named.address}: {text}", REPLICA_REMEDIES.get(code, ""))
+                for code, text in named.objections
+            ]
+        )
+    return named
+
+
+def _suited_by_version(snapshot: Snapshot, fit: list[Fitness]) -> tuple[list[Fitness], tuple[str, ...]]:
+    """Return those with the best version among the replicas with the lowest priority number, and a note if Sentinel would choose another one.
+
+    The master's own version is best, then a newer one, then an older one. An older replica may be unable to load what a newer master sends, and
+    an older master may lack what clients use.
+    """
+    first = fit[0]
+    equals = [(it, snapshot.node(it.address)) for it in fit if it.priority == first.priority]
+    known = [(it, node) for it, node in equals if node is not None and node.reachable]
+    master = snapshot.node(snapshot.master_address)
+    if master is None or not master.reachable or known[:1] != equals[:1]:
+        return [it for it, _node in equals], ()
+
+    def unlike_the_master(candidate: tuple[Fitness, NodeView]) -> int:
+        node = candidate[1]
+        return 0 if node.same_series(master) else 2 if node.older_than(master) else 1
+
+    best, runs = min(known, key=unlike_the_master)
+    suited = [it for it, node in known if unlike_the_master((it, node)) == unlike_the_master((best, runs))]
+    if best is first:
+        return suited, ()
+    passed = known[0][1]
+    return suited, (
+        f"{best.address} is preferred to {first.address} for its version: {runs.product} {runs.dotted_version}, not"
+        f" {passed.product} {passed.dotted_version}; the master runs {master.product} {master.dotted_version}",
+    )
+
+
+def _unwanted_hidden(move: Move) -> list[Fitness]:
+    """Hidden replicas that Sentinel may promote instead of the one that the caller wants.
+
+    A raised priority is no way out: nobody could see whether Sentinel has noticed it.
+    """
+    avoid = move.request.avoid
+    return [
+        it
+        for it in move.rivals
+        if it.hidden and (move.request.target is not None or move.snapshot.on_host(it.address, avoid))
+    ]

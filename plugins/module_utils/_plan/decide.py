@@ -1,0 +1,178 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Snapshot and request -> the plan, or an error that says why the request is refused.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+
+from .._checks.required import (
+    LOSSLESS_CHECKS,
+    MOVE_CHECKS,
+    SENTINEL_CHECKS,
+    Check,
+    check_last_copies,
+    check_master_known,
+    check_master_node,
+    check_second_masters,
+    check_sentinel_ids,
+    check_sentinels_reachable,
+    critical,
+    expected_mismatch,
+)
+from .._model.replies import Address
+from .._model.request import PLAIN, Request
+from .._model.snapshot import Snapshot
+from .candidate import choose_move
+from .plan import NOTHING, REPAIR, Plan, Repair, refuse
+from .recovery import find_repairs, is_fence, plan_to_finish_move, plan_to_finish_telling, plan_to_join
+from .strategies import is_down, plan_move
+
+
+def decide(snapshot: Snapshot, request: Request, deaf: Collection[Address] = ()) -> Plan:
+    """Decide what to do.
+
+    Args:
+        snapshot: What all Sentinels and nodes say.
+        request: What the caller asks for.
+        deaf: Sentinels that send us no events.
+
+    Raises:
+        RefusedError: Something speaks against the move; the error names every reason.
+    """
+    reachable = check_sentinels_reachable(snapshot, request.min_sentinels)
+    if critical(reachable):
+        # A Sentinel that has taken the run id of another one is missed under its old run id.
+        _require([*check_sentinel_ids(snapshot), *reachable])
+    notes = tuple(check.detail for check in reachable if check.status != "ok")
+    if not snapshot.informed_sentinels:
+        _require(check_master_known(snapshot))
+    joined = plan_to_join(snapshot, request) or plan_to_finish_telling(snapshot, request)
+    if joined is not None:
+        return joined
+    old_master = _agreed_master(snapshot, request)
+    repairs = find_repairs(snapshot)
+    settled = plan_to_finish_move(snapshot, request, old_master, repairs, deaf)
+    if settled is not None:
+        return settled
+    stays = _plan_to_stay(snapshot, request, old_master, repairs, notes)
+    if stays is not None:
+        _require_master_role(snapshot, old_master)
+        return replace(stays, notes=(*stays.notes, *_doubts(snapshot, old_master)))
+    lossy = request.strategy == PLAIN or is_down(snapshot)
+    if not lossy:
+        # The further checks judge what a move would lead to. They would only hide these reasons.
+        _require_master_role(snapshot, old_master)
+        _require(check_last_copies(snapshot))
+    hard = MOVE_CHECKS if lossy else (*MOVE_CHECKS, *LOSSLESS_CHECKS)
+    _require([check for demanded in hard for check in demanded(snapshot)])
+    plan = plan_move(choose_move(snapshot, request, old_master, deaf), repairs)
+    return replace(plan, notes=(*notes, *plan.notes))
+
+
+def _require(checks: Sequence[Check]) -> None:
+    """Require that none of these checks has failed.
+
+    Raises:
+        RefusedError: At least one check has failed.
+    """
+    failed = critical(checks)
+    if failed:
+        raise refuse(failed)
+
+
+def _agreed_master(snapshot: Snapshot, request: Request) -> Address:
+    """The master that all Sentinels name, if they are fit to move it.
+
+    Raises:
+        RefusedError: The Sentinels are not fit to move it, or name no master.
+    """
+    _require([check for demanded in SENTINEL_CHECKS for check in demanded(snapshot)])
+    if snapshot.master_address is None:
+        raise refuse(
+            [
+                Check(
+                    "master_unknown",
+                    "critical",
+                    f"no Sentinel names an address for {request.master_name}",
+                    "Look with topology_info.",
+                )
+            ]
+        )
+    return snapshot.master_address
+
+
+def _plan_to_stay(
+    snapshot: Snapshot, request: Request, old_master: Address, repairs: tuple[Repair, ...], notes: tuple[str, ...]
+) -> Plan | None:
+    """The plan if the master is to stay where it is; ``None`` if it is to be moved.
+
+    Raises:
+        RefusedError: The master is not the one that the caller expects, or no server is on a host to leave.
+    """
+    if request.target is not None and snapshot.same(request.target, old_master):
+        return Plan(NOTHING, old_master, repairs=repairs, notes=(*notes, f"{old_master} is the master already"))
+    if request.expected_master is not None and not snapshot.same(request.expected_master, old_master):
+        raise refuse([expected_mismatch(f"the master is {old_master}", request.expected_master)])
+    _require_known_hosts(snapshot, request)
+    if request.avoid and not snapshot.on_host(old_master, request.avoid):
+        note = f"the master {old_master} is on none of the hosts to leave"
+        return Plan(NOTHING, old_master, repairs=repairs, notes=(*notes, note))
+    fenced_master = any(snapshot.same(repair.address, old_master) and is_fence(repair) for repair in repairs)
+    unasked = request.target is None and not request.avoid and request.expected_master is None
+    on_nodes = [repair for repair in repairs if not repair.on_sentinel]
+    if on_nodes and unasked and not fenced_master:
+        note = (
+            f"an interrupted run left its settings, and may have moved the master already. This run only puts the settings back: the master stays "
+            f"{old_master}. To move it, run again, or set expected_master."
+        )
+        return Plan(REPAIR, old_master, repairs=repairs, notes=(*notes, note))
+    return None
+
+
+def _require_master_role(snapshot: Snapshot, named: Address) -> None:
+    """Require that a node that is to stay the master is a master. A node that cannot be asked passes.
+
+    Raises:
+        RefusedError: The node says that it is a replica.
+    """
+    node = snapshot.node(named)
+    if node is not None and node.role is not None and not node.is_master:
+        _require(check_master_node(snapshot))
+
+
+def _doubts(snapshot: Snapshot, named: Address) -> list[str]:
+    """What the caller should know about a master that stays: it does not answer, another node is a master, too, or it may lack data."""
+    node = snapshot.node(named)
+    if node is None:
+        return []
+    if not node.reachable:
+        return [f"the Sentinels name {named}, but it could not be asked: {node.error}"]
+    found = (*check_last_copies(snapshot), *check_second_masters(snapshot, node))
+    return [f"{check.detail}. {check.remedy}" for check in found]
+
+
+def _require_known_hosts(snapshot: Snapshot, request: Request) -> None:
+    """Require that at least one host to leave has a server of this deployment. The caller may give all addresses of one host.
+
+    Raises:
+        RefusedError: No host has one. If the run went on, the caller might take down a host that the master has not left.
+    """
+    if not request.avoid or any(snapshot.on_host(address, request.avoid) for address in snapshot.servers):
+        return
+    hosts = ", ".join(sorted({address.host for address in snapshot.servers}))
+    raise refuse(
+        [
+            Check(
+                "avoid_unknown",
+                "critical",
+                f"no server of {request.master_name} is on {', '.join(request.avoid)}; its servers are on {hosts}",
+                "Name the host as Sentinel shows it. All addresses of a host may be given (ansible_all_ipv4_addresses): one of them must be among these.",
+            )
+        ]
+    )

@@ -1,0 +1,275 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Finds what an earlier run, or somebody else, has begun and not finished.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+
+from .._checks.required import expected_mismatch, fenced_nodes, has_restarted_as_replica, last_copies, steered_nodes
+from .._model.hello import PROGRAM
+from .._model.identity import is_foreign, known_replicas, other_names
+from .._model.replies import Address
+from .._model.request import FENCED, Request
+from .._model.snapshot import SentinelView, Snapshot
+from .leader import find_promoter, fit_leaders
+from .plan import FINISH, JOIN, Plan, Repair, heals_after_ms, refuse
+
+BEFORE_THE_PROMOTION = ("wait_start", "select_slave", "send_slaveof_noone", "wait_promotion")
+"""The states of a failover whose leader has not yet seen the promoted replica become a master."""
+
+GIVES_UP_MS = 1_001
+"""The ``failover-timeout`` of a Sentinel that is made to give up a failover. With a lower one, its own failovers would hardly succeed if it stayed."""
+COORDINATED_MS = 10_001
+"""The ``failover-timeout`` during a coordinated failover. If the replica does not answer, writes are paused for as long."""
+LOWERED_TIMEOUTS_MS = (GIVES_UP_MS, COORDINATED_MS)
+"""Nobody sets such odd values. So the next run recognises what a killed one left."""
+DEFAULT_TIMEOUT_MS = 180_000
+"""``SENTINEL_DEFAULT_FAILOVER_TIMEOUT`` (``sentinel.c``)."""
+
+
+def find_repairs(snapshot: Snapshot) -> tuple[Repair, ...]:
+    """What an interrupted run left on the nodes."""
+    return (*_settings_left(snapshot), *_left_behind(snapshot))
+
+
+def _settings_left(snapshot: Snapshot) -> tuple[Repair, ...]:
+    """Settings that an interrupted run left."""
+    repairs = [
+        Repair(address, (("replica-priority", priority),)) for address, priority in steered_nodes(snapshot).items()
+    ]
+    for address, (count, lag) in fenced_nodes(snapshot).items():
+        repairs.append(Repair(address, (("min-replicas-to-write", count), ("min-replicas-max-lag", lag))))
+    return (*repairs, *_timeouts_left(snapshot))
+
+
+def _timeouts_left(snapshot: Snapshot) -> Iterator[Repair]:
+    """A ``failover-timeout`` that an interrupted run lowered. The other Sentinels have the old value. If there is none, it was probably the default."""
+    found = {view.address: view.master.failover_timeout_ms for view in snapshot.informed_sentinels if view.master}
+    usual_ms = max((it for it in found.values() if it not in LOWERED_TIMEOUTS_MS), default=DEFAULT_TIMEOUT_MS)
+    for sentinel, milliseconds in found.items():
+        if milliseconds in LOWERED_TIMEOUTS_MS:
+            yield Repair(sentinel, (("failover-timeout", usual_ms),), on_sentinel=True)
+
+
+def _left_behind(snapshot: Snapshot) -> list[Repair]:
+    """Replicas that follow another replica: the master was moved, and they were not told.
+
+    Sentinel leads them to the new master, too, but only after failover-timeout. A node that may have the last copy of the data is left alone.
+    """
+    master = snapshot.node(snapshot.master_address)
+    if master is None or not master.is_master or snapshot.master_address is None:
+        return []
+    spared = last_copies(snapshot)
+    replicas = {
+        snapshot.identity(node.address): node
+        for address in known_replicas(snapshot, (snapshot.master_address,))
+        if (node := snapshot.node(address)) is not None and node.replication is not None and not node.is_master
+    }
+    return [
+        Repair(node.address, follow=snapshot.master_address)
+        for node in replicas.values()
+        if node.replication is not None
+        and node.replication.master is not None
+        and snapshot.identity(node.replication.master) in replicas
+        and node.address not in spared
+    ]
+
+
+def is_fence(repair: Repair) -> bool:
+    """Whether the repair lifts a fence. As long as a fence stands, writes are refused."""
+    return any(name == "min-replicas-to-write" for name, _value in repair.settings)
+
+
+def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
+    """The plan to join a failover that somebody has begun; ``None`` if no failover is in progress.
+
+    Raises:
+        RefusedError: That failover neither began at the master that the caller expects, nor leads to it or where the caller wants the master.
+    """
+    leading = [view for view in snapshot.informed_sentinels if view.master and view.master.failover_in_progress]
+    if not leading or leading[0].master is None:
+        return None
+    view, entry = leading[0], leading[0].master
+    # An interrupted run may have begun at the master that the caller expects, and may have moved the master on from there.
+    if not _leads_as_expected(snapshot, request, entry.address, view.current) and not begun_by_a_run(snapshot):
+        now = f"Sentinel {view.address} leads a failover that began at {entry.address}"
+        raise refuse([expected_mismatch(now, request.expected_master)])
+    return Plan(
+        JOIN,
+        entry.address,
+        leaders=(view.address,),
+        others=known_replicas(snapshot, ()),
+        # Which master the replicas are to follow is not known before the failover has ended.
+        repairs=_settings_left(snapshot),
+        notes=(
+            f"a failover led by Sentinel {view.address} is in progress ({entry.failover_state}); this run joins it, and begins none",
+        ),
+    )
+
+
+def _leads_as_expected(snapshot: Snapshot, request: Request, old_master: Address, named: Address | None) -> bool:
+    """Whether a failover begins at the master that the caller expects, or leads to it, or where the caller wants the master.
+
+    Before the promotion, its leader names the old master, and nobody knows where the failover leads.
+    """
+    if request.expected_master is None or snapshot.same(request.expected_master, old_master):
+        return True
+    if named is None or snapshot.same(named, old_master):
+        return False
+    return snapshot.same(request.expected_master, named) or _begins_as_expected(snapshot, request, old_master, named)
+
+
+def begun_by_a_run(snapshot: Snapshot) -> bool:
+    """Whether it is certain that an interrupted run of this program began the failovers that are in progress.
+
+    Such a run makes the old master a replica before the failover begins. Sentinel itself does that last. It waits for eight seconds or more after it
+    has seen the promotion, and lets the old master follow the promoted replica. Only in a coordinated failover do the servers demote it earlier.
+    """
+    led = [view for view in snapshot.informed_sentinels if view.master and view.master.failover_in_progress]
+    return bool(led) and all(_demoted_before(snapshot, view) for view in led)
+
+
+def _demoted_before(snapshot: Snapshot, leader: SentinelView) -> bool:
+    if leader.master is None or leader.master.coordinated:
+        return False
+    old_master = snapshot.node(leader.master.address)
+    if old_master is None or old_master.role is None or old_master.is_master:
+        return False
+    promotion_seen = leader.master.failover_state not in BEFORE_THE_PROMOTION
+    return not promotion_seen or not snapshot.same(old_master.role.master, leader.current)
+
+
+@dataclass(frozen=True)
+class News:
+    """A new master that some Sentinels name already, and others not yet. The Sentinels tell each other within two seconds.
+
+    Attributes:
+        old_master: The old master, which follows the new one.
+        promoted: The new master.
+        aware: The Sentinels that name the new master.
+        epoch: The configuration epoch since which they name it.
+    """
+
+    old_master: Address
+    promoted: Address
+    aware: tuple[Address, ...]
+    epoch: int
+
+
+def news_under_way(snapshot: Snapshot) -> News | None:
+    """A new master that not every Sentinel knows yet, because a run was interrupted or a Sentinel was away; ``None`` if there is none."""
+    views = [view for view in snapshot.informed_sentinels if view.master and view.current]
+    epochs = {view.master.config_epoch for view in views if view.master}
+    if len(epochs) < 2:
+        return None
+    aware = [view for view in views if view.master and view.master.config_epoch == max(epochs)]
+    unaware = [view for view in views if view not in aware]
+    promoted, old = aware[0].current, unaware[0].current if unaware else None
+    if promoted is None or old is None or snapshot.same(promoted, old):
+        return None
+    if not all(snapshot.same(v.current, promoted) for v in aware) or not all(
+        snapshot.same(v.current, old) for v in unaware
+    ):
+        return None
+    new, former = snapshot.node(promoted), snapshot.node(old)
+    if new is None or not new.is_master or former is None or former.role is None:
+        return None
+    if former.is_master or not snapshot.same(former.role.master, promoted):
+        return None
+    return News(old, promoted, tuple(view.address for view in aware), max(epochs))
+
+
+def plan_to_finish_telling(snapshot: Snapshot, request: Request) -> Plan | None:
+    """The plan to finish an interrupted run that had promoted a replica and told only some Sentinels; ``None`` if there is none.
+
+    A caller who expects the new master knows that the move has ended. Then a Sentinel was only away, and there is nothing to finish.
+
+    Raises:
+        RefusedError: The move neither began at the master that the caller expects, nor leads where the caller wants the master.
+    """
+    news = news_under_way(snapshot)
+    if news is None or snapshot.same(request.expected_master, news.promoted):
+        return None
+    if not _begins_as_expected(snapshot, request, news.old_master, news.promoted):
+        raise refuse([expected_mismatch(f"the master is {news.promoted}", request.expected_master)])
+    return Plan(
+        FINISH,
+        news.old_master,
+        strategy=FENCED,
+        new_master=news.promoted,
+        others=known_replicas(snapshot, (news.old_master, news.promoted)),
+        leaders=news.aware,
+        promotion=PROGRAM,
+        promotion_reason="an interrupted run had begun to tell the Sentinels",
+        promoted=True,
+        epoch=news.epoch,
+        down_after_ms=snapshot.down_after_ms,
+        repairs=find_repairs(snapshot),
+        notes=(f"an interrupted run had promoted {news.promoted} and told some Sentinels; this run tells the others",),
+    )
+
+
+def _begins_as_expected(snapshot: Snapshot, request: Request, old_master: Address, promoted: Address) -> bool:
+    """Whether an unfinished move began at the master that the caller expects, or leads where the caller wants the master.
+
+    The second case matters if a run was killed while it moved the master on. That second move did not begin at the master that the run was given.
+    """
+    if request.expected_master is None or snapshot.same(request.expected_master, old_master):
+        return True
+    if request.target is not None:
+        return snapshot.same(request.target, promoted)
+    return bool(request.avoid) and not snapshot.on_host(promoted, request.avoid)
+
+
+def plan_to_finish_move(
+    snapshot: Snapshot, request: Request, old_master: Address, repairs: tuple[Repair, ...], deaf: Collection[Address]
+) -> Plan | None:
+    """The plan to finish an interrupted run that had demoted the old master, if no Sentinel knows of a new one; else ``None``.
+
+    Raises:
+        RefusedError: The caller expects neither the old nor the new master, and the move does not lead where the caller wants the master.
+    """
+    node = snapshot.node(old_master)
+    if node is None or not node.reachable or node.role is None or node.is_master or node.role.master is None:
+        return None
+    promoted = node.role.master
+    candidate = snapshot.node(promoted)
+    if candidate is None or not candidate.reachable or is_foreign(snapshot, promoted):
+        return None
+    followed = candidate.role.master if candidate.role is not None and not candidate.is_master else None
+    if followed is not None and not snapshot.same(followed, old_master):
+        return None
+    if has_restarted_as_replica(snapshot, node):
+        # Nobody has demoted it. Sentinel chooses the replica that has most of the data, which this run could not do better.
+        return None
+    expected = _begins_as_expected(snapshot, request, old_master, promoted)
+    if not expected and not snapshot.same(request.expected_master, promoted):
+        was = f"the master was {old_master}, which an interrupted run has demoted"
+        remedy = f"To finish that move, run again with expected_master={old_master}."
+        raise refuse([expected_mismatch(was, request.expected_master, remedy)])
+    shown = next((address for address in known_replicas(snapshot, ()) if snapshot.same(address, promoted)), promoted)
+    who = "a failover under another name" if other_names(snapshot) else "an interrupted run"
+    if node.was_never_followed:
+        who = "somebody"
+    promoter = find_promoter(snapshot, request, shown, fit_leaders(snapshot, shown), deaf)
+    return Plan(
+        FINISH,
+        old_master,
+        strategy=FENCED,
+        new_master=shown,
+        others=known_replicas(snapshot, (old_master, promoted)),
+        leaders=promoter.leaders,
+        promotion=promoter.by,
+        promotion_reason=promoter.reason,
+        promoted=candidate.is_master,
+        down_after_ms=snapshot.down_after_ms,
+        heals_ms=heals_after_ms(node, snapshot.down_after_ms),
+        repairs=repairs,
+        notes=(f"{who} had demoted {old_master} to make {shown} the master; this run finishes that move",),
+    )

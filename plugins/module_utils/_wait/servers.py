@@ -1,0 +1,234 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What is still missing after servers were away: nodes and Sentinels that are not back, not in sync, or not seen by every Sentinel.
+
+Pure: no sockets, no clock. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from .._checks.required import CALLED_DOWN, DEAD_MASTER, may_be_master
+from .._model.errors import LinkError
+from .._model.replies import Address, ReplicaEntry, Replication
+from .._model.snapshot import NodeView, SentinelView, Snapshot, lag_bytes
+from .deadline import STALLED, TIMED_OUT, Patience, in_vain
+
+ERRORS = {STALLED: "servers_stalled", TIMED_OUT: "servers_timeout"}
+
+SHOWN = 3
+"""How many of the missing things one line shows."""
+
+SILENT = "Start it, or mend the way to it. What the maintenance did to it is the first thing to look at."
+SILENT_MASTER = f"Mend the way to it. {DEAD_MASTER}"
+TIME = "It needs nothing but time. If it stays so, read its log and the master's."
+AGREE = "The Sentinels level that out by themselves within half a minute. If they do not, look with topology_info."
+
+
+@dataclass(frozen=True)
+class Expected:
+    """The servers of one master that have to be back."""
+
+    nodes: tuple[Address, ...] = ()
+    sentinels: tuple[Address, ...] = ()
+
+
+@dataclass(frozen=True)
+class Missing:
+    """One thing that is waited for: the master, the server, what is missing there, and what helps if it stays so.
+
+    The master or the server is empty if there is none to name.
+    """
+
+    master_name: str
+    server: str
+    detail: str
+    remedy: str
+
+    def as_result(self) -> dict[str, Any]:
+        return {
+            "master_name": self.master_name or None,
+            "server": self.server or None,
+            "detail": self.detail,
+            "remedy": self.remedy,
+        }
+
+    @property
+    def sentence(self) -> str:
+        where = f"{self.master_name}: " if self.master_name else ""
+        return where + (f"{self.server} {self.detail}" if self.server else self.detail)
+
+
+def everything(snapshot: Snapshot) -> Expected:
+    """All servers that are known now."""
+    return Expected(
+        tuple(node.address for node in snapshot.nodes), tuple(view.address for view in snapshot.present_sentinels)
+    )
+
+
+def no_sentinel(error: LinkError) -> Missing:
+    """What is missing as long as none of the named Sentinels can be asked. The error is that of one of them."""
+    return Missing("", error.address, f"is a Sentinel that does not answer ({error.message})", SILENT)
+
+
+def missing(snapshot: Snapshot, expected: Expected, max_lag_bytes: int) -> list[Missing]:
+    """Return what is still missing for one master.
+
+    Args:
+        snapshot: What all Sentinels and nodes say.
+        expected: The servers that have to be back.
+        max_lag_bytes: How far behind the master a replica may be.
+    """
+    name = snapshot.master_name
+    rows = []
+    if snapshot.master_address is None:
+        rows.append(Missing(name, "", "the Sentinels do not name one master", AGREE))
+    for address in expected.nodes:
+        detail, remedy = _of_node(snapshot, snapshot.node(address), address, max_lag_bytes)
+        rows += [Missing(name, str(address), detail, remedy)] if detail else []
+    for address in expected.sentinels:
+        detail, remedy = _of_sentinel(snapshot, expected, address)
+        rows += [Missing(name, str(address), detail, remedy)] if detail else []
+    return rows
+
+
+def _of_node(snapshot: Snapshot, node: NodeView | None, address: Address, max_lag_bytes: int) -> tuple[str, str]:
+    """What is missing at a node, and what helps; two empty texts if all is well."""
+    if node is None:
+        return "is listed by no Sentinel", TIME
+    if not node.reachable or node.replication is None:
+        silent = SILENT_MASTER if may_be_master(snapshot, address) else SILENT
+        return f"does not answer ({node.error})", silent
+    if node.info.get("loading", "0") != "0":
+        return "loads its data", TIME
+    if snapshot.same(address, snapshot.master_address):
+        return ("", "") if node.replication.is_master else ("is named as master and is none yet", AGREE)
+    return _of_replica(snapshot, node.replication, max_lag_bytes)
+
+
+def _of_replica(snapshot: Snapshot, replication: Replication, max_lag_bytes: int) -> tuple[str, str]:
+    if replication.is_master:
+        return "says that it is a master", AGREE
+    if not snapshot.same(replication.master, snapshot.master_address):
+        return f"follows {replication.master}", AGREE
+    if replication.sync_in_progress:
+        return f"is in a full synchronisation, {max(0, replication.sync_read_bytes):,} bytes received", TIME
+    if not replication.link_up:
+        return "has no link to its master", TIME
+    behind = lag_bytes(snapshot, replication) or 0
+    return (f"is {behind:,} bytes behind", TIME) if behind > max_lag_bytes else ("", "")
+
+
+def _of_sentinel(snapshot: Snapshot, expected: Expected, address: Address) -> tuple[str, str]:
+    """What is missing at a Sentinel, and what helps; two empty texts if all is well."""
+    view = next((view for view in snapshot.sentinels if snapshot.same(view.address, address)), None)
+    if view is None:
+        return "is a Sentinel that no other lists", TIME
+    if not view.reachable:
+        return f"is a Sentinel that does not answer ({view.error})", SILENT
+    if view.master is None:
+        return "is a Sentinel that does not know this master", TIME
+    if view.master.failover_in_progress:
+        return "is a Sentinel that leads a failover", AGREE
+    if view.master.flags & CALLED_DOWN:
+        return "is a Sentinel that sees the master down", AGREE
+    if "disconnected" in view.master.flags:
+        return "is a Sentinel that has no connection to the master yet", TIME
+    unseen = _unseen_by(snapshot, view, expected)
+    if unseen:
+        return f"is a Sentinel that does not see {', '.join(map(str, unseen))} up yet", TIME
+    return ("", "") if view.quorum_ok else (f"is a Sentinel without a quorum: {view.quorum_detail}", AGREE)
+
+
+def _unseen_by(snapshot: Snapshot, view: SentinelView, expected: Expected) -> list[Address]:
+    """The expected servers that a Sentinel does not list, or does not see up."""
+    fit = [entry.address for entry in view.replicas if _is_up(entry)]
+    others = [entry.address for entry in view.peers if not entry.down]
+    replicas = [address for address in expected.nodes if not snapshot.same(address, snapshot.master_address)]
+    sentinels = [address for address in expected.sentinels if not snapshot.same(address, view.address)]
+    return [address for address in replicas if not _among(snapshot, address, fit)] + [
+        address for address in sentinels if not _among(snapshot, address, others)
+    ]
+
+
+def _is_up(entry: ReplicaEntry) -> bool:
+    return not entry.down and entry.link_up
+
+
+def _among(snapshot: Snapshot, address: Address, others: Iterable[Address]) -> bool:
+    return any(snapshot.same(address, other) for other in others)
+
+
+def mark(snapshots: Mapping[str, Snapshot], rows: Iterable[Missing]) -> str:
+    """A text that changes whenever something moves."""
+    received = [
+        node.replication.sync_read_bytes
+        for snapshot in snapshots.values()
+        for node in snapshot.nodes
+        if node.replication is not None and node.replication.sync_in_progress
+    ]
+    return f"{received} " + " | ".join(row.sentence for row in rows)
+
+
+# ---- how long it is worth waiting, and what is told meanwhile ------------------------------------------------------------
+
+
+class Watch(Patience):
+    """Decides after each look whether to wait on, and what to tell a person.
+
+    Args:
+        timeout_s: The longest time to wait in all.
+        stall_timeout_s: The longest time to wait while nothing moves.
+        report_interval_s: How often a line is shown while nothing changes.
+    """
+
+    def __init__(self, timeout_s: float, stall_timeout_s: float, report_interval_s: float = 10.0) -> None:
+        super().__init__(timeout_s, stall_timeout_s)
+        self._report_interval_s = report_interval_s
+        self._told: tuple[str, float] = ("", 0.0)
+
+    def look(self, now_s: float, result: Mapping[str, Any]) -> tuple[str, list[str]]:
+        """Take the result of one look, as ``wait_for_servers`` returns it.
+
+        Returns:
+            ``settled``, ``wait``, ``stalled`` or ``timed_out``; and the line to show, if there is one.
+        """
+        return self.verdict(now_s, result), self._lines(now_s, result)
+
+    def _lines(self, now_s: float, result: Mapping[str, Any]) -> list[str]:
+        text = short(result["missing"]) if result["missing"] else "everything is back"
+        told, told_s = self._told
+        if text == told and now_s - told_s < self._report_interval_s:
+            return []
+        self._told = (text, now_s)
+        return [f"{self.waited_s(now_s):7.1f} s  {'waits: ' if result['missing'] else ''}{text}"]
+
+
+def short(rows: Iterable[Mapping[str, Any]]) -> str:
+    """The first few missing things in one line."""
+    texts = [
+        Missing(row["master_name"] or "", row["server"] or "", row["detail"], "").sentence for row in causes_first(rows)
+    ]
+    more = f"; and {len(texts) - SHOWN} more" if len(texts) > SHOWN else ""
+    return "; ".join(texts[:SHOWN]) + more
+
+
+def causes_first(rows: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+    """Sort what is missing. Servers that do not answer come first, and each server comes once before any comes again for another master."""
+    named: Counter[str] = Counter()
+    ranked = []
+    for row in rows:
+        ranked.append((row.get("remedy") not in (SILENT, SILENT_MASTER), named[row["server"] or ""], row))
+        named[row["server"] or ""] += bool(row["server"])
+    return [row for _late, _times, row in sorted(ranked, key=lambda it: it[:2])]
+
+
+def gave_up(verdict: str, result: Mapping[str, Any], waited_s: float) -> dict[str, Any]:
+    """The further fields of a result if the wait was given up."""
+    missing_rows = causes_first(result["missing"])
+    return in_vain(verdict, ERRORS, short(missing_rows), (row["remedy"] for row in missing_rows), waited_s)

@@ -1,0 +1,213 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Show a run while it goes on: turn the entries that its module writes to a file into lines for the terminal.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import json
+import threading
+import time
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any, Callable, Protocol
+
+from ...module_utils._client.timeline import PROGRAM
+from ...module_utils._model.steps import (
+    AGREED,
+    ANNOUNCE_FAILED,
+    ANNOUNCED,
+    DEMOTED,
+    DEMOTION_IN_DOUBT,
+    DISCONNECTED,
+    ENTRY_KINDS,
+    EVENTS_LOST,
+    FENCE_LIFTED,
+    FENCE_RAISED,
+    FOLLOWING,
+    GOES_ON,
+    LATE_WRITES,
+    MOVED_ON,
+    NOT_SETTLED,
+    PRIORITY_RAISED,
+    PRIORITY_RESTORED,
+    PROMOTED,
+    REPAIRED,
+    RIVAL_SEEN,
+    ROLLED_BACK,
+    SETTLED,
+    STEP_BEGINS,
+    STEPS,
+    STRAY_DEMOTED,
+    TRIGGER_IN_DOUBT,
+    TRIGGER_NOT_REACHED,
+    TRIGGER_REFUSED,
+    TRIGGERED,
+    WAITING,
+)
+from .._roles.drain import master_lines
+
+LOOK_EVERY_S = 0.25
+LONGEST_SILENCE_S = 2.5
+
+PURPOSES = {step.name: step.purpose for step in STEPS}
+
+SHOWN = frozenset(
+    {
+        *(STEP_BEGINS, REPAIRED, PRIORITY_RAISED, FENCE_RAISED, FENCE_LIFTED, LATE_WRITES, DEMOTED, DEMOTION_IN_DOUBT),
+        *(ROLLED_BACK, TRIGGERED, TRIGGER_REFUSED, TRIGGER_IN_DOUBT, TRIGGER_NOT_REACHED, RIVAL_SEEN, PROMOTED),
+        *(ANNOUNCE_FAILED, STRAY_DEMOTED, AGREED, SETTLED, NOT_SETTLED, MOVED_ON, GOES_ON, EVENTS_LOST, WAITING),
+    }
+)
+"""Kinds of entries that are shown as a line."""
+
+NOT_SHOWN: dict[str, str] = {
+    PRIORITY_RESTORED: "that it is done is the purpose of its step",
+    ANNOUNCED: "one for every Sentinel; that all agree is shown",
+    FOLLOWING: "one for every replica; that all follow is shown",
+    DISCONNECTED: "that it is done is the purpose of its step",
+}
+"""Kind of an entry -> why it is not shown."""
+
+_AFTER_THE_FENCE = (FENCE_LIFTED, DEMOTED, ROLLED_BACK, PROMOTED, AGREED)
+_SENTENCES = (*_AFTER_THE_FENCE, FENCE_RAISED, LATE_WRITES, TRIGGERED, STRAY_DEMOTED, MOVED_ON, GOES_ON)
+"""Kinds whose detail is already a sentence about the subject."""
+
+
+class Narrator:
+    """Turns the entries of one run into lines, in the order in which they arrive."""
+
+    def __init__(self) -> None:
+        self.step = ""
+        self._fenced_ms: float | None = None
+
+    def line(self, entry: Mapping[str, Any]) -> str | None:
+        """The line for an entry that the module wrote; ``None`` if the entry is not shown."""
+        kind = entry["kind"]
+        if entry["who"] != PROGRAM or kind not in SHOWN:
+            return None
+        self.step = entry["step"]
+        if kind == FENCE_RAISED:
+            self._fenced_ms = entry["at_ms"]
+        return _printable(f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {self._text(entry)}")
+
+    def _text(self, entry: Mapping[str, Any]) -> str:
+        kind, detail = entry["kind"], entry["detail"]
+        if kind == STEP_BEGINS:
+            return PURPOSES.get(entry["step"], "")
+        if kind == WAITING:
+            return f"still waiting: {detail}"
+        said = ENTRY_KINDS[kind].replace("the subject", entry["subject"] or "a server", 1)
+        text = detail if kind in _SENTENCES else f"{said}: {detail}" if detail else said
+        if kind in _AFTER_THE_FENCE and self._fenced_ms is not None:
+            text += f", {entry['at_ms'] - self._fenced_ms:.1f} ms after writes were stopped"
+        return text
+
+
+def _printable(text: str) -> str:
+    """Replace characters that are not printable. Part of the text comes from servers, and must not control the terminal."""
+    return "".join(letter if letter.isprintable() else "?" for letter in text)
+
+
+class DrainNarrator:
+    """Turns the moves of a drain into lines, each as soon as it has ended."""
+
+    def __init__(self) -> None:
+        self.step = ""
+
+    def line(self, entry: Mapping[str, Any]) -> str:
+        """The line for a move that has ended. What to do about it is shown at the end of the drain."""
+        self.step = f"{entry['count']} of {entry['of']}"
+        return _printable(f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {master_lines(entry['master'])[0]}")
+
+
+class Teller(Protocol):
+    """Turns the entries of a module into lines. ``step`` is the step that the run is in, and empty before the first entry."""
+
+    step: str
+
+    def line(self, entry: Mapping[str, Any]) -> str | None:
+        """The line for an entry; ``None`` if the entry is not shown."""
+
+
+class Growing:
+    """A file that another process appends to, with one JSON object per line."""
+
+    def __init__(self, path: Path) -> None:
+        self._path = path
+        self._read_bytes = 0
+
+    def news(self) -> list[dict[str, Any]]:
+        """The objects of all lines that were completed since the last call.
+
+        Raises:
+            OSError, ValueError: The file cannot be read, or a line is not JSON.
+        """
+        with self._path.open("rb") as file:
+            file.seek(self._read_bytes)
+            whole, newline, _begun = file.read().rpartition(b"\n")
+        self._read_bytes += len(whole) + len(newline)
+        return [json.loads(line) for line in whole.splitlines()]
+
+
+class Telling:
+    """Shows what a run does, in a thread of its own, while the caller waits for the run. An error in here never ends the run.
+
+    Args:
+        show: Shows a line on the terminal.
+        where: The host that the run is on.
+        path: The file that the module writes to; ``None`` if it cannot be read from here.
+        teller: Turns the entries into lines.
+    """
+
+    def __init__(self, show: Callable[[str], None], where: str, path: Path | None, teller: Teller) -> None:
+        self._show = show
+        self._where = where
+        self._file = Growing(path) if path else None
+        self._narrator = teller
+        self._over = threading.Event()
+        self._began_s = self._shown_s = time.monotonic()
+        self._teller = threading.Thread(target=self._tell_until_over, daemon=True)
+
+    def __enter__(self) -> Telling:
+        self._teller.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._over.set()
+        self._teller.join()
+
+    def _tell_until_over(self) -> None:
+        while not self._over.wait(LOOK_EVERY_S):
+            self.look()
+        self._tell_news()
+
+    def look(self) -> None:
+        """Show the new entries. If nothing was shown for a while, say that the run is still at work."""
+        self._tell_news()
+        self._break_silence()
+
+    def _tell_news(self) -> None:
+        try:
+            for entry in self._file.news() if self._file else ():
+                if not self._narrator.step:
+                    self._began_s = time.monotonic() - entry["at_ms"] / 1000
+                if (line := self._narrator.line(entry)) is not None:
+                    self._say(line)
+        except (OSError, ValueError, LookupError, TypeError) as error:
+            self._file = None
+            self._say(f"The steps cannot be shown while they are taken: {error}")
+
+    def _break_silence(self) -> None:
+        now_s = time.monotonic()
+        if now_s - self._shown_s >= LONGEST_SILENCE_S:
+            step = self._narrator.step
+            doing = f"{step:<10}  still at work" if step else f"at work on {self._where}"
+            self._say(f"{f'{now_s - self._began_s:.1f} s':>11}  {doing}")
+
+    def _say(self, line: str) -> None:
+        self._shown_s = time.monotonic()
+        self._show(line)

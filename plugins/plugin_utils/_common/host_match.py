@@ -1,0 +1,52 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find the inventory host that a server runs on.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from .variables import listed
+
+ADDRESS = "redis_ha_address"
+"""The host variable for the address that Sentinel shows. It is needed if that is neither the host's name nor its ``ansible_host``."""
+
+
+def host_addresses(hostvars: Mapping[str, Mapping[str, Any]]) -> dict[str, list[str]]:
+    """Inventory host -> the names and addresses by which Sentinel may show it.
+
+    Args:
+        hostvars: The variables of each host of the inventory.
+    """
+    return {
+        str(name): list(
+            dict.fromkeys([*listed(values.get(ADDRESS)), *listed(values.get("ansible_host")), str(name)]),
+        )
+        for name, values in ((name, hostvars[name]) for name in hostvars)
+    }
+
+
+def host_part(address: str) -> str:
+    """The host of ``host:port`` in the form in which hosts are compared: without brackets, in lower case."""
+    return address.rpartition(":")[0].strip("[]").lower()
+
+
+def hosts_of(address: str, hosts: Mapping[str, Iterable[str]]) -> list[str]:
+    """The inventory hosts that have the address of a server. More than one is a mistake, or a machine with several names.
+
+    Args:
+        address: The server as ``host:port``.
+        hosts: What ``host_addresses`` returned.
+    """
+    wanted = host_part(address)
+    return [name for name, known in hosts.items() if wanted in {text.strip("[]").lower() for text in known}]
+
+
+def host_of(address: str, hosts: Mapping[str, Iterable[str]]) -> str:
+    """The inventory host that a server runs on, the first if there are several; empty if no host has its address. The arguments are as for ``hosts_of``."""
+    return next(iter(hosts_of(address, hosts)), "")

@@ -1,0 +1,233 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The checks that the failover itself demands. Their names are the error codes of the documentation."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.required import (
+    Check,
+    access_check,
+    assess_replicas,
+    check_failover_permitted,
+    check_master_known,
+    check_master_node,
+    check_quorum,
+    check_replicas_exist,
+    check_sentinels_agree,
+    check_sentinels_reachable,
+    check_tilt,
+    critical,
+    fenced_nodes,
+    plain_priority,
+    steered_nodes,
+)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import NEVER_MS, Role, parse_master_entry
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
+from unit.builders import L0, OM, R, S, master_entry, master_node, replica_entry, replica_node, sentinel_view, snapshot
+from unit.situations import dead, nodes, unreachable, views, with_view
+
+HEALTHY = snapshot()
+TWO_OF_THREE = snapshot([*views()[:2], dead(views()[2])])
+LOCKED_OUT = [replace(dead(view), error="it refuses the login", error_code="auth") for view in views()]
+
+
+def codes(checks: Sequence[Check]) -> list[str]:
+    return [check.name for check in critical(checks)]
+
+
+@pytest.mark.parametrize(
+    ("seen", "wanted", "expected"),
+    [
+        (HEALTHY, None, []),
+        (TWO_OF_THREE, None, ["sentinels_missing"]),
+        (TWO_OF_THREE, 2, []),
+        (TWO_OF_THREE, 3, ["sentinels_missing"]),
+        (snapshot([dead(view) for view in views()]), None, ["sentinel_unreachable"] * 3),
+        (snapshot(LOCKED_OUT), 1, ["sentinel_auth"] * 3),
+        (snapshot([*views()[:2], LOCKED_OUT[2]]), None, ["sentinel_auth"]),
+    ],
+    ids=["all", "one missing", "enough", "not enough", "none", "locked out of all", "locked out of one"],
+)
+def test_enough_sentinels_answer(seen: Snapshot, wanted: int | None, expected: list[str]) -> None:
+    assert codes(check_sentinels_reachable(seen, wanted)) == expected
+
+
+@pytest.mark.parametrize("seen", [HEALTHY, TWO_OF_THREE], ids=["all answer", "one does not"])
+def test_more_sentinels_are_wanted_than_there_are(seen: Snapshot) -> None:
+    (check,) = check_sentinels_reachable(seen, 4)
+    assert (check.name, check.status) == ("sentinels_missing", "critical")
+    assert check.detail == "min_sentinels is 4, and only 3 Sentinels are known"
+    assert check.remedy.startswith("Set min_sentinels to 3 or less. ")
+
+
+@pytest.mark.parametrize(
+    ("checks", "expected"),
+    [
+        (check_master_known(HEALTHY), []),
+        (check_master_known(snapshot(views(master=None, current=None))), ["master_unknown"]),
+        (check_master_known(snapshot(with_view(1, master=None, current=None))), ["sentinels_disagree"]),
+        (check_sentinels_agree(HEALTHY), []),
+        (check_sentinels_agree(snapshot(with_view(1, current=R))), ["sentinels_disagree"]),
+        (check_sentinels_agree(snapshot(with_view(1, master=master_entry(config_epoch=2)))), ["sentinels_disagree"]),
+        (check_tilt(HEALTHY), []),
+        (check_tilt(snapshot(with_view(1, tilt=True))), ["tilt"]),
+        (check_quorum(HEALTHY), []),
+        (check_quorum(snapshot(with_view(1, quorum_ok=False))), ["no_quorum"]),
+        (check_replicas_exist(HEALTHY), []),
+        (check_replicas_exist(snapshot(views(replicas=()))), ["no_replica"]),
+        (check_failover_permitted(HEALTHY, views()), []),
+        (check_failover_permitted(HEALTHY, with_view(1, failover_refused="NOPERM")), []),
+        (check_failover_permitted(HEALTHY, views(failover_refused="NOPERM")), ["sentinel_not_permitted"]),
+        (check_master_node(HEALTHY), []),
+        (check_master_node(snapshot(nodes=nodes(unreachable(OM, "tls")))), ["node_tls"]),
+        (check_master_node(snapshot(nodes=nodes(replica_node(OM, role=Role("replica", 1, R))))), ["master_is_replica"]),
+        (check_master_node(snapshot(nodes=nodes(master_node(compatible_version=(5, 0, 14))))), ["server_too_old"]),
+        (
+            check_master_node(snapshot(nodes=nodes(master_node(link={"failover_state": "waiting-for-sync"})))),
+            ["node_failover_in_progress"],
+        ),
+        (
+            check_master_node(snapshot(nodes=nodes(master_node(config={"replica-read-only": "no"})))),
+            ["replica_writable"],
+        ),
+        (check_master_node(snapshot(nodes=nodes(master_node(S)))), ["two_masters"]),
+    ],
+)
+def test_code(checks: list[Check], expected: list[str]) -> None:
+    assert codes(checks) == expected
+    assert all(check.remedy for check in critical(checks))
+
+
+@pytest.mark.parametrize(
+    ("code", "expected"),
+    [
+        ("auth", "node_auth"),
+        ("tls", "node_tls"),
+        ("not_permitted", "node_not_permitted"),
+        ("strange", "node_unreachable"),
+    ],
+)
+def test_a_server_that_cannot_be_asked(code: str, expected: str) -> None:
+    check = access_check("node", R, "no", code)
+    assert (check.name, check.detail) == (expected, "node 10.0.0.2:6379: no")
+    assert check.remedy
+
+
+@pytest.mark.parametrize(
+    ("entry", "link", "sentinel_objects", "we_object"),
+    [
+        ({}, {}, [], []),
+        ({"flags": frozenset({"slave", "disconnected"})}, {}, ["target_down"], []),
+        ({"last_ok_ping_ms": 5001}, {}, ["target_down"], []),
+        ({"priority": 0}, {}, ["target_never_promoted"], []),
+        ({"priority": 0}, {"priority": 0}, ["target_never_promoted"], []),
+        ({}, {"priority": 0}, [], ["target_never_promoted"]),
+        ({"info_age_ms": 30_001}, {}, ["target_stale"], []),
+        ({"info_age_ms": NEVER_MS}, {}, ["target_stale"], []),
+        ({"link_down_ms": 50_001}, {}, ["target_link_down"], []),
+        ({}, {"link_up": False}, [], ["target_link_down"]),
+        ({}, {"sync_in_progress": True, "link_up": False}, [], ["target_syncing"]),
+        ({}, {"master": S}, [], ["target_chained"]),
+        ({}, {"role": "master", "master": None}, [], ["target_is_master"]),
+        ({}, {"applied_offset": 899}, [], ["target_lagging"]),
+        ({}, {"applied_offset": 900}, [], []),
+    ],
+)
+def test_whether_a_replica_could_be_promoted(
+    entry: dict[str, Any], link: dict[str, Any], sentinel_objects: list[str], we_object: list[str]
+) -> None:
+    seen = snapshot(views(replicas=(replica_entry(R, **entry), replica_entry(S))), nodes(replica_node(R, link=link)))
+    found = next(fitness for fitness in assess_replicas(seen, max_lag_bytes=100) if fitness.address == R)
+    assert [code for code, _text in found.sentinel_objections] == sentinel_objects
+    assert [code for code, _text in found.own_objections] == we_object
+    assert found.fit == (not sentinel_objects and not we_object)
+    assert found.electable == (not sentinel_objects)
+
+
+@pytest.mark.parametrize(("down_for_ms", "electable"), [("0", False), ("299999", False), ("300000", True)])
+def test_a_replica_of_a_master_that_is_down_may_have_lost_its_link_as_long_ago(
+    down_for_ms: str, electable: bool
+) -> None:
+    """Sentinel adds the time for which it has seen the master as down (``sentinelSelectSlave``)."""
+    fields = {"ip": OM.host, "port": str(OM.port), "flags": "master,s_down,o_down", "down-after-milliseconds": "5000"}
+    told = parse_master_entry([word for pair in {**fields, "s-down-time": down_for_ms}.items() for word in pair])
+    seen = snapshot([sentinel_view(L0, master=told, replicas=(replica_entry(R, link_down_ms=350_000),))])
+    (found,) = assess_replicas(seen, max_lag_bytes=0)
+    assert found.electable is electable
+
+
+@pytest.mark.parametrize(("limit", "fits"), [("999", False), ("1000", True), ("0", True)])
+def test_the_data_of_a_full_cache_fit_into_a_replica_with_the_same_limit(limit: str, fits: bool) -> None:
+    """The master uses a little more than its limit, because the buffers of its replicas do not count."""
+    master = master_node(info={"used_memory": "1010"}, config={"maxmemory": "1000"})
+    seen = snapshot(views(replicas=(replica_entry(R),)), [master, replica_node(R, config={"maxmemory": limit})])
+    (found,) = assess_replicas(seen, max_lag_bytes=100)
+    assert [code for code, _text in found.own_objections] == ([] if fits else ["target_too_small"])
+
+
+FAILED_SAVE = {"rdb_last_bgsave_status": "err"}
+EVICTING = {"used_memory": "950", "maxmemory_policy": "allkeys-lru"}
+
+
+@pytest.mark.parametrize(
+    ("info", "config", "master_info", "why"),
+    [
+        (FAILED_SAVE, {}, {}, "its last BGSAVE has failed"),
+        (FAILED_SAVE, {"save": "3600 1", "stop-writes-on-bgsave-error": "yes"}, {}, "its last BGSAVE has failed"),
+        (FAILED_SAVE, {"save": ""}, {}, None),
+        (FAILED_SAVE, {"stop-writes-on-bgsave-error": "no"}, {}, None),
+        ({"aof_enabled": "1", "aof_last_write_status": "err"}, {}, {}, "it cannot write its append-only file"),
+        ({"aof_enabled": "0", "aof_last_write_status": "err"}, {}, {}, None),
+        ({"maxmemory_policy": "noeviction"}, {"maxmemory": "1000"}, EVICTING, "its memory is nearly full"),
+        ({"maxmemory_policy": "noeviction"}, {"maxmemory": "2000"}, EVICTING, None),
+        ({"maxmemory_policy": "volatile-ttl"}, {"maxmemory": "1000"}, EVICTING, None),
+        ({"maxmemory_policy": "noeviction"}, {"maxmemory": "0"}, EVICTING, None),
+        ({"maxmemory_policy": "noeviction"}, {"maxmemory": "1000"}, {"used_memory": "950"}, None),
+    ],
+)
+def test_a_replica_that_would_refuse_writes_as_a_master_is_not_fit(
+    info: dict[str, str], config: dict[str, str], master_info: dict[str, str], why: str | None
+) -> None:
+    master = master_node(info=master_info, config={"maxmemory": "1000"})
+    seen = snapshot(views(replicas=(replica_entry(R),)), [master, replica_node(R, info=info, config=config)])
+    (found,) = assess_replicas(seen, max_lag_bytes=100)
+    assert [code for code, _text in found.own_objections] == ([] if why is None else ["target_refuses_writes"])
+    assert why is None or why in found.own_objections[0][1]
+
+
+def test_a_replica_that_would_refuse_writes_is_still_waited_for_and_is_better_than_no_master() -> None:
+    """Sentinel may choose it if the target dies. So it has to have every write, too."""
+    replica = replica_node(R, info=FAILED_SAVE)
+    (found,) = assess_replicas(snapshot(views(replicas=(replica_entry(R),)), [master_node(), replica]), 100)
+    assert (found.fit, found.in_step) == (False, True)
+    (found,) = assess_replicas(snapshot(views(replicas=(replica_entry(R),)), [replica]), 100)
+    assert found.fit
+
+
+def test_replicas_stand_in_the_order_in_which_sentinel_prefers_them() -> None:
+    preferred = snapshot(
+        views(replicas=(replica_entry(R, priority=50), replica_entry(S, priority=10))), [master_node()]
+    )
+    assert [fitness.address for fitness in assess_replicas(preferred, 0)] == [S, R]
+    tied = snapshot(
+        views(replicas=(replica_entry(R, run_id="B" * 40), replica_entry(S, run_id="a" * 40))), [master_node()]
+    )
+    assert [fitness.address for fitness in assess_replicas(tied, 0)] == [S, R]
+
+
+def test_the_old_values_can_be_read_off_what_an_interrupted_run_left() -> None:
+    left = {
+        "min-replicas-to-write": "2000000002",
+        "min-replicas-max-lag": "1000000007",
+        "replica-priority": "1000000090",
+    }
+    seen = snapshot(nodes=nodes(master_node(config=left), replica_node(S, config={}, link={"priority": 1_000_000_001})))
+    assert fenced_nodes(seen) == {OM: (2, 7)}
+    assert steered_nodes(seen) == {OM: 90, S: 1}
+    assert [plain_priority(value) for value in (0, 100, 1_000_000_000, 1_000_000_100)] == [0, 100, 0, 100]

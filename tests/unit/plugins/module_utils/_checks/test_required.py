@@ -1,0 +1,53 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""There is one list of hard requirements. The pre-check fails on what the move would refuse, and the other way round."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.required import CRITICAL
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.before import planned
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import BEFORE
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.strategies import is_down
+from unit.plugins.module_utils._health.test_registry import TABLE
+from unit.situations import Case
+
+SITUATIONS = [case for case in TABLE if case.phase == BEFORE]
+
+BEYOND_A_PLAN = {
+    # This is a demand of the caller, beyond what a move needs.
+    "fit_replicas",
+    # These checks write files, so they run only if an option asks for them.
+    "sentinel_config_writable",
+    "node_config_writable",
+    # The move tries the same logins itself, right after it has planned.
+    "replication_login",
+    # Only some servers tell this, and only to a user who may ask. The promotion does not need it.
+    "sentinel_user",
+}
+"""Checks that fail for reasons that a plan cannot see."""
+
+
+def failed(case: Case) -> set[str]:
+    return {check.name for check in examine(case.situation, BEFORE) if check.status == CRITICAL}
+
+
+@pytest.mark.parametrize("case", SITUATIONS, ids=lambda case: f"{case.name}: {case.id}")
+def test_the_pre_check_fails_on_what_the_move_would_refuse(case: Case) -> None:
+    if isinstance(planned(case.situation), RefusedError):
+        assert failed(case)
+    else:
+        assert "move_possible" not in failed(case)
+
+
+@pytest.mark.parametrize("case", SITUATIONS, ids=lambda case: f"{case.name}: {case.id}")
+def test_the_move_refuses_what_the_pre_check_fails_on(case: Case) -> None:
+    wrong = failed(case) - BEYOND_A_PLAN
+    found = planned(case.situation)
+    if wrong and not isinstance(found, RefusedError):
+        # A master that is down does not stop the move: a failover is made for this case.
+        assert wrong == {"master_seen"}
+        assert is_down(case.situation.snapshot)

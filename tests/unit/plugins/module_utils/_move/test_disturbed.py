@@ -1,0 +1,307 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whole runs in the model with rare disturbances. No write is lost, the run undoes what it must, and the result tells it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, Event
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import EVENTS_LOST, STRAY_DEMOTED, WAITING
+from unit.builders import L0, L1, L2, NAME, OM, R, S
+from unit.fake_connection import FakeFleet
+from unit.faults import Fault
+from unit.runs import assert_never_split, assert_truthful, kinds, masters, run
+from unit.world import World
+
+HELLO = "PUBLISH __sentinel__:hello 10.0.0."
+TRIGGER = f"SENTINEL FAILOVER {NAME}"
+
+
+# ---- replicas --------------------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("modern", [True, False], ids=["7.0", "6.0"])
+@pytest.mark.parametrize("written_bytes", [0, 500])
+def test_a_second_master_that_nobody_names_becomes_a_replica_and_what_it_had_taken_is_said(
+    written_bytes: int, modern: bool
+) -> None:
+    """Somebody has promoted a replica by hand, while the Sentinels learned that another one is the master."""
+    world = World(1, modern=modern)
+
+    def promoted_by_hand() -> None:
+        world.promote(world.nodes[S])
+        world.nodes[S].set_offset(world.nodes[S].offset + written_bytes)
+
+    world.faults.append(Fault("run", HELLO, L2, skip=1, action=promoted_by_hand))
+    result = run(world)
+    assert masters(world) == [R]
+    assert STRAY_DEMOTED in kinds(result)
+    assert result["lossless"] is (written_bytes == 0)
+    assert (f"went on for {written_bytes} bytes" in result["lossless_reason"]) is (written_bytes > 0)
+
+
+def test_a_second_master_that_had_the_history_of_the_new_master_already_is_no_stranger() -> None:
+    """It has got that history through the demoted master. After its own promotion it remembers none that the run had seen at its beginning."""
+    world = World(1)
+
+    def promoted_late() -> None:
+        world.nodes[S].data = list(world.nodes[R].data)
+        world.promote(world.nodes[S])
+
+    world.faults.append(Fault("run", HELLO, L2, skip=1, action=promoted_late))
+    result = run(world)
+    assert STRAY_DEMOTED in kinds(result)
+    assert masters(world) == [R]
+    assert result["timeline"][-1]["at_ms"] < 5000, "Sentinel would need ten seconds"
+
+
+def without_history(world: World, address: Address) -> None:
+    """Let a replica need a full synchronisation, which does not come as long as the replica is stuck."""
+    world.nodes[address].data = [("history-of-its-own", 5.0)]
+    world.nodes[address].linked, world.nodes[address].stuck = False, True
+
+
+def test_a_copy_that_does_not_come_in_time_is_named_as_left_to_do() -> None:
+    world = World(1)
+    without_history(world, S)
+    result = run(world, timeout_s=8.0)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
+    assert str(S) in result["msg"]
+    assert [entry["detail"] for entry in result["timeline"] if entry["kind"] == WAITING and str(S) in entry["detail"]]
+    assert masters(world) == [R]
+    assert world.lost() == 0
+
+
+@pytest.mark.parametrize("when", ["before it is told", "while it gets its copy"])
+def test_a_replica_that_dies_before_it_has_its_copy_is_left_to_sentinel(when: str) -> None:
+    world = World(1)
+    without_history(world, S)
+    kind = "die_before" if when == "before it is told" else "die_after"
+    world.faults.append(Fault(kind, f"REPLICAOF {R.host}", S, alone=True))
+    result = run(world, timeout_s=8.0)
+    assert masters(world) == [R]
+    assert (result["outcome"], result["lossless"]) == ("incomplete", True)
+    assert str(S) in result["msg"]
+
+
+# ---- Sentinels -------------------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("deaf", [L0, L2], ids=["the first one", "another"])
+def test_a_sentinel_that_sends_no_events_is_named_and_does_not_stop_the_run(
+    deaf: Address, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    listen = FakeFleet.listen
+
+    def refuse(fleet: FakeFleet, address: Address, on_event: Callable[[Address, float, Event], None]) -> None:
+        if address == deaf:
+            raise LinkError(str(address), "it sends no events: NOPERM")
+        listen(fleet, address, on_event)
+
+    monkeypatch.setattr(FakeFleet, "listen", refuse)
+    world = World(1)
+    result = run(world)
+    assert (result["outcome"], result["lossless"]) == ("switched", True)
+    assert f"{deaf}: it sends no events: NOPERM; the run goes on without its events" in result["notes"]
+    assert EVENTS_LOST in kinds(result)
+    assert result["leader"] != str(deaf), "without its events nobody knows the epoch that it takes"
+    assert_never_split(world)
+
+
+def test_a_failover_timeout_that_may_not_be_lowered_ends_it_before_anything_is_moved() -> None:
+    world = World(1)
+    for sentinel in world.sentinels.values():
+        sentinel.coordinated = True
+    world.faults.append(Fault("refuse", "failover-timeout 10001", error="NOPERM no permission"))
+    result = run(world, strategy="coordinated")
+    assert (result["outcome"], result["error"]) == ("refused", "sentinel_not_permitted")
+    assert not world.sent(TRIGGER)
+    assert [sentinel.failover_timeout_ms for sentinel in world.sentinels.values()] == [60_000] * 3
+
+
+def test_a_failover_timeout_that_is_low_already_is_left_as_it_is() -> None:
+    world = World(1)
+    for sentinel in world.sentinels.values():
+        sentinel.coordinated, sentinel.failover_timeout_ms = True, 9_000
+    assert run(world, strategy="coordinated")["outcome"] == "switched"
+    assert not world.sent("SENTINEL SET")
+
+
+# ---- failovers of others ---------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("refused", [False, True], ids=["", "it refuses"])
+def test_a_new_master_that_a_second_failover_has_made_a_replica_is_made_a_master_again(refused: bool) -> None:
+    """Two leaders chose two replicas, and each has made the other's choice a replica. All Sentinels agree on a master that takes no writes."""
+    world = World(1)
+
+    def lead_each_to_the_other() -> None:
+        world.follow(world.nodes[R], S)
+        world.follow(world.nodes[S], R)
+        if refused:
+            world.faults.append(Fault("refuse", "REPLICAOF NO ONE", R, error="NOPERM no permission", times=999))
+
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=lead_each_to_the_other))
+    result = run(world, timeout_s=5.0)
+    assert result["lossless"] is False
+    assert f"another failover has made {R} a replica of {S}" in result["lossless_reason"]
+    if refused:
+        assert (result["outcome"], result["error"]) == ("incomplete", "left_to_do")
+        assert f"{R}: it is a replica of {S}" in result["msg"]
+        assert str(result["notes"]).count("could not be made a master again (no permission)") == 1
+        return
+    assert (result["outcome"], masters(world)) == ("switched", [R])
+    assert world.lost() == 0
+
+
+def test_a_new_master_that_is_lost_right_after_it_was_made_one_again_has_its_file_left_to_do() -> None:
+    world = World(1)
+
+    def lead_each_to_the_other() -> None:
+        world.follow(world.nodes[R], S)
+        world.follow(world.nodes[S], R)
+        world.faults.append(Fault("lose_before", "CONFIG REWRITE", R, times=2))
+
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=lead_each_to_the_other))
+    result = run(world, timeout_s=5.0)
+    assert (result["outcome"], result["error"], masters(world)) == ("incomplete", "left_to_do", [R])
+    assert f"{R}: CONFIG REWRITE" in result["msg"]
+    assert "could not be made a master again" not in str(result["notes"])
+
+
+@pytest.mark.parametrize("answers", [True, False])
+def test_a_new_master_that_has_become_a_replica_is_left_alone_while_another_node_may_be_a_master(answers: bool) -> None:
+    """The program may not reach the other master, and clients may write to it all the same."""
+    world = World(1)
+
+    def hand_over_to_s() -> None:
+        world.promote(world.nodes[S])
+        world.follow(world.nodes[R], S)
+        if not answers:
+            world.cut_off.add(S)
+
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=hand_over_to_s))
+    result = run(world, timeout_s=5.0)
+    assert (result["outcome"], result["error"]) == ("incomplete", "left_to_do")
+    assert f"{R}: it is a replica of {S}" in result["msg"]
+    assert (result["lossless"], masters(world)) == (False, [S])
+
+
+def test_the_master_of_a_later_failover_is_left_a_replica_while_the_one_that_it_follows_does_not_answer() -> None:
+    """Every Sentinel names S by now. Its leader has not promoted it, and clients of R go on writing."""
+    world = World(1)
+
+    def move_on() -> None:
+        for sentinel in world.sentinels.values():
+            sentinel.config_epoch += 1
+            sentinel._reset_to(S)
+        world.cut_off.add(R)
+
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=move_on))
+    result = run(world, timeout_s=5.0)
+    assert (result["outcome"], result["error"], result["new_master"]) == ("incomplete", "moved_on", S.as_result())
+    assert (result["lossless"], masters(world)) == (False, [R])
+
+
+def mislead(world: World) -> None:
+    """Let a Sentinel hear late of a second failover that has the same epoch as the run's."""
+    sentinel = world.sentinels[L2]
+    epoch = sentinel.config_epoch
+    sentinel.config_epoch -= 1
+    sentinel.hear(f"{L1.host},{L1.port},sentinel-{L1},{epoch},{NAME},{S.host},{S.port},{epoch}")
+    assert sentinel.named == S
+
+
+@pytest.mark.parametrize("masters_are", ["R", "R and S", "none"])
+def test_sentinels_that_name_two_masters_only_at_the_end_are_brought_together(masters_are: str) -> None:
+    world = World(1)
+
+    def disturb() -> None:
+        mislead(world)
+        if masters_are == "R and S":
+            world.promote(world.nodes[S])
+        elif masters_are == "none":
+            world.follow(world.nodes[R], S)
+            world.follow(world.nodes[S], R)
+
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=disturb))
+    result = run(world)
+    assert (result["outcome"], result["lossless"]) == ("switched", False)
+    assert_truthful(world, result)
+    assert {sentinel.named for sentinel in world.sentinels.values()} == set(masters(world)) == {R}
+
+
+def test_a_replica_that_no_leader_leads_any_more_is_told_of_the_master_that_was_kept() -> None:
+    """Sentinels that were brought together have ended their failovers before every replica was told whom to follow."""
+    third = Address("10.0.0.4", 6379)
+    world = World(1, replicas=(R, S, third))
+
+    def disturb() -> None:
+        mislead(world)
+        world.follow(world.nodes[third], S)
+
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=disturb))
+    result = run(world, promotion="sentinel", target=R)
+    assert (result["outcome"], masters(world)) == ("switched", [R])
+    assert world.nodes[third].master == R
+
+
+def test_the_only_master_that_a_part_of_the_sentinels_names_at_the_end_is_kept() -> None:
+    world = World(1)
+
+    def disturb() -> None:
+        mislead(world)
+        world.promote(world.nodes[S])
+        world.follow(world.nodes[R], S)
+
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=disturb))
+    result = run(world)
+    assert (result["outcome"], result["lossless"]) == ("switched", False)
+    assert (result["new_master"], masters(world)) == (S.as_result(), [S])
+    assert_truthful(world, result)
+    assert world.nodes[OM].master == S
+
+
+def test_sentinels_that_cannot_be_brought_together_at_the_end_are_told() -> None:
+    world = World(1)
+
+    def disturb() -> None:
+        mislead(world)
+        world.faults.append(Fault("refuse", HELLO, L1, error="NOPERM no permission", times=999))
+
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=disturb))
+    result = run(world, timeout_s=15.0)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "sentinels_split", False)
+    assert f"Sentinel {L2} names {S}" in result["msg"]
+    assert "not every Sentinel has read that epoch" in result["msg"]
+
+
+def test_a_failover_of_somebody_else_that_does_not_end_is_not_waited_for_for_ever(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    world = World(1)
+    sentinel = world.sentinels[L1]
+    world.start_failover(sentinel)
+    monkeypatch.setattr(sentinel, "tick", lambda: None)
+    result = run(world, timeout_s=6.0)
+    assert (result["outcome"], result["error"]) == ("unknown", "joined_failover_unfinished")
+    assert str(L1) in result["msg"]
+    assert not world.sent(TRIGGER)
+
+
+def test_a_failover_of_somebody_else_that_ends_without_a_move_moved_nothing() -> None:
+    world = World(1)
+    world.start_failover(world.sentinels[L1])
+
+    def gives_up() -> None:
+        world.sentinels[L1].state = ""
+
+    world.faults.append(Fault("run", "GET-MASTER-ADDR-BY-NAME", L1, skip=1, action=gives_up))
+    result = run(world)
+    assert (result["outcome"], result["error"], result["changed"]) == ("aborted", "joined_failover_failed", False)
+    assert masters(world) == [OM]
+    assert not world.sent(TRIGGER)

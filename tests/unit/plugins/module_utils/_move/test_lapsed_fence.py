@@ -1,0 +1,166 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The pause ends before the demotion, and the replica lacks the writes that came since.
+
+A master that is demoted then asks its replica for a full copy, which overwrites these writes. Seen on Redis 7.0 and 8.2.
+"""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import render
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover import is_interrupted
+from unit.builders import L0, OM, R, S
+from unit.faults import Fault
+from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, run, world_with_quick_copies
+from unit.world import World
+
+PAUSE = "CLIENT PAUSE"
+DEMOTE = "REPLICAOF 10."
+PAST_THE_LEASE_S = 1.5
+
+
+def stall_at_the_last_look(world: World, times: int) -> None:
+    def arm() -> None:
+        world.faults.append(Fault("stall", "GET-MASTER-ADDR-BY-NAME", L0, delay_s=PAST_THE_LEASE_S))
+
+    world.faults.append(Fault("run", f"{PAUSE} 1250", OM, times=times, action=arm))
+
+
+def test_the_master_is_not_demoted_after_the_lease_but_fenced_again() -> None:
+    world = world_with_quick_copies()
+    stall_at_the_last_look(world, times=1)
+    result = run(world)
+    assert (result["outcome"], result["lossless"]) == ("switched", True)
+    assert (kinds(result).count("fence_raised"), len(world.demotions)) == (2, 1)
+    assert result["write_gap_ms"] > 1250
+    assert_truthful(world, result)
+    assert_never_split(world)
+
+
+def test_if_the_second_attempt_chooses_another_replica_that_one_is_promoted() -> None:
+    world = World(1)
+
+    def fall_behind() -> None:
+        world.nodes[R].stuck = True
+        world.advance(PAST_THE_LEASE_S)
+
+    world.faults.append(Fault("run", DEMOTE, OM, action=fall_behind))
+    result = run(world, timeout_s=20)
+    assert (result["new_master"], result["lossless"]) == (S.as_result(), True)
+    assert_truthful(world, result)
+
+
+def test_a_host_that_is_too_slow_each_time_demotes_nothing() -> None:
+    world = world_with_quick_copies()
+    stall_at_the_last_look(world, times=9)
+    result = run(world)
+    assert (result["outcome"], result["error"]) == ("aborted", "fence_lapsed")
+    assert not world.demotions
+    assert_truthful(world, result)
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_a_host_that_is_too_far_for_the_lease_stops_no_write(check_mode: bool) -> None:
+    world = World(1)
+    world.latency_s = 0.3
+    result = run(world, check_mode)
+    assert (result["outcome"], result["error"], result["fenced_at"]) == ("refused", "too_far", None)
+    assert "needs 1200 ms from the fence to the demotion, and the pause of writes leaves it 1125 ms" in result["msg"]
+
+
+def test_a_few_slow_answers_are_no_distance() -> None:
+    world = World(1)
+    slow = Fault("stall", "INFO replication", OM, alone=True, times=4, delay_s=PAST_THE_LEASE_S)
+    world.faults += [Fault("stall", "CKQUORUM", delay_s=PAST_THE_LEASE_S), slow]
+    assert (run(world, check_mode=True)["outcome"], slow.struck) == ("planned", 4)
+
+
+def test_a_lease_that_ends_while_the_transaction_is_opened_demotes_nothing() -> None:
+    world = world_with_quick_copies()
+    stall = Fault("stall", "MULTI", OM, delay_s=PAST_THE_LEASE_S)
+    world.faults.append(Fault("run", f"{PAUSE} 1250", OM, action=lambda: world.faults.append(stall)))
+    result = run(world, target=R)
+    assert (result["outcome"], stall.struck, len(world.demotions), world.lost()) == ("switched", 1, 1, 0)
+
+
+def test_a_renewal_that_comes_after_the_lease_does_not_hide_the_break() -> None:
+    world = world_with_quick_copies()
+    world.nodes[R].delay_s = 0.6
+    world.advance(1.0)
+    late = Fault("stall", PAUSE, OM, alone=True, delay_s=0.9)
+    world.faults.append(late)
+    result = run(world, target=R, catch_up_timeout_s=2.0)
+    assert (result["outcome"], result["lossless"], late.struck) == ("switched", True, 1)
+    assert "fence_lifted" in kinds(result)
+    assert_truthful(world, result)
+
+
+def test_a_demotion_that_arrives_late_is_rolled_back_before_a_small_copy_comes() -> None:
+    world = world_with_quick_copies(0.02)
+    world.faults.append(Fault("stall", DEMOTE, OM, delay_s=PAST_THE_LEASE_S))
+    result = run(world)
+    assert (result["outcome"], result["lossless"]) == ("switched", True)
+    assert "rolled_back" in kinds(result)
+    assert_truthful(world, result)
+
+
+def test_a_copy_that_came_before_the_roll_back_is_told_as_a_loss() -> None:
+    world = world_with_quick_copies()
+    world.faults.append(Fault("stall", DEMOTE, OM, delay_s=PAST_THE_LEASE_S))
+    result = run(world)
+    assert world.lost() > 0
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "writes_lost", False)
+    assert not is_interrupted(result), "the role would run the module again, and show only the second result"
+    assert_truthful(world, result)
+    pages = render(read_run(result, {}, {}))
+    for page in (pages.html, pages.markdown):
+        assert "it no longer has all" in page
+        assert "Acknowledged writes may be lost." in page
+
+
+def test_a_master_that_does_not_say_what_it_has_kept_is_not_moved() -> None:
+    world = world_with_quick_copies(5.0)
+    world.faults.append(Fault("stall", DEMOTE, OM, delay_s=PAST_THE_LEASE_S))
+    silence = Fault("hang_before", "INFO", OM, times=9)
+    world.faults.append(Fault("run", "REPLICAOF NO ONE", OM, alone=True, action=lambda: world.faults.append(silence)))
+    result = run(world)
+    assert (result["error"], result["lossless"]) == ("writes_lost", False)
+    assert "does not say" in result["msg"]
+
+
+def test_a_master_that_is_loading_the_copy_cannot_be_rolled_back_and_the_loss_is_told() -> None:
+    world = world_with_quick_copies()
+    world.faults.append(Fault("stall", DEMOTE, OM, delay_s=PAST_THE_LEASE_S))
+    world.faults.append(Fault("refuse", "REPLICAOF NO ONE", OM, alone=True, error="LOADING Redis is loading"))
+    result = run(world)
+    assert (result["error"], result["lossless"]) == ("roll_back_failed", False)
+    assert "writes that only it had are lost" in result["msg"]
+    assert "writes that only it had are lost" in result["lossless_reason"]
+    assert run(world)["lossless"] is False
+
+
+@pytest.mark.parametrize(("fault", "promoted"), [("hang_after", False), ("kill_after", False), ("kill_after", True)])
+def test_the_offset_of_a_copy_is_not_taken_for_the_end_of_the_old_master(fault: str, promoted: bool) -> None:
+    """No run has read the answer to the demotion. After the copy both nodes have the same offset."""
+    world = world_with_quick_copies()
+
+    def end_the_pause() -> None:
+        world.nodes[OM].pause_until_s = 0.0
+
+    looked = Fault("run", "GET-MASTER-ADDR-BY-NAME", L0, action=end_the_pause)
+    world.faults.append(Fault("run", f"{PAUSE} 1250", OM, action=lambda: world.faults.append(looked)))
+    world.faults.append(Fault(fault, DEMOTE, OM))
+    if fault == "kill_after":
+        killed(world, target=R)
+        world.advance(1.0)
+    if promoted:
+        world.promote(world.nodes[R])
+        world.nodes[OM].data = list(world.nodes[R].data)
+    result = run(world, target=R)
+    assert world.lost() > 0
+    assert result["lossless"] is False
+    assert f"it has copied {R}" in " ".join([result["lossless_reason"], *result["notes"]])
+    assert [address.as_result() for address in masters(world)] == [result["new_master"]]

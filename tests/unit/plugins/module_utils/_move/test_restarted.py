@@ -1,0 +1,615 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A new master that crashes and comes back as a replica, with old data or none, never overwrites the data of the others."""
+
+from __future__ import annotations
+
+import itertools
+from types import SimpleNamespace
+from typing import Any, cast
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.queries import Look, SentinelSaid
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.settle import Waiting, _notice_silence
+from unit.builders import L0, L2, NAME, OM, R, S, master_entry
+from unit.faults import Fault
+from unit.runs import assert_never_split, killed, masters, prefer, run
+from unit.world import World
+
+OLD = [("history-0", 300_000.0)]
+"""Data that were saved long before the node became the master."""
+NOTHING = [("history-x", 0.0)]
+TRIGGER = f"SENTINEL FAILOVER {NAME}"
+LAST_MOMENTS_BYTES = 20_000
+"""What clients write in a fifth of a second. Replication is asynchronous, so a crash may cost that much."""
+
+
+def held_by_the_master(world: World) -> dict[str, float]:
+    (master,) = masters(world)
+    return dict(world.nodes[master].data)
+
+
+@pytest.mark.parametrize(
+    "request_of", [{}, {"target": R}, {"target": OM}, {"avoid": (R.host,)}, {"expected_master": R}]
+)
+@pytest.mark.parametrize("saved", [OLD, NOTHING], ids=["old", "nothing"])
+@pytest.mark.parametrize("modern", [True, False])
+def test_a_run_leaves_it_to_sentinel_to_choose_a_replica_that_has_the_data(
+    modern: bool, saved: list[tuple[str, float]], request_of: dict[str, Any]
+) -> None:
+    world = World(modern=modern)
+    assert run(world)["outcome"] == "switched"
+    world.advance(60)
+    acknowledged = dict(world.acknowledged)
+    world.restart(world.nodes[R], OM, saved)
+    world.advance(1)
+
+    result = run(world, **request_of)
+    assert (result["outcome"], result["error"], result["changed"]) == ("refused", "master_is_replica", False)
+    assert "may have come back without its data" in result["msg"]
+    assert masters(world) == []
+    assert_never_split(world)
+    held = held_by_the_master(world)
+    assert all(held.get(history, 0.0) >= upto - LAST_MOMENTS_BYTES for history, upto in acknowledged.items())
+
+
+def test_a_restart_that_comes_after_the_look_is_noticed_too() -> None:
+    world = World()
+    assert run(world)["outcome"] == "switched"
+    world.advance(60)
+    world.restart(world.nodes[R], OM, OLD)
+    # The server tells a time that fits a master that was demoted.
+    world.nodes[R].started_at_s = 0.0
+    result = run(world)
+    assert (result["outcome"], result["error"]) == ("refused", "master_changed")
+    assert "has another history of writes" in result["msg"]
+    assert masters(world) == []
+
+
+@pytest.mark.parametrize("saved", [OLD, NOTHING], ids=["old", "nothing"])
+@pytest.mark.parametrize("word", ["CONFIG REWRITE", "CLIENT KILL TYPE normal"])
+def test_a_new_master_that_restarts_during_the_run_is_not_made_a_master_again(
+    word: str, saved: list[tuple[str, float]]
+) -> None:
+    world = World()
+
+    def crash() -> None:
+        world.nodes[R].alive = False
+        world.kill_clients(world.nodes[R])
+        world.at(world.now_s + 2.0, lambda: world.restart(world.nodes[R], OM, saved))
+
+    world.faults.append(
+        Fault("run", word, R if word == "CONFIG REWRITE" else OM, alone=word == "CONFIG REWRITE", action=crash)
+    )
+    result = run(world)
+    assert (result["outcome"], result["lossless"]) == ("incomplete", False)
+    assert "Sentinel has failed over" in result["lossless_reason"]
+    assert_never_split(world)
+    held = held_by_the_master(world)
+    assert held["history-0"] >= world.acknowledged["history-0"] - LAST_MOMENTS_BYTES
+
+
+def test_a_run_fails_if_the_new_master_came_back_with_old_data() -> None:
+    world = World()
+    world.faults.append(
+        Fault("run", "CONFIG REWRITE", S, alone=True, action=lambda: world.restart(world.nodes[R], None, OLD))
+    )
+    result = run(world)
+    assert world.lost() > 0
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "new_master_restarted", False)
+    assert f"{R} has restarted during this run" in result["lossless_reason"]
+    assert "backup" in result["remedy"]
+
+
+def test_a_plain_move_fails_too_if_the_new_master_restarts() -> None:
+    world = World()
+    world.faults.append(
+        Fault(
+            "run", TRIGGER, action=lambda: world.at(world.now_s + 5, lambda: world.restart(world.nodes[R], None, OLD))
+        )
+    )
+    result = run(world, strategy="plain", accept_loss=True, target=R)
+    assert (result["outcome"], result["error"]) == ("incomplete", "new_master_restarted")
+
+
+@pytest.mark.parametrize("promotion", ["sentinel", "auto"])
+def test_a_replica_that_came_back_after_the_interruption_and_lacks_writes_is_not_promoted(promotion: str) -> None:
+    world = World(modern=False, priorities={R: 100, S: 50})
+    world.nodes[S].alive = False
+    world.advance(20)
+    world.faults.append(Fault("kill_before", f"SENTINEL FAILOVER {NAME}"))
+    killed(world, target=R, promotion=promotion)
+    world.faults.clear()
+    world.nodes[S].alive = True
+    world.advance(12)
+    prefer(world, S)
+    result = run(world, target=R, promotion=promotion)
+    assert world.lost() == 0, result
+
+
+@pytest.mark.parametrize("modern", [True, False])
+def test_where_the_only_replica_dies_before_its_promotion_the_old_master_is_the_master_again(modern: bool) -> None:
+    world = World(replicas=(R,), modern=modern)
+    world.nodes[OM].settings["min-replicas-to-write"] = "0"
+
+    def die() -> None:
+        world.nodes[R].alive = False
+        world.kill_clients(world.nodes[R])
+
+    world.faults.append(Fault("run", TRIGGER, action=die))
+    for sentinel in world.sentinels.values():
+        sentinel.refuses = "NOGOODSLAVE No suitable replica to promote"
+    result = run(world)
+    assert (result["outcome"], result["error"]) == ("aborted", "trigger_refused")
+    assert masters(world) == [OM]
+
+
+@pytest.mark.parametrize("promotion", ["program", "sentinel"])
+@pytest.mark.parametrize("modern", [True, False])
+def test_where_the_only_replica_dies_while_it_is_promoted_the_old_master_is_the_master_again(
+    modern: bool, promotion: str
+) -> None:
+    """It comes back empty. Sentinel would promote it, because there is no other replica."""
+    world = World(replicas=(R,), modern=modern)
+
+    def die() -> None:
+        world.nodes[R].alive = False
+        world.kill_clients(world.nodes[R])
+        world.at(world.now_s + 12.0, lambda: world.restart(world.nodes[R], OM, NOTHING))
+
+    world.faults.append(
+        Fault("run", "REPLICAOF NO ONE", R, alone=True, action=die)
+        if promotion == "program"
+        else Fault("run", TRIGGER, action=lambda: world.at(world.now_s + 0.05, die))
+    )
+    result = run(world, promotion=promotion)
+    assert (result["outcome"], result["error"]) == ("aborted", "trigger_refused")
+    assert f"{OM} is the master again" in result["msg"]
+    assert_never_split(world)
+    assert masters(world) == [OM]
+    assert world.lost() == 0
+
+
+def world_whose_replica_dies(
+    state: str, back: tuple[float, Address | None] | None, replicas: tuple[Address, ...] = (R,), *then: Fault
+) -> World:
+    """A model whose replica dies when a failover reaches a state.
+
+    Args:
+        state: The state of the failover.
+        back: After how many seconds the replica comes back empty, and which node it follows then. ``None`` if it stays dead.
+        replicas: All replicas.
+        then: Faults that strike only after its death.
+    """
+    world = World(replicas=replicas)
+    world.nodes[OM].settings["min-replicas-to-write"] = "0"
+
+    def die_once_it_is_waited_for() -> None:
+        if not any(sentinel.state == state for sentinel in world.sentinels.values()):
+            world.at(world.now_s + 0.002, die_once_it_is_waited_for)
+            return
+        world.nodes[R].alive = False
+        world.kill_clients(world.nodes[R])
+        # The old master may close the connection of the program at any time, too.
+        world.kill_clients(world.nodes[OM])
+        world.faults.extend(then)
+        if back is not None:
+            after_s, master = back
+            world.at(world.now_s + after_s, lambda: world.restart(world.nodes[R], master, NOTHING))
+
+    world.faults.append(Fault("run", TRIGGER, action=die_once_it_is_waited_for))
+    return world
+
+
+@pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
+@pytest.mark.parametrize("back", [None, (0.1, OM), (0.1, None), (2.0, OM), (2.0, None)])
+@pytest.mark.parametrize("state", ["send_slaveof_noone", "wait_promotion"])
+def test_where_a_replica_dies_while_the_leader_waits_for_its_promotion_nothing_is_lost(
+    state: str, back: tuple[float, Address | None] | None, replicas: tuple[Address, ...]
+) -> None:
+    """It may come back empty, as a replica or as a master. By itself the leader would wait for failover-timeout, and take what comes back."""
+    world = world_whose_replica_dies(state, back, replicas)
+    result = run(world, promotion="sentinel", target=R)
+    assert (result["outcome"], result["error"]) == ("aborted", "trigger_refused")
+    assert f"{OM} is the master again" in result["msg"]
+    assert world.writes_refused_s < 3
+    assert [sentinel.failover_timeout_ms for sentinel in world.sentinels.values()] == [60_000] * 3
+    world.advance(60)
+    assert_never_split(world)
+    assert masters(world) == [OM]
+    assert world.lost() == 0
+
+
+@pytest.mark.parametrize(
+    ("state", "fault", "back"),
+    [
+        ("wait_promotion", Fault("lose_before", f"REPLICAOF {OM.host}", OM), (0.1, None)),
+        ("send_slaveof_noone", Fault("hang_before", "SENTINEL MASTER", L2), (0.1, OM)),
+        ("wait_promotion", Fault("hang_before", "SENTINEL REPLICAS"), None),
+        ("wait_promotion", Fault("hang_before", "SENTINEL REPLICAS"), (2.0, None)),
+    ],
+    ids=[
+        "the order that protects the old master is lost",
+        "a Sentinel is slow to say what it does",
+        "a Sentinel is slow to call the replica down",
+        "the replica comes back as a master meanwhile",
+    ],
+)
+def test_a_failed_message_after_the_death_of_the_replica_loses_nothing(
+    state: str, fault: Fault, back: tuple[float, Address | None] | None
+) -> None:
+    world = world_whose_replica_dies(state, back, (R,), fault)
+    result = run(world, promotion="sentinel")
+    assert fault.struck
+    assert (result["outcome"], result["error"]) == ("aborted", "trigger_refused")
+    assert masters(world) == [OM]
+    assert_never_split(world)
+    assert world.lost() == 0
+
+
+def test_the_old_master_is_not_told_to_copy_an_empty_replica_that_sentinel_has_promoted() -> None:
+    slow_leader = Fault("hang_before", "SENTINEL SET")
+    world = world_whose_replica_dies("send_slaveof_noone", (0.1, OM), (R,), slow_leader)
+    result = run(world, promotion="sentinel")
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "new_master_restarted", False)
+    assert (result["new_master"], result["way_back"]) == (R.as_result(), None)
+    assert f"{OM} still has its data, and follows itself" in result["msg"]
+    second = run(world, target=R)
+    assert not second["repaired"], "a second run leaves it alone, too"
+    assert any(note.startswith(f"{OM} follows itself, and has data that the master") for note in second["notes"])
+    assert run(world)["error"] == "last_copy", "no move overwrites it"
+    world.advance(5)
+    assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
+
+
+def test_a_run_that_joins_does_not_tell_the_old_master_to_copy_an_empty_replica() -> None:
+    world = world_whose_replica_dies("send_slaveof_noone", (0.1, OM), (R,), Fault("kill_before", "SENTINEL SET"))
+    killed(world, promotion="sentinel")
+    world.faults.clear()
+    world.advance(0.2)
+    result = run(world)
+    assert (result["plan"]["action"], result["error"]) == ("join", "new_master_restarted"), result
+    world.advance(5)
+    assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
+
+
+@pytest.mark.parametrize("saved", [OLD, NOTHING], ids=["old", "nothing"])
+def test_the_old_master_is_not_told_to_copy_a_replica_that_was_away_and_has_lost_data(
+    saved: list[tuple[str, float]],
+) -> None:
+    """The Sentinels have not missed it yet, and the run cannot raise its priority. It is promoted before it has caught up."""
+    world = World()
+    world.nodes[R].alive = False
+    world.nodes[R].stuck = saved == OLD
+    world.at(world.now_s + 0.1, lambda: world.restart(world.nodes[R], OM, saved))
+    result = run(world, promotion="sentinel")
+    assert (result["error"], result["new_master"]) == ("new_master_restarted", R.as_result())
+    assert f"{OM} still has its data, and follows itself" in result["msg"]
+    world.advance(5)
+    assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
+
+
+def test_a_run_fails_if_the_replica_has_copied_an_old_master_that_came_back_empty() -> None:
+    world = World()
+    world.faults.append(Fault("run", TRIGGER, action=lambda: world.restart(world.nodes[OM], None, NOTHING)))
+    result = run(world)
+    assert "history-0" not in held_by_the_master(world)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "new_master_restarted", False)
+    assert f"does not go on with the writes of {OM}" in result["lossless_reason"]
+
+
+@pytest.mark.parametrize(("kill", "action"), [("kill_before", "finish"), ("kill_after", "join")])
+def test_a_run_fails_if_the_old_master_has_copied_an_empty_replica_after_an_interruption(
+    kill: str, action: str
+) -> None:
+    """The run has never seen the data. It sees only that the new master has taken nothing over."""
+    world = World(replicas=(R,))
+    world.faults.append(Fault(kill, TRIGGER))
+    killed(world)
+    world.restart(world.nodes[R], None, NOTHING)
+    world.advance(0.05)
+    result = run(world)
+    assert "history-0" not in held_by_the_master(world)
+    assert (result["plan"]["action"], result["error"], result["lossless"]) == (action, "new_master_restarted", False)
+
+
+def test_a_run_that_joins_checks_a_new_master_that_was_away_when_it_began() -> None:
+    world = world_whose_replica_dies("wait_promotion", (0.7, None), (R, S), Fault("kill_before", "", skip=1))
+    killed(world, promotion="sentinel", target=R)
+    world.faults.clear()
+    result = run(world)
+    assert "history-0" not in held_by_the_master(world)
+    assert (result["plan"]["action"], result["error"]) == ("join", "new_master_restarted")
+
+
+def test_a_late_sentinel_is_told_of_a_master_that_has_restarted_since() -> None:
+    """The move may be long over. A master that has loaded its append-only file shows no earlier history either, so that is no sign of a loss."""
+    world = World(replicas=(R,))
+    world.faults.append(Fault("kill_after", f",{NAME},{R.host},{R.port},"))
+    killed(world)
+    world.restart(world.nodes[R], None, NOTHING)
+    world.advance(0.01)
+    result = run(world, target=R)
+    assert (result["plan"]["action"], result["outcome"], result["lossless"]) == ("finish", "switched", False)
+
+
+def test_an_old_master_that_does_not_say_what_it_has_is_not_called_safe() -> None:
+    faults = (Fault("hang_before", "SENTINEL SET"), Fault("hang_before", "INFO replication", OM, times=99))
+    world = world_whose_replica_dies("send_slaveof_noone", (0.1, OM), (R,), *faults)
+    result = run(world, promotion="sentinel")
+    assert result["error"] == "new_master_restarted"
+    assert f"{OM} may copy it at any moment" in result["msg"]
+
+
+def test_an_old_master_that_somebody_has_made_a_master_again_is_not_made_to_follow_itself() -> None:
+    world = world_whose_replica_dies("wait_promotion", None)
+    world.faults.append(Fault("refuse", "SENTINEL SET", error="NOPERM no permission", times=999))
+    world.at(world.now_s + 2.0, lambda: world.promote(world.nodes[OM]))
+    run(world, promotion="sentinel", timeout_s=4)
+    assert masters(world) == [OM]
+
+
+def test_a_master_that_has_copied_an_empty_replica_at_its_demotion_is_not_called_unharmed() -> None:
+    world = World()
+    world.faults.append(Fault("run", "REPLICAOF 10.", OM, action=lambda: world.restart(world.nodes[R], None, NOTHING)))
+    result = run(world, target=R)
+    assert (result["error"], result["lossless"]) == ("writes_lost", False)
+
+
+def test_a_replica_that_came_back_as_an_empty_master_is_not_taken_for_promoted() -> None:
+    world = World()
+    world.faults.append(Fault("run", TRIGGER, action=lambda: world.restart(world.nodes[R], None, NOTHING)))
+    result = run(world)
+    assert result["new_master"] == S.as_result(), result
+    world.advance(60)
+    assert world.lost() == 0
+
+
+@pytest.mark.parametrize("promotion", ["program", "sentinel"])
+@pytest.mark.parametrize("after_s", [0.0, 0.05, 0.1, 0.15, 0.2, 0.3])
+def test_a_replica_that_has_copied_the_empty_one_through_the_old_master_is_not_called_lossless(
+    promotion: str, after_s: float
+) -> None:
+    world = World()
+    world.copy_of_replica_s = 0.0
+
+    def restart_soon() -> None:
+        world.at(world.now_s + after_s, lambda: world.restart(world.nodes[R], None, NOTHING))
+
+    world.faults.append(Fault("run", TRIGGER, action=restart_soon))
+    result = run(world, promotion=promotion)
+    assert not result["lossless"] or world.lost() == 0, result["lossless_reason"]
+
+
+def kill_leader(world: World) -> None:
+    next(it for it in world.sentinels.values() if it.state).alive = False
+
+
+def test_where_the_leader_dies_as_the_program_promotes_the_others_are_told_at_once() -> None:
+    world = World()
+    world.faults.append(Fault("run", "REPLICAOF NO ONE", R, alone=True, action=lambda: kill_leader(world)))
+    result = run(world)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
+    assert world.writes_refused_s < 1
+    assert_never_split(world)
+    assert masters(world) == [R]
+    assert world.lost() == 0
+
+
+def test_where_the_leader_dies_before_it_promotes_another_sentinel_leads() -> None:
+    world = World()
+    die_soon = Fault("run", TRIGGER, action=lambda: world.at(world.now_s + 0.05, lambda: kill_leader(world)))
+    world.faults.append(die_soon)
+    result = run(world, promotion="sentinel")
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
+    assert world.writes_refused_s < 6
+    assert_never_split(world)
+    assert world.lost() == 0
+
+
+@pytest.mark.parametrize("state", ["wait_promotion", "reconf_slaves"])
+def test_where_the_leader_dies_before_it_has_told_the_others_they_are_told_in_its_place(state: str) -> None:
+    """By themselves they would fail over after half a minute, perhaps to another replica."""
+    world = World()
+
+    def die_once_the_replica_is_a_master() -> None:
+        leader = next((it for it in world.sentinels.values() if it.state == state), None)
+        if leader is None or not world.nodes[R].is_master:
+            world.at(world.now_s + 0.002, die_once_the_replica_is_a_master)
+        else:
+            leader.alive = False
+
+    world.faults.append(Fault("run", TRIGGER, action=die_once_the_replica_is_a_master))
+    result = run(world, promotion="sentinel", target=R)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
+    assert any("fell silent; this run told" in note for note in result["notes"])
+    assert world.writes_refused_s < 4
+    assert_never_split(world)
+    assert masters(world) == [R]
+    assert world.lost() == 0
+
+
+@pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
+def test_where_the_old_master_has_copied_an_empty_replica_the_other_replica_becomes_the_master(
+    replicas: tuple[Address, ...],
+) -> None:
+    """The replica came back as a master too quickly for the run to notice."""
+    world = World(replicas=replicas)
+    world.nodes[OM].settings["min-replicas-to-write"] = "0"
+
+    def restart_once_it_is_a_master() -> None:
+        if world.nodes[R].is_master:
+            world.restart(world.nodes[R], None, NOTHING)
+        else:
+            world.at(world.now_s + 0.001, restart_once_it_is_a_master)
+
+    world.faults.append(Fault("run", TRIGGER, action=restart_once_it_is_a_master))
+    result = run(world, promotion="sentinel", target=R)
+    if len(replicas) == 1:
+        assert (result["failed"], result["lossless"]) == (True, False)
+        return
+    assert any(f"So {S}, which still had every write, became the master" in note for note in result["notes"])
+    assert (result["outcome"], result["lossless"]) == ("switched", True), (
+        "the master was moved on from there to its target"
+    )
+    assert_never_split(world)
+    assert masters(world) == [R]
+    assert world.lost() == 0
+
+
+def test_where_the_leader_may_not_be_made_to_give_up_the_result_says_so_and_an_empty_replica_is_not_promoted() -> None:
+    world = World(replicas=(R,))
+    world.nodes[OM].settings["min-replicas-to-write"] = "0"
+    world.faults.append(Fault("refuse", "SENTINEL SET", error="NOPERM no permission", times=999))
+
+    def restart_once_it_is_waited_for() -> None:
+        if any(sentinel.state == "wait_promotion" for sentinel in world.sentinels.values()):
+            world.restart(world.nodes[R], OM, NOTHING)
+        else:
+            world.at(world.now_s + 0.002, restart_once_it_is_waited_for)
+
+    world.faults.append(Fault("run", TRIGGER, action=restart_once_it_is_waited_for))
+    result = run(world, promotion="sentinel", timeout_s=20)
+    assert (result["outcome"], result["error"]) == ("unknown", "promotion_timeout")
+    assert len([note for note in result["notes"] if "NOPERM" in note]) == 1
+    assert dict(world.nodes[OM].data) == world.acknowledged
+
+
+@pytest.mark.parametrize("promoted", [R, S], ids=["the one that it follows", "another one"])
+def test_a_move_by_hand_after_a_crash_is_not_called_lossless(promoted: Address) -> None:
+    """The master has lost its last writes, so the offset with which it came back is not where it had ended."""
+    world = World(3, down_after_ms=30_000)
+    world.nodes[R].delay_s = world.nodes[S].delay_s = 0.2
+    world.advance(5)
+    crashed = world.nodes[OM]
+    saved = [("history-0", crashed.offset - 50_000)]
+    crashed.alive = False
+    world.kill_clients(crashed)
+    world.advance(5)
+    world.promote(world.nodes[promoted])
+    world.restart(crashed, R, saved)
+    world.advance(2)
+    result = run(world, timeout_s=5)
+    assert result["lossless"] is not True, result
+
+
+def test_a_replica_that_came_back_empty_after_an_interrupted_demotion_does_not_overwrite_the_old_master() -> None:
+    world = World(replicas=(R,))
+    world.faults.append(Fault("kill_before", TRIGGER))
+    killed(world)
+    world.restart(world.nodes[R], OM, NOTHING)
+    world.advance(1)
+    result = run(world)
+    assert (result["outcome"], result["error"]) == ("aborted", "late_writes")
+    assert masters(world) == [OM]
+    assert world.lost() == 0
+
+
+def test_a_move_to_an_older_version_is_not_called_lossless_and_has_no_way_back_from_a_newer_one() -> None:
+    """Redis 7.0 sends `SET ... PXAT` to its replicas. Redis 6.0 does not know it, skips it, and counts it all the same."""
+    world = World()
+    world.nodes[R].modern = False
+    there = run(world, target=R)
+    assert (there["outcome"], there["lossless"]) == ("switched", False)
+    assert "runs an older version than" in there["lossless_reason"]
+    world.advance(60)
+    back = run(world, target=OM)
+    assert (back["outcome"], back["lossless"], back["way_back"]) == ("switched", True, None)
+
+
+@pytest.mark.parametrize(
+    ("row", "heard"),
+    [
+        ({"last_ok_ping_ms": 900}, True),
+        ({"last_ok_ping_ms": 1100}, False),
+        ({"last_ok_ping_ms": 900, "last_ping_sent_ms": 900}, False),
+        ({"last_ok_ping_ms": 0}, False),
+        ({"last_ok_ping_ms": 900, "address": OM}, False),
+    ],
+    ids=["heard", "heard before", "its ping has no answer", "just taken up", "still about the old master"],
+)
+def test_a_new_master_that_does_not_answer_counts_only_if_a_sentinel_has_heard_it_since(
+    row: dict[str, Any], heard: bool
+) -> None:
+    """It may have died right after the last thing that could be seen. Its replicas and the Sentinels notice that only some seconds later."""
+    run_of = SimpleNamespace(clock=SimpleNamespace(now_s=lambda: 11.0), same_now=lambda one, other: one == other)
+    entry = master_entry(**{"address": R, **row})
+    seen = Look(11.0, {L0: SentinelSaid(entry, R)}, {})
+    waiting = Waiting((), (R,), (), silent_since_s=10.0)
+    _notice_silence(cast(Run, run_of), R, waiting, seen)
+    assert (R in waiting.unsettled(R)) is not heard
+
+
+def test_a_master_that_came_back_empty_stays_a_replica_though_the_other_one_has_restarted_too() -> None:
+    world = World(replicas=(R,))
+    assert run(world)["outcome"] == "switched"
+    world.advance(60)
+    held = list(world.nodes[OM].data)
+    world.restart(world.nodes[R], OM, NOTHING)
+    world.advance(2)
+    world.restart(world.nodes[OM], R, held)
+    world.advance(1)
+    result = run(world)
+    assert result["outcome"] == "refused"
+    assert masters(world) == []
+
+
+RESTART_S = 0.3
+"""No server is back sooner."""
+EVERY_NTH_MESSAGE = 3
+
+
+def run_with_restart(world: World, address: Address, message: int, saved: list[tuple[str, float]] | None) -> Fault:
+    """Run the program. Before its nth message, a node crashes. The node comes back with its configuration file and with the data that it had saved."""
+    node = world.nodes[address]
+
+    def crash() -> None:
+        node.alive = False
+        world.kill_clients(node)
+        data = saved or list(node.data)
+        if saved and node.is_master:
+            # It comes back before any Sentinel misses it, and its replicas copy its old data. That would happen without this program, too.
+            world.acknowledged.clear()
+        world.at(world.now_s + RESTART_S, lambda: world.restart(node, node.rewritten_master, data))
+
+    fault = Fault("run", "", skip=message, action=crash)
+    world.faults.append(fault)
+    result = run(world)
+    if result["lossless"] and masters(world):
+        assert world.lost() == 0, (message, result)
+    return fault
+
+
+@pytest.mark.parametrize(("modern", "saved"), [(True, OLD), (False, None)], ids=["old data", "all data, 6.0"])
+@pytest.mark.parametrize("address", [OM, R, S], ids=["master", "target", "sibling"])
+def test_whenever_a_node_restarts_one_master_with_the_data_is_left(
+    address: Address, modern: bool, saved: list[tuple[str, float]] | None
+) -> None:
+    for message in itertools.count(0, EVERY_NTH_MESSAGE):
+        world = World(modern=modern)
+        fault = run_with_restart(world, address, message, saved)
+        if not fault.struck:
+            assert message > 70
+            break
+        assert_never_split(world)
+        assert world.lost() <= LAST_MOMENTS_BYTES, message
+
+
+def test_a_replica_that_only_stands_still_counts_as_a_master_that_it_may_yet_become() -> None:
+    """The order to promote it waits in its socket. If the old master became a master again, two masters would take writes."""
+    world = World(replicas=(R,))
+    for sentinel in world.sentinels.values():
+        sentinel.failover_timeout_ms = 10_000
+
+    def stand_still() -> None:
+        world.cut_off.add(R)
+        for sentinel in world.sentinels.values():
+            sentinel.refuses = "NOGOODSLAVE No suitable replica to promote"
+
+    world.faults.append(Fault("run", "REPLICAOF NO ONE", R, alone=True, action=stand_still))
+    result = run(world)
+    assert result["outcome"] != "aborted"
+    assert OM not in masters(world)
