@@ -9,7 +9,7 @@ from typing import Any
 
 from ..plugin_utils._action.live import LiveAction
 from ..plugin_utils._action.progress import Narrator
-from ..plugin_utils._roles.failover import address
+from ..plugin_utils._common.text import address
 
 
 class ActionModule(LiveAction):

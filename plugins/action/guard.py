@@ -17,12 +17,12 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
 
 from ..plugin_utils._common.host_match import ADDRESS
+from ..plugin_utils._common.text import listed
 from ..plugin_utils._common.variables import (
     CHECKS,
     WAITED_FOR,
     Known,
     examine,
-    listed,
     refusal,
     refusal_of_misplaced,
     refusal_of_module_defaults,

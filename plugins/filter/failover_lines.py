@@ -55,7 +55,7 @@ _value:
 from collections.abc import Mapping
 from typing import Any, Callable
 
-from ..plugin_utils._roles.failover import closing_lines
+from ..plugin_utils._roles.failover_text import closing_lines
 
 
 def failover_lines(

@@ -50,7 +50,7 @@ _value:
 from collections.abc import Mapping
 from typing import Any, Callable
 
-from ..plugin_utils._roles.failover import summary
+from ..plugin_utils._roles.failover_text import summary
 
 
 def failover_summary(

@@ -38,7 +38,7 @@ _value:
 
 from typing import Any, Callable
 
-from ..plugin_utils._roles.rolling.flow import way_back
+from ..plugin_utils._roles.move_back import way_back
 
 
 class FilterModule:

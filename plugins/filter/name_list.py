@@ -39,7 +39,7 @@ _value:
 
 from typing import Any, Callable
 
-from ..plugin_utils._common.variables import listed
+from ..plugin_utils._common.text import listed
 
 
 def name_list(value: Any) -> list[str]:

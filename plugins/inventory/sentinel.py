@@ -113,7 +113,7 @@ from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
 
 from ..module_utils._ansible.argspec import CONNECTION
-from ..module_utils._client.connection import Fleet
+from ..module_utils._client.pool import Fleet
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
 from ..plugin_utils._inventory.connect import opened_fleet
 from ..plugin_utils._inventory.hosts import GroupNameTakenError, Inventory, Row, inventory_of, server_rows, warnings

@@ -270,7 +270,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.argspec import DRAIN, address_of, check_ranges, invalid, move_request
 from ..module_utils._ansible.module import run_module, stop_on_signals
-from ..module_utils._client.connection import Fleet
+from ..module_utils._client.pool import Fleet
 from ..module_utils._client.progress_file import ENTRIES_FILE, EntriesFile
 from ..module_utils._client.timeline import Clock
 from ..module_utils._drain.main import drain

@@ -414,7 +414,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.argspec import FAILOVER, failover_request
 from ..module_utils._ansible.module import run_module, stop_on_signals
-from ..module_utils._client.connection import Fleet
+from ..module_utils._client.pool import Fleet
 from ..module_utils._client.progress_file import ENTRIES_FILE, EntriesFile
 from ..module_utils._client.timeline import Clock, Timeline
 from ..module_utils._move.context import Run

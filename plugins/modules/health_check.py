@@ -201,8 +201,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._ansible.argspec import HEALTH, invalid, master_name
 from ..module_utils._ansible.module import run_module
 from ..module_utils._checks.commands import PROBED_COMMANDS
-from ..module_utils._checks.required import Check
-from ..module_utils._client.connection import Fleet
+from ..module_utils._checks.result import Check
+from ..module_utils._client.pool import Fleet
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._client.timeline import Clock
 from ..module_utils._health.before import planned

@@ -138,10 +138,10 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.argspec import MARKER, addresses, invalid, master_name
 from ..module_utils._ansible.module import run_module
-from ..module_utils._client.connection import Fleet
+from ..module_utils._client.pool import Fleet
 from ..module_utils._client.snapshot_one import take_snapshot
+from ..module_utils._model.address import Address
 from ..module_utils._model.errors import LinkError, ReplyError
-from ..module_utils._model.replies import Address
 
 POLL_S = 0.01
 

@@ -388,7 +388,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.argspec import TOPOLOGY
 from ..module_utils._ansible.module import run_module
-from ..module_utils._client.connection import Fleet
+from ..module_utils._client.pool import Fleet
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._info.output import deployment_view, require_master

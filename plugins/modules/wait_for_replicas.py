@@ -221,7 +221,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.argspec import WAIT, addresses, master_name
 from ..module_utils._ansible.module import run_module
-from ..module_utils._client.connection import Fleet
+from ..module_utils._client.pool import Fleet
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._wait.replicas import nobody_knows, replication_progress
 

@@ -194,12 +194,12 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.argspec import WATCH, addresses, master_name
 from ..module_utils._ansible.module import run_module
-from ..module_utils._client.connection import Fleet
+from ..module_utils._client.pool import Fleet
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._client.timeline import utc
 from ..module_utils._info.output import require_master
+from ..module_utils._model.address import Address
 from ..module_utils._model.errors import RefusedError
-from ..module_utils._model.replies import Address
 from ..module_utils._model.snapshot import Snapshot
 from ..module_utils._watch.poller import Watcher
 from ..module_utils._watch.timing import (

@@ -26,7 +26,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 import redis
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.required import FENCE_MIN_REPLICAS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import FENCE_MIN_REPLICAS
 
 from bench.measure import collections_folder, now, session
 from bench.tables import markdown, seconds

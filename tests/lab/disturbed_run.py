@@ -25,15 +25,11 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     connection_options,
     failover_request,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import PROGRAM, Clock, Entry, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address, parse_address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.hello import Route, routes
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import (
-    Address,
-    MasterEntry,
-    parse_address,
-    parse_master_entry,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import MasterEntry, parse_master_entry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import ENTRY_KINDS, STEP_BEGINS, STEPS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over

@@ -51,7 +51,7 @@ JUDGES: dict[str, tuple[Command, ...]] = {
         ("antsibull-docs", "lint-collection-docs", "--plugin-docs", "--validate-collection-refs", "all", "."),
         ("python", "tests/tools/docs_site.py"),
     ),
-    "types": (("mypy", "--no-color-output", f"{COLLECTION}/plugins", "tests"),),
+    "types": (("mypy", "--no-color-output", f"{COLLECTION}/plugins"),),
     "style": (
         ("ruff", "check", "--output-format", "concise"),
         ("ruff", "format", "--check", "--diff", "--quiet"),

@@ -14,11 +14,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connecti
     Access,
     Client,
     ConnectionOptions,
-    Fleet,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, Event
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event
 from redis import exceptions
 from unit.answers import NodeAnswers, SentinelAnswers, error
 from unit.fake_sentinel import FakeSentinel

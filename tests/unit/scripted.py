@@ -12,10 +12,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connecti
     Access,
     Client,
     ConnectionOptions,
-    Fleet,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
 
 Answer = Callable[[Sequence[object]], Any]
 """Answers a command. It returns an error of the server, and raises an error of the connection."""

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.required import Check
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import (
     AFTER,
     BEFORE,
@@ -21,7 +21,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context 
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 from unit.builders import (
     L0,

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import SentinelView
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide

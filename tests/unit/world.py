@@ -20,7 +20,8 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import TYPE_CHECKING, NoReturn, TypeVar
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, Event, parse_event
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event, parse_event
 from unit.builders import L0, L1, L2, OM, R, S
 from unit.fake_sentinel import FakeSentinel
 from unit.faults import Command, Fault, Killed, text

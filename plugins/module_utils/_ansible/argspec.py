@@ -18,9 +18,9 @@ from ansible.module_utils.basic import env_fallback
 
 from .._client.connection import Access, ConnectionOptions, Tls
 from .._client.tls import unusable_file
+from .._model.address import DEFAULT_SENTINEL_PORT, Address, parse_address
 from .._model.errors import RefusedError
 from .._model.hello import PROGRAM, SENTINEL
-from .._model.replies import DEFAULT_SENTINEL_PORT, Address, parse_address
 from .._model.request import AUTO, COORDINATED, FENCED, PLAIN, Request
 
 

@@ -14,7 +14,8 @@ from typing import Any, Callable
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from .._client.connection import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, Fleet, redis_py_to_install, redis_py_version
+from .._client.connection import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, redis_py_to_install, redis_py_version
+from .._client.pool import Fleet
 from .._model.errors import FailoverError, LinkError, ReplyError
 from .argspec import CONNECTION, CONNECTION_CONSTRAINTS, check_tls_files, connection_options
 

@@ -10,9 +10,16 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from .._model.replies import Address
+from .._model.address import Address
 from .._model.snapshot import NodeView, Snapshot
-from .required import RENAMED_REMEDY, Check
+from .result import Check
+
+RENAMED_REMEDY = (
+    "These commands are renamed or disabled on it (rename-command). If they are renamed, set their new names in renamed_commands, and see that "
+    "each Sentinel knows them, too "
+    "(sentinel rename-command). If they are disabled, enable them again: without them nobody can change the role of this node."
+)
+"""What to do if a server does not know commands that a move needs."""
 
 PROBED_COMMANDS: dict[str, tuple[object, ...]] = {
     "INFO": ("INFO", "replication"),

@@ -11,11 +11,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from .._model.address import Address
 from .._model.errors import AuthError, LinkError, ReplyError
 from .._model.identity import own_nodes
-from .._model.replies import Address
 from .._model.snapshot import Snapshot
-from .connection import Access, Fleet
+from .connection import Access
+from .pool import Fleet
 
 REPLICATION_COMMANDS: dict[str, tuple[object, ...]] = {
     "PSYNC": ("PSYNC", "?", "-1"),

@@ -13,13 +13,15 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Callable
 
-from .._checks.required import access_check
+from .._checks.access import access_check
+from .._checks.result import refuse
+from .._model.address import Address, parse_address
 from .._model.errors import LinkError, ReplyError
 from .._model.identity import own_nodes
-from .._model.replies import Address, MasterEntry, parse_address, parse_master_entry
+from .._model.replies import MasterEntry, parse_master_entry
 from .._model.snapshot import Host, NodeView, SentinelView, Snapshot
-from .._plan.plan import refuse
-from .connection import Client, Fleet
+from .connection import Client
+from .pool import Fleet
 from .snapshot_one import PROBES, QUESTIONS, about_master, ask_node, ask_settings, permitted, sentinel_of, snapshot_of
 
 MASTERS_AT_ONCE = 50

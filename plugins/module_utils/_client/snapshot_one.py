@@ -13,12 +13,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Callable
 
+from .._model.address import Address
 from .._model.errors import LinkError, ReplyError
 from .._model.identity import ID_DIGITS, foreign_nodes, one_server_once, unexplained_watchers
 from .._model.replies import (
     HELLO_CHANNEL,
     HELLO_PROBE,
-    Address,
     Hello,
     parse_hello,
     parse_info,
@@ -31,7 +31,8 @@ from .._model.replies import (
     parse_watchers,
 )
 from .._model.snapshot import NodeView, SentinelView, Snapshot
-from .connection import Client, Fleet
+from .connection import Client
+from .pool import Fleet
 
 QUESTIONS = ("MASTER", "GET-MASTER-ADDR-BY-NAME", "REPLICAS", "SENTINELS", "CKQUORUM")
 """The subcommands of SENTINEL that are asked about each master."""

@@ -14,7 +14,8 @@ import time
 from dataclasses import dataclass
 from typing import Any, Callable
 
-from .._model.replies import Address, Event
+from .._model.address import Address
+from .._model.replies import Event
 from .._model.steps import ENTRY_KINDS, STEP_BEGINS
 
 PROGRAM = "program"

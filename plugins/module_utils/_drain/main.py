@@ -17,13 +17,14 @@ from dataclasses import dataclass, field
 from typing import Any, Callable
 
 from .._checks.commands import PROBED_COMMANDS
-from .._client.connection import Fleet
+from .._client.pool import Fleet
 from .._client.snapshot_many import take_snapshots, watched_masters, with_settings
 from .._client.snapshot_one import with_hellos
 from .._client.timeline import Clock, Timeline
+from .._model.address import Address
 from .._model.errors import LinkError
 from .._model.identity import unexplained_watchers
-from .._model.replies import Address, Event
+from .._model.replies import Event
 from .._model.snapshot import Snapshot
 from .._move.context import Run, Shared
 from .._move.main import fail_over

@@ -14,14 +14,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from .._checks.required import Check
+from .._checks.result import Check, refuse
+from .._model.address import Address
 from .._model.errors import RefusedError
-from .._model.replies import Address
 from .._model.request import Request
 from .._model.snapshot import Host, Snapshot
 from .._plan.candidate import equally_suited
 from .._plan.decide import decide
-from .._plan.plan import MOVE, NOTHING, Plan, refuse
+from .._plan.plan import MOVE, NOTHING, Plan
 
 QUICK_MS = 15.0
 SLOW_MS = 30.0

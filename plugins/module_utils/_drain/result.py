@@ -13,8 +13,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from .._model.address import Address
 from .._model.errors import AbortedError, RefusedError
-from .._model.replies import Address
 from .._move.result import OUTCOMES
 from .._plan.plan import Plan
 from .placement import DrainPlan, DrainRequest, Row

@@ -10,19 +10,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from .._checks.required import (
-    CRITICAL,
-    OK,
-    REPLICA_REMEDIES,
-    WARNING,
-    Check,
-    good_replicas,
-    node_check,
-    plain_priority,
-    refuses_writes,
-    wanted_replicas,
-)
-from .._model.replies import Address, Replication
+from .._checks.access import node_check
+from .._checks.fitness import REPLICA_REMEDIES
+from .._checks.markers import plain_priority
+from .._checks.min_replicas import good_replicas, refuses_writes, wanted_replicas
+from .._checks.result import CRITICAL, OK, WARNING, Check
+from .._model.address import Address
+from .._model.replies import Replication
 from .._model.snapshot import NodeView, lag_bytes
 from .context import UNKNOWN, Situation, counted, listed
 

@@ -11,32 +11,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from .._checks.commands import OLD_MASTER_COMMANDS, PAUSE_COMMANDS, SETTING_COMMANDS
-from .._checks.required import (
-    CRITICAL,
-    OK,
-    RENAMED_REMEDY,
-    REPLICA_REMEDIES,
-    WARNING,
-    Check,
-    Fitness,
-    access_check,
-    assess_replicas,
-    check_hidden_replicas,
-    check_last_copies,
-    check_master_node,
-    check_replicas_exist,
-    evicts_less,
-    failed_logins,
-    good_replicas,
-    refuses_writes,
-    skipped_writes,
-    too_few_after,
-    wanted_replicas,
-    would_refuse_writes,
-)
+from .._checks.access import access_check, failed_logins
+from .._checks.commands import OLD_MASTER_COMMANDS, PAUSE_COMMANDS, RENAMED_REMEDY, SETTING_COMMANDS
+from .._checks.fitness import REPLICA_REMEDIES, Fitness, assess_replicas, evicts_less, skipped_writes
+from .._checks.master import check_last_copies, check_master_node
+from .._checks.min_replicas import good_replicas, refuses_writes, too_few_after, wanted_replicas, would_refuse_writes
+from .._checks.replicas import check_hidden_replicas, check_replicas_exist
+from .._checks.result import CRITICAL, OK, WARNING, Check
+from .._model.address import Address
 from .._model.errors import RefusedError
-from .._model.replies import NEVER_MS, Address
+from .._model.replies import NEVER_MS
 from .._model.request import Request
 from .._model.snapshot import NodeView
 from .._plan.decide import decide

@@ -8,8 +8,9 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._checks.required import CRITICAL, OK, Check, fenced_nodes, steered_nodes
-from .._model.replies import Address
+from .._checks.markers import fenced_nodes, steered_nodes
+from .._checks.result import CRITICAL, OK, Check
+from .._model.address import Address
 from .context import AFTER, Situation, counted
 
 

@@ -12,10 +12,11 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, Callable
 
-from .._checks.required import OK, Check
+from .._checks.result import OK, Check
+from .._model.address import Address, parse_address
 from .._model.identity import own_nodes
 from .._model.no_log import MASKS, is_masked
-from .._model.replies import Address, Replication, parse_address
+from .._model.replies import Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 
 BEFORE = "before"

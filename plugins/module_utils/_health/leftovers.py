@@ -8,7 +8,8 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._checks.required import CRITICAL, OK, WARNING, Check, fenced_nodes, steered_nodes
+from .._checks.markers import fenced_nodes, steered_nodes
+from .._checks.result import CRITICAL, OK, WARNING, Check
 from .context import UNKNOWN, Situation, listed
 
 

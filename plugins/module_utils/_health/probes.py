@@ -11,12 +11,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from .._client.connection import Fleet
 from .._client.logins import dry_run, possible_links, try_logins
+from .._client.pool import Fleet
 from .._client.timeline import Clock
+from .._model.address import Address
 from .._model.errors import LinkError, ReplyError
 from .._model.identity import own_nodes
-from .._model.replies import Address, ClientRow, Replication, parse_client_list, parse_info, parse_replication
+from .._model.replies import ClientRow, Replication, parse_client_list, parse_info, parse_replication
 from .._model.snapshot import NodeView, Snapshot
 from .context import Evidence
 

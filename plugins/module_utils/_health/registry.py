@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
-from .._checks.required import CRITICAL, OK, WARNING, Check
+from .._checks.result import CRITICAL, OK, WARNING, Check
 from .after import (
     check_baseline,
     check_followers,

@@ -10,25 +10,21 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from .._checks.required import (
-    CRITICAL,
-    OK,
-    RESET,
-    WARNING,
-    Check,
-    check_foreign_nodes,
+from .._checks.access import RESET
+from .._checks.membership import check_foreign_nodes, check_other_names, check_twins
+from .._checks.result import CRITICAL, OK, WARNING, Check
+from .._checks.sentinels import (
     check_master_known,
     check_master_seen,
-    check_other_names,
     check_quorum,
     check_sentinel_ids,
     check_sentinels_agree,
     check_sentinels_meet,
     check_sentinels_reachable,
     check_tilt,
-    check_twins,
 )
-from .._model.replies import Address, ReplicaEntry
+from .._model.address import Address
+from .._model.replies import ReplicaEntry
 from .._model.snapshot import Snapshot
 from .context import UNKNOWN, Situation, counted, listed, named
 

@@ -11,11 +11,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from .._checks.required import check_master_known, check_sentinels_reachable, critical
+from .._checks.result import critical, refuse
+from .._checks.sentinels import check_master_known, check_sentinels_reachable
+from .._model.address import Address
 from .._model.identity import is_foreign, unlisted_replicas
-from .._model.replies import NEVER_MS, Address, AttachedReplica, MasterEntry, PeerEntry, ReplicaEntry, Replication
+from .._model.replies import NEVER_MS, AttachedReplica, MasterEntry, PeerEntry, ReplicaEntry, Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot, lag_bytes
-from .._plan.plan import refuse
 
 
 def require_master(snapshot: Snapshot) -> None:

@@ -15,7 +15,8 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from .replies import HELLO_CHANNEL, Address, Event, PeerEntry
+from .address import Address
+from .replies import HELLO_CHANNEL, Event, PeerEntry
 from .snapshot import SentinelView, Snapshot
 
 PROGRAM = "program"

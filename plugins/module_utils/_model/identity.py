@@ -15,7 +15,8 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from .replies import Address, MasterEntry, Replication
+from .address import Address
+from .replies import MasterEntry, Replication
 from .snapshot import NodeView, SentinelView, Snapshot
 
 NO_HISTORY = "0" * 40

@@ -12,7 +12,7 @@ import shlex
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from .replies import Address
+from .address import Address
 
 FENCED = "fenced"
 COORDINATED = "coordinated"

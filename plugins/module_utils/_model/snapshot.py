@@ -12,7 +12,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from .replies import Address, Hello, MasterEntry, PeerEntry, ReplicaEntry, Replication, Role
+from .address import Address
+from .replies import Hello, MasterEntry, PeerEntry, ReplicaEntry, Replication, Role
 
 
 @dataclass(frozen=True)

@@ -13,14 +13,18 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field
 from typing import Callable
 
-from .._client.connection import Fleet
+from .._client.pool import Fleet
 from .._client.timeline import Clock, Timeline
+from .._model.address import Address
 from .._model.errors import failure
-from .._model.replies import Address, Event
+from .._model.replies import Event
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._model.steps import WAITING, Step
 from .result import Record
+
+LOCK_NAME = "redis_ha.sentinel:failover"
+"""The name of a run's connection to the old master. By this name two runs see each other in CLIENT LIST."""
 
 TELL_EVERY_S = 2.0
 """How often a run that waits reports what it waits for."""

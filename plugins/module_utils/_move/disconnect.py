@@ -10,9 +10,8 @@ from __future__ import annotations
 
 from .._client.connection import Client
 from .._model.replies import ClientRow, parse_client_list
-from .context import Run
+from .context import LOCK_NAME, Run
 from .queries import FAST_ANSWER_S
-from .steps.discover import LOCK_NAME
 
 DISCONNECT_POLL_S = 0.003
 MOST_DISCONNECT_WAIT_S = 0.06

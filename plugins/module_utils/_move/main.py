@@ -15,11 +15,11 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, Callable
 
+from .._model.address import Address
 from .._model.errors import FailoverError, LinkError, RefusedError, ReplyError, failure
 from .._model.hello import PROGRAM, SENTINEL
 from .._model.identity import other_names
-from .._model.replies import Address
-from .._model.request import FENCED, way_back
+from .._model.request import COORDINATED, FENCED, way_back
 from .._model.snapshot import Snapshot, runs_older_version
 from .._model.steps import DISCOVER, GOES_ON
 from .._model.steps import FINISH as FINISH_STEP
@@ -27,10 +27,14 @@ from .._plan.decide import decide
 from .._plan.plan import FINISH, JOIN, MOVE, NOTHING, REPAIR, Plan
 from .._plan.recovery import begun_by_a_run
 from .context import Run, Wait
+from .join import join
 from .result import Record, failed_result, result_of, result_of_both_moves
-from .steps.discover import ask_everybody, lock, prepare, repair
+from .resume import finish
+from .steps.discover import ask_everybody, prepare
+from .steps.lock import lock
+from .steps.repair import repair
 from .steps.settle import moved_on_since
-from .strategies import join, move
+from .strategies import coordinated, fenced, plain
 
 GO_ON_WAIT_S = 15.0
 """Sentinel looks at a replica every ten seconds. If the link of the replica was down, Sentinel sees it up only at the next look."""
@@ -264,3 +268,19 @@ def _failed(run: Run, error: FailoverError) -> dict[str, Any]:
         # On the way back, the old master would first copy the new one.
         run.record.way_back = None
     return failed_result(run.record, timeline, error)
+
+
+def move(run: Run, plan: Plan) -> None:
+    """Carry out a plan that moves the master, or finishes a move.
+
+    Raises:
+        FailoverError: It did not end well; the error says how it ended.
+    """
+    if plan.action == FINISH:
+        finish(run, plan)
+    elif plan.strategy == FENCED:
+        fenced(run, plan)
+    elif plan.strategy == COORDINATED:
+        coordinated(run, plan)
+    else:
+        plain(run, plan)

@@ -9,15 +9,15 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import functools
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Callable
+from typing import Any
 
 from .._client.connection import Client
+from .._model.address import Address
 from .._model.errors import FailoverError, LinkError, ReplyError, failure
 from .._model.hello import LOOK_IS_GOOD_MS
 from .._model.replies import (
-    Address,
     MasterEntry,
     Position,
     ReplicaEntry,
@@ -273,3 +273,15 @@ def rewrite(run: Run, client: Client) -> None:
             run.left(
                 f"{client.address}: CONFIG REWRITE failed ({error.message}); after a restart it has its old settings and role"
             )
+
+
+def names_everywhere(run: Run, master: Address, sentinels: Sequence[Address]) -> dict[Address, str]:
+    """The Sentinels, of those given, that do not name ``master``, each with what it says instead."""
+    answers = run.fleet.gather(sentinels, lambda address: named_master(run, address))
+    found = {}
+    for address, answer in answers.items():
+        if isinstance(answer, (LinkError, ReplyError)):
+            found[address] = answer.message
+        elif not run.same_now(answer, master):
+            found[address] = f"it names {answer}"
+    return found

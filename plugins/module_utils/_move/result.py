@@ -12,8 +12,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from .._model.address import Address
 from .._model.errors import FailoverError
-from .._model.replies import Address
 from .._plan.plan import Plan
 
 NAME_WHAT_IS_LEFT = ("left_to_do", "master_elsewhere")

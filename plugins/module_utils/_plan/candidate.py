@@ -11,25 +11,19 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass
 
+from .._checks.access import check_failover_permitted
 from .._checks.commands import is_asked
-from .._checks.required import (
-    REPLICA_REMEDIES,
-    Check,
-    Fitness,
-    assess_replicas,
-    check_failover_permitted,
-    critical,
-    hidden_check,
-    skipped_writes,
-    too_few_after,
-)
+from .._checks.fitness import REPLICA_REMEDIES, Fitness, assess_replicas, skipped_writes
+from .._checks.min_replicas import too_few_after
+from .._checks.replicas import hidden_check
+from .._checks.result import Check, critical, refuse
+from .._model.address import Address
 from .._model.hello import SENTINEL, Promoter
 from .._model.identity import known_replicas
-from .._model.replies import Address
 from .._model.request import Request
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .leader import find_promoter, fit_leaders
-from .plan import Steering, refuse
+from .plan import Steering
 
 
 @dataclass(frozen=True)

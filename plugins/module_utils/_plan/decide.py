@@ -11,25 +11,15 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from .._checks.required import (
-    LOSSLESS_CHECKS,
-    MOVE_CHECKS,
-    SENTINEL_CHECKS,
-    Check,
-    check_last_copies,
-    check_master_known,
-    check_master_node,
-    check_second_masters,
-    check_sentinel_ids,
-    check_sentinels_reachable,
-    critical,
-    expected_mismatch,
-)
-from .._model.replies import Address
+from .._checks.master import check_last_copies, check_master_node, check_second_masters, expected_mismatch
+from .._checks.required import LOSSLESS_CHECKS, MOVE_CHECKS, SENTINEL_CHECKS
+from .._checks.result import Check, critical, refuse
+from .._checks.sentinels import check_master_known, check_sentinel_ids, check_sentinels_reachable
+from .._model.address import Address
 from .._model.request import PLAIN, Request
 from .._model.snapshot import Snapshot
 from .candidate import choose_move
-from .plan import NOTHING, REPAIR, Plan, Repair, refuse
+from .plan import NOTHING, REPAIR, Plan, Repair
 from .recovery import find_repairs, is_fence, plan_to_finish_move, plan_to_finish_telling, plan_to_join
 from .strategies import is_down, plan_move
 

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from .._model.address import Address
 from .._model.errors import failure
 from .._model.hello import PROGRAM, Promoter, choose_promoter
-from .._model.replies import Address
 from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot
 

@@ -8,14 +8,12 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .._checks.required import STEERING, Check
-from .._model.errors import RefusedError
+from .._checks.markers import STEERING
+from .._model.address import Address
 from .._model.hello import PROGRAM
-from .._model.replies import Address
 from .._model.request import COORDINATED, FENCED
 from .._model.snapshot import NodeView
 
@@ -174,18 +172,6 @@ def heals_after_ms(old_master: NodeView, down_after_ms: int) -> int | None:
     if old_master.compatible_version < (7, 0, 0) and down_after_ms < LEAST_HEALING_DOWN_AFTER_MS:
         return None
     return down_after_ms + SENTINEL_HEALS_MS
-
-
-def refuse(checks: Sequence[Check]) -> RefusedError:
-    """Return one error that names every failed check."""
-    remedies = list(dict.fromkeys(check.remedy for check in checks if check.remedy))
-    return RefusedError(
-        checks[0].name,
-        "; ".join(dict.fromkeys(check.detail for check in checks)),
-        " ".join(remedies),
-        phase="check",
-        seen={"reasons": [check.as_result() for check in checks]},
-    )
 
 
 def steps(plan: Plan) -> list[str]:

@@ -11,14 +11,16 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
-from .._checks.required import expected_mismatch, fenced_nodes, has_restarted_as_replica, last_copies, steered_nodes
+from .._checks.markers import fenced_nodes, steered_nodes
+from .._checks.master import expected_mismatch, has_restarted_as_replica, last_copies
+from .._checks.result import refuse
+from .._model.address import Address
 from .._model.hello import PROGRAM
 from .._model.identity import is_foreign, known_replicas, other_names
-from .._model.replies import Address
 from .._model.request import FENCED, Request
 from .._model.snapshot import SentinelView, Snapshot
 from .leader import find_promoter, fit_leaders
-from .plan import FINISH, JOIN, Plan, Repair, heals_after_ms, refuse
+from .plan import FINISH, JOIN, Plan, Repair, heals_after_ms
 
 BEFORE_THE_PROMOTION = ("wait_start", "select_slave", "send_slaveof_noone", "wait_promotion")
 """The states of a failover whose leader has not yet seen the promoted replica become a master."""

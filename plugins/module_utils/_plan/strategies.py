@@ -11,6 +11,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Callable
 
+from .._checks.access import access_check
 from .._checks.commands import (
     NEW_MASTER_COMMANDS,
     OLD_MASTER_COMMANDS,
@@ -19,32 +20,16 @@ from .._checks.commands import (
     command_checks,
     may,
 )
-from .._checks.required import (
-    MINIMUM_SERVER,
-    Check,
-    access_check,
-    check_connections,
-    check_hidden_replicas,
-    check_master_node,
-    check_writes_after,
-    critical,
-)
+from .._checks.master import MINIMUM_SERVER, check_connections, check_master_node
+from .._checks.min_replicas import check_writes_after
+from .._checks.replicas import check_hidden_replicas
+from .._checks.result import Check, critical, refuse
+from .._model.address import Address
 from .._model.hello import PROGRAM, SENTINEL
-from .._model.replies import Address
 from .._model.request import AUTO, COORDINATED, FENCED, PLAIN
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .candidate import Move
-from .plan import (
-    MIN_REPLICAS_FENCE,
-    MOVE,
-    PAUSE_FENCE,
-    SENTINEL_WRITE_STOP_MS,
-    Plan,
-    Repair,
-    Steering,
-    heals_after_ms,
-    refuse,
-)
+from .plan import MIN_REPLICAS_FENCE, MOVE, PAUSE_FENCE, SENTINEL_WRITE_STOP_MS, Plan, Repair, Steering, heals_after_ms
 
 OUT_OF_OUR_REACH = (
     "node_unreachable",

@@ -12,9 +12,11 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .._checks.required import CRITICAL, DEAD_MASTER, RESET, Check
+from .._checks.access import DEAD_MASTER, RESET
+from .._checks.result import CRITICAL, Check
+from .._model.address import Address
 from .._model.identity import own_nodes
-from .._model.replies import Address, Replication
+from .._model.replies import Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .deadline import STALLED, TIMED_OUT, Patience, in_vain
 

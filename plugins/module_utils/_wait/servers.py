@@ -13,9 +13,11 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .._checks.required import CALLED_DOWN, DEAD_MASTER, may_be_master
+from .._checks.access import DEAD_MASTER, may_be_master
+from .._checks.sentinels import CALLED_DOWN
+from .._model.address import Address
 from .._model.errors import LinkError
-from .._model.replies import Address, ReplicaEntry, Replication
+from .._model.replies import ReplicaEntry, Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot, lag_bytes
 from .deadline import STALLED, TIMED_OUT, Patience, in_vain
 

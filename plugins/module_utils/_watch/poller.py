@@ -12,9 +12,10 @@ import threading
 import time
 from typing import Any, Callable
 
-from .._client.connection import Fleet
+from .._client.pool import Fleet
+from .._model.address import Address
 from .._model.errors import LinkError, ReplyError
-from .._model.replies import Address, Event, parse_info, parse_replication
+from .._model.replies import Event, parse_info, parse_replication
 from .._model.snapshot import Snapshot
 from .timing import SILENT_S, LastAnswer, NodeState, Watched, replicas_to_wait_for
 

@@ -12,7 +12,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from .._model.replies import Address, Event
+from .._model.address import Address
+from .._model.replies import Event
 
 WAIT = "wait"
 DONE = "done"

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from .variables import listed
+from .text import listed
 
 ADDRESS = "redis_ha_address"
 """The host variable for the address that Sentinel shows. It is needed if that is neither the host's name nor its ``ansible_host``."""

@@ -14,6 +14,8 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from .text import listed
+
 PREFIXES = (
     "redis_ha_",
     "failover_",
@@ -273,12 +275,6 @@ def unknown_waivers(waivers: Iterable[str], known: Collection[str] = CHECKS) -> 
         for name in waivers
         if name not in known
     )
-
-
-def listed(value: Any) -> tuple[str, ...]:
-    """The entries of a list, or of a text separated by commas as a survey gives it. Empty entries are left out."""
-    parts = value.split(",") if isinstance(value, str) else value or ()
-    return tuple(text for text in (str(part).strip() for part in parts) if text)
 
 
 def refusal(sentences: Iterable[str]) -> str:

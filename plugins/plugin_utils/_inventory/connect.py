@@ -19,10 +19,10 @@ from ...module_utils._ansible.argspec import CONNECTION, CONNECTION_CONSTRAINTS,
 from ...module_utils._client.connection import (
     MINIMUM_REDIS_PY,
     REDIS_IMPORT_ERROR,
-    Fleet,
     redis_py_to_install,
     redis_py_version,
 )
+from ...module_utils._client.pool import Fleet
 from ...module_utils._model.errors import FailoverError, LinkError, ReplyError
 
 

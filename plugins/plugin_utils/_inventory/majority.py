@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from ...module_utils._model.replies import Address
+from ...module_utils._model.address import Address
 from ...module_utils._model.snapshot import SentinelView
 
 

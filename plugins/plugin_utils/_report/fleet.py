@@ -15,8 +15,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from .._common.text import address
 from .._common.variables import HANDED_ON_BY_A_DEPLOYMENT
-from .._roles.failover import NOT_KNOWN_WHY, address, waive
+from .._roles.failover import NOT_KNOWN_WHY, waive
 from .parse import clean, read_number
 from .summary import ATTENTION, BAD, GOOD, NEUTRAL, count, duration
 

@@ -15,7 +15,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils._model.replies import Address, Event, parse_event
+from ...module_utils._model.address import Address
+from ...module_utils._model.replies import Event, parse_event
 from ...module_utils._model.steps import ANNOUNCE_FAILED, ANNOUNCED, MOVED_ON, PROMOTED, TRIGGER_REFUSED, TRIGGERED
 
 SWITCHED = "switched"

@@ -23,7 +23,9 @@ import jinja2
 from ...module_utils._model.steps import STEP_BEGINS
 from .lanes import STATES, Lane, Trace, trace
 from .parse import PLANNED, Entry, Run
-from .sequence import NOTE, REPLY, Conversation, Course, converse, course, draw_conversation
+from .sequence import NOTE, REPLY, Conversation, converse
+from .sequence_svg import draw_conversation
+from .states import Course, course
 from .summary import count, duration, in_words
 from .timeline_svg import NARROW, WIDE, draw, moment
 

@@ -12,10 +12,11 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ...module_utils._model.replies import Address, parse_address
+from ...module_utils._model.address import Address, parse_address
 from ...module_utils._model.request import Request, way_back
 from .._common.host_match import host_of, hosts_of
-from .failover import address, waive
+from .._common.text import address
+from .failover import waive
 
 Result = Mapping[str, Any]
 

@@ -8,12 +8,12 @@ Pure: results of the modules go in, decisions come out. This module is private t
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils._model.no_log import is_masked
-from .._common.variables import listed
+from .._common.text import address, address_parts, listed
 
 Result = Mapping[str, Any]
 
@@ -125,9 +125,6 @@ class Conclusion:
     failure: dict[str, str]
 
 
-# ---- what comes next -------------------------------------------------------------------------------------------------
-
-
 def stages_before(precheck: bool, plan_first: bool) -> list[str]:
     """The files of tasks to run before the move, in their order.
 
@@ -221,9 +218,6 @@ def _named(health: Result) -> str:
     return f"{ids[0]}:{named.rpartition(':')[2]}" if len(ids) == 1 else ""
 
 
-# ---- the conclusion ----------------------------------------------------------------------------------------------------
-
-
 def moved(seen: Seen) -> dict[str, Any]:
     """The result of the module. If it has run twice, this is the second result, with a note about the first run."""
     if not is_interrupted(seen.move) or not seen.again:
@@ -262,7 +256,7 @@ def _after_second_run(seen: Seen) -> dict[str, Any]:
         again.update(
             changed=True,
             outcome="switched",
-            old_master=_parts(str(seen.before["snapshot"]["master"])),
+            old_master=address_parts(str(seen.before["snapshot"]["master"])),
             lossless=False,
             lossless_reason="the run that moved the master ended without a result, and left no proof; the check afterwards compares with what was seen before",
         )
@@ -390,22 +384,6 @@ def _in_time_after_all(result: Result, finish: Result) -> dict[str, Any]:
     }
 
 
-# ---- what is said and handed on ----------------------------------------------------------------------------------------
-
-
-def address(node: Any) -> str:
-    """A node of a result as ``host:port``; empty if there is none."""
-    if not node:
-        return ""
-    host = str(node["host"])
-    return f"[{host}]:{node['port']}" if ":" in host else f"{host}:{node['port']}"
-
-
-def _parts(text: str) -> dict[str, Any]:
-    host, _colon, port = text.rpartition(":")
-    return {"host": host.strip("[]"), "port": int(port)}
-
-
 def waive(health: Result, waivers: Any) -> dict[str, Any]:
     """The result of health_check in which each failed check that somebody has waived has the status ``waived``.
 
@@ -426,72 +404,6 @@ def waive(health: Result, waivers: Any) -> dict[str, Any]:
 def excused(result: Result) -> list[str]:
     """The replicas that were down before the move and were not waited for, as ``host:port``."""
     return [address(row) for row in result.get("replicas") or () if row.get("excused")]
-
-
-def summary(result: Result, master_name: str, report_files: Mapping[str, str]) -> dict[str, Any]:
-    """The result that is handed on to the next job: few values, with addresses as text."""
-    keys = ("changed", "outcome", "error", "remedy", "strategy", "lossless", "write_gap_ms", "started_at", "way_back")
-    return {
-        "master_name": master_name,
-        **{key: result.get(key) for key in keys},
-        "old_master": address(result.get("old_master")) or None,
-        "new_master": address(result.get("new_master")) or None,
-        "report_files": dict(report_files),
-    }
-
-
-def closing_lines(result: Result, master_name: str, headline: str, report_files: Mapping[str, str]) -> list[str]:
-    """What a person reads at the end, the headline first."""
-    facts = [
-        ("loss", _loss(result)),
-        ("writes", _writes(result)),
-        ("when", _when(result)),
-        *(("plan", line) for line in _plan_lines(result)),
-        *(("note", str(note)) for note in result.get("notes") or ()),
-        *(("put back", str(text)) for text in result.get("repaired") or ()),
-        ("way back", str(result.get("way_back") or "")),
-        *(("report", path) for path in report_files.values()),
-    ]
-    return [headline or _headline(result, master_name), *(f"{label:<9} {text}" for label, text in facts if text)]
-
-
-def _headline(result: Result, master_name: str) -> str:
-    outcome = result.get("outcome")
-    old, new = address(result.get("old_master")), address(result.get("new_master"))
-    way = f": {old} to {new}" if old and new else ""
-    return f"{master_name}: {outcome}{way}"
-
-
-def _loss(result: Result) -> str:
-    if result.get("lossless") is None or not result.get("lossless_reason"):
-        return ""
-    if result["lossless"]:
-        return f"none, shown: {result['lossless_reason']}"
-    return f"NOT RULED OUT: {result['lossless_reason']}"
-
-
-def _writes(result: Result) -> str:
-    gap_ms = result.get("write_gap_ms")
-    return "" if gap_ms is None else f"stood still for {gap_ms:g} ms"
-
-
-def _when(result: Result) -> str:
-    steps = (("started", "started_at"), ("fenced", "fenced_at"), ("ended", "ended_at"))
-    return ", ".join(f"{label} {result[key]}" for label, key in steps if result.get(key))
-
-
-def _plan_lines(result: Result) -> Sequence[str]:
-    if result.get("outcome") != "planned" or not result.get("plan"):
-        return ()
-    plan = result["plan"]
-    steps = [
-        str(step.get("text", step.get("name", step)) if isinstance(step, Mapping) else step) for step in plan["steps"]
-    ]
-    longest = plan.get("worst_case_write_stop_ms")
-    return [*steps, *([f"writes stand still for {longest:g} ms at most"] if longest else [])]
-
-
-# ---- everything for the tasks ------------------------------------------------------------------------------------------
 
 
 def read(seen: Mapping[str, Any]) -> Seen:

@@ -15,7 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     DRAIN,
     connection_options,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain import main as _drain_run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.result import Ended, drain_result

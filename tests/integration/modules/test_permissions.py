@@ -19,9 +19,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     connection_options,
     failover_request,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Client, Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Client
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock, Timeline
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over as run_to_the_end
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.flow import Record
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record
 
 from bench.light_writers import LightWriters
 from lab import Deployment

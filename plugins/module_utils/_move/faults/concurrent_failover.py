@@ -11,8 +11,8 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from ..._checks.commands import is_asked
+from ..._model.address import Address
 from ..._model.errors import FailoverError, LinkError, ReplyError, failure
-from ..._model.replies import Address
 from ..context import Run, Wait
 from ..disconnect import close_connections
 from ..queries import Look, has_restarted, is_named, look, rewrite, rivals, role, sentinels_in_words

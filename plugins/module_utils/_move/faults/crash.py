@@ -13,8 +13,9 @@ from __future__ import annotations
 
 from ..._checks.commands import is_asked
 from ..._client.connection import Client, is_refused
+from ..._model.address import Address
 from ..._model.errors import LinkError, RefusedError, ReplyError, failure
-from ..._model.replies import Address, Position, Replication
+from ..._model.replies import Position, Replication
 from ..._plan.plan import Plan
 from ..._plan.recovery import GIVES_UP_MS
 from ..context import Run, Wait

@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from ..._model.address import Address
 from ..._model.errors import LinkError, ReplyError, failure
-from ..._model.replies import Address
 from ..context import Run
 
 

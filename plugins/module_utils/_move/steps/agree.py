@@ -12,16 +12,18 @@ import functools
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from ..._checks.required import skipped_writes
+from ..._checks.fitness import skipped_writes
+from ..._model.address import Address
 from ..._model.errors import FailoverError, failure
 from ..._model.hello import SENTINEL
-from ..._model.replies import Address, MasterEntry, Replication
+from ..._model.replies import MasterEntry, Replication
 from ..._model.snapshot import runs_older_version
 from ..._model.steps import AGREE, AGREED, MOVED_ON
 from ..context import Run, Wait, each
 from ..faults.concurrent_failover import HELLO_WAIT_S, demote_if_replaced
 from ..faults.crash import has_ended
-from ..queries import FAST_ANSWER_S, Look, applied, has_restarted, look, role
+from ..queries import FAST_ANSWER_S, Look, applied, has_restarted, look, names_everywhere, role
+from .announce import Promotion
 from .demote import Demotion
 from .heal_split import (
     HEAL_FOR_S,
@@ -33,7 +35,7 @@ from .heal_split import (
     restore_named_master,
     split_error,
 )
-from .promote import LOOK_AROUND_S, Promotion, names_everywhere
+from .trigger import LOOK_AROUND_S
 
 AGREE_POLL_S = 0.004
 MOST_AGREE_WAIT_S = 30.0

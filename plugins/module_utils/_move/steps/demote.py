@@ -11,10 +11,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from ..._checks.required import sentinels_wanted
+from ..._checks.sentinels import sentinels_wanted
+from ..._model.address import Address
 from ..._model.errors import AbortedError, FailoverError, LinkError, ReplyError, failure
 from ..._model.identity import has_copied
-from ..._model.replies import Address, Position, Replication
+from ..._model.replies import Position, Replication
 from ..._model.steps import CATCH_UP, DEMOTE, DEMOTED, DEMOTION_IN_DOUBT, FENCE, FENCE_LIFTED, FENCE_RAISED, LATE_WRITES
 from ..._plan.plan import MIN_REPLICAS_FENCE, Plan
 from ..context import Run, Wait, each

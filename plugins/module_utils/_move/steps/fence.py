@@ -10,11 +10,12 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 
-from ..._checks.required import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
+from ..._checks.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from ..._client.connection import Client
 from ..._client.timeline import Clock
+from ..._model.address import Address
 from ..._model.errors import LinkError, ReplyError, failure
-from ..._model.replies import Address, Position, Replication, parse_info, parse_replication
+from ..._model.replies import Position, Replication, parse_info, parse_replication
 from ..._plan.plan import PAUSE_FENCE, Plan
 
 FENCE_SETTINGS = ("min-replicas-to-write", "min-replicas-max-lag")

@@ -12,16 +12,17 @@ import functools
 from collections.abc import Mapping, Sequence
 
 from ..._checks.commands import is_asked
+from ..._model.address import Address
 from ..._model.errors import LinkError, ReplyError
 from ..._model.hello import PROGRAM
 from ..._model.identity import NO_HISTORY, own_nodes
-from ..._model.replies import Address, Replication, parse_info, parse_replication
+from ..._model.replies import Replication, parse_info, parse_replication
 from ..._model.steps import DISCONNECT, DISCONNECTED, FOLLOW, FOLLOWING, STRAY_DEMOTED
 from ..._plan.plan import Plan
 from ..context import Run, Wait, each
 from ..disconnect import close_connections
 from ..queries import FAST_ANSWER_S, applied, is_named, look, replication, rewrite, role
-from .promote import Promotion
+from .announce import Promotion
 
 FULL_SYNC_POLL_S = 0.1
 OWN_TRANSACTION_BYTES = (15, 38)

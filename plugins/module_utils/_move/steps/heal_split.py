@@ -15,14 +15,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from ..._checks.commands import is_asked
+from ..._model.address import Address
 from ..._model.errors import FailoverError, LinkError, ReplyError, failure
 from ..._model.hello import routes
-from ..._model.replies import Address
 from ..._model.steps import PROMOTED, RIVAL_SEEN
 from ..context import Run
-from ..queries import FAST_ANSWER_S, Look, has_restarted, replication, role
+from ..queries import FAST_ANSWER_S, Look, has_restarted, names_everywhere, replication, role
+from .announce import look_around, teach_all, tell_all
 from .follow import rewrite_new_master
-from .promote import look_around, names_everywhere, teach_all, tell_all
 
 HEAL_FOR_S = 5.0
 """How long the program tries to make the Sentinels agree. A failover of somebody else is usually over by then."""

@@ -14,11 +14,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ..._checks.commands import is_asked
-from ..._checks.required import unresolved
+from ..._checks.sentinels import unresolved
+from ..._model.address import Address
 from ..._model.errors import FailoverError, LinkError, ReplyError
 from ..._model.hello import PROGRAM, SENTINEL
 from ..._model.identity import is_name
-from ..._model.replies import Address, MasterEntry, Replication, parse_info
+from ..._model.replies import MasterEntry, Replication, parse_info
 from ..._model.request import FENCED
 from ..._model.steps import NOT_SETTLED, SETTLE, SETTLED
 from ..._plan.plan import JOIN, Plan
@@ -28,7 +29,6 @@ from ..faults.crash import why_data_are_in_doubt
 from ..queries import Look, has_restarted, is_named, look, replicas_shown, replication
 from ..result import second_master
 from .agree import DEAD_SERVER_WAIT_S, STAYS_WAIT_S, moved_on_error, stays
-from .discover import Raised
 from .follow import let_follow_anew, why_not_following
 from .heal_split import (
     HEAL_FOR_S,
@@ -41,7 +41,8 @@ from .heal_split import (
     restore_named_master,
     split_error,
 )
-from .promote import LOOK_AROUND_S
+from .priorities import Raised
+from .trigger import LOOK_AROUND_S
 
 HEAL_WITHIN_S = STAYS_WAIT_S + HEAL_FOR_S
 """How long the program tries to make Sentinels agree that name two masters. After that it gives up."""

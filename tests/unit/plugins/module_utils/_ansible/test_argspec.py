@@ -19,8 +19,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     failover_request,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Access, Tls
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 
 ENVIRONMENT = {

@@ -16,14 +16,15 @@ from ansible.module_utils import basic
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import module as _module
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.module import run_module, stop_on_signals
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Fleet, redis_py_to_install
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import redis_py_to_install
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import (
     AuthError,
     LinkError,
     ReplyError,
     failure,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
 
 SERVER = "192.0.2.11:26379"
 Run = Callable[..., dict[str, Any]]

@@ -10,22 +10,25 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.required import (
-    Check,
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.access import (
     access_check,
-    assess_replicas,
     check_failover_permitted,
-    check_master_known,
-    check_master_node,
-    check_quorum,
-    check_replicas_exist,
-    check_sentinels_agree,
-    check_sentinels_reachable,
-    check_tilt,
-    critical,
+)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.fitness import assess_replicas
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import (
     fenced_nodes,
     plain_priority,
     steered_nodes,
+)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.master import check_master_node
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.replicas import check_replicas_exist
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check, critical
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.sentinels import (
+    check_master_known,
+    check_quorum,
+    check_sentinels_agree,
+    check_sentinels_reachable,
+    check_tilt,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import NEVER_MS, Role, parse_master_entry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.required import CRITICAL
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import CRITICAL
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.before import planned
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import BEFORE
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine

@@ -26,10 +26,11 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connecti
     Access,
     Client,
     ConnectionOptions,
-    Fleet,
     Tls,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import unusable_file
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import (
     AuthError,
     LinkError,
@@ -37,7 +38,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors im
     ReplyError,
     TlsError,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, Event
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event
 
 from lab.certificates import make_certificates
 
@@ -911,7 +912,7 @@ def test_a_connection_is_told_only_what_its_redis_py_knows(
     kind: Any, names: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(_connection, "Connection", kind)
-    made = _connection._open(Address("10.0.0.1", 6379), Access("ops", "hidden"), 3.0)
+    made = _connection.open_connection(Address("10.0.0.1", 6379), Access("ops", "hidden"), 3.0)
     told = {name: value for name, value in made.options.items() if name not in OF_EVERY_VERSION}
     assert told == names
     assert (made.options["username"], made.options["socket_timeout"]) == ("ops", 3.0)

@@ -17,8 +17,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshot
     watched_masters,
     with_settings,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError, ReplyError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Host
 from unit.scripted import Answer, ScriptedFleet
 

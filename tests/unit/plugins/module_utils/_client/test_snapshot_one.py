@@ -17,9 +17,9 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshot
     take_snapshot,
     with_hellos,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.identity import foreign_nodes
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
 from unit.builders import L0, L1, L2, NAME, OM, S2, R, S, master_node, replica_node, sentinel_view, snapshot
 from unit.fake_connection import FakeConnection, FakeFleet

@@ -9,7 +9,8 @@ import threading
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock, Entry, Timeline
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, parse_event
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import FENCE_RAISED, STEP_BEGINS
 from unit.builders import L0, L1, OM
 

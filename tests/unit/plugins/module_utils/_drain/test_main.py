@@ -14,14 +14,16 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import ConnectionOptions, Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import ConnectionOptions
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshot_one import take_snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock, Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.main import EVENTS_LOST, Events, Moves, drain
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.placement import DrainPlan, DrainRequest, Row
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.result import Ended
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, Event
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import AGREED, DISCONNECTED, FENCE_RAISED
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run, Shared

@@ -13,7 +13,7 @@ from itertools import product
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.required import STEERING
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import STEERING
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.placement import (
     DrainPlan,
     DrainRequest,
@@ -23,8 +23,9 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.placement
     spread,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.result import drain_result
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, Role
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Host, NodeView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.result import Record, result_of

@@ -9,7 +9,8 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import Baseline
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, AttachedReplica
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import AttachedReplica
 from unit.builders import OM, R, S, master_entry, master_node, replication
 from unit.situations import (
     BASELINE,

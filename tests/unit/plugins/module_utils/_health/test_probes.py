@@ -11,8 +11,9 @@ from functools import partial
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Access, Fleet, Tls
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Access, Tls
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.logins import possible_links, try_logins
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.probes import (
     FAILOVER_ABORT,
@@ -24,8 +25,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.probes i
     save_role,
     save_sentinel_configs,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import AuthError, LinkError, ReplyError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
 from unit.builders import L0, L1, L2, OM, S2, R, S, master_node, replica_node, snapshot
 from unit.scripted import Answer, ScriptedFleet

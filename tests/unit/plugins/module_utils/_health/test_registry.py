@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.common.parameters import remove_values
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.required import Check
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import parse_baseline, unmasked
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine, is_healthy, may_recover
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view

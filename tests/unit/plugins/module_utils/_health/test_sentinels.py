@@ -9,7 +9,8 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import Situation
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, AttachedReplica
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import AttachedReplica
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import SentinelView
 from unit.builders import L0, L1, L2, R, S, master_entry, master_node, peer_entry, replica_entry, replica_node
 from unit.situations import (

@@ -9,10 +9,11 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.required import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.membership import (
     check_foreign_nodes,
     check_other_names,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.identity import (
     OtherName,
@@ -24,7 +25,6 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.identity 
     unlisted_replicas,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import (
-    Address,
     AttachedReplica,
     Hello,
     parse_hello,

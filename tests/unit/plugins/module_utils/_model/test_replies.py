@@ -10,10 +10,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address, parse_address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import (
     NEVER_MS,
-    Address,
-    parse_address,
     parse_client_list,
     parse_event,
     parse_info,

@@ -11,7 +11,7 @@ from functools import partial
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.faults import Fault, Killed, text
 from unit.runs import assert_never_split, assert_truthful, killed, masters, named, run

@@ -8,8 +8,9 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, Event
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import EVENTS_LOST, STRAY_DEMOTED, WAITING
 from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.fake_connection import FakeFleet

@@ -15,14 +15,14 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Entry, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import UnknownOutcomeError, failure
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import STEP_BEGINS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import LOCK_NAME, Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.discover import LOCK_NAME, raised_priorities
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.strategies import _has_everything
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.resume import _has_everything
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.priorities import raised_priorities
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Steering
 from unit.builders import L0, L1, L2, NAME, OM, S2, R, S, replication
 from unit.fake_connection import FakeClock, FakeFleet
@@ -1886,7 +1886,7 @@ def test_a_fault_of_the_program_hides_nothing_and_the_next_run_puts_it_right(
 def test_a_fault_after_a_plain_failover_was_begun_does_not_say_that_nothing_was_tried(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(f"{MODULES}.steps.promote._wait_for_promotion", fault)
+    monkeypatch.setattr(f"{MODULES}.steps.promote_by_sentinel._wait_for_promotion", fault)
     result = attempt(World(0), strategy="plain", accept_loss=True)
     assert (result["outcome"], result["error"], result["changed"]) == ("unknown", "program_failed", True)
 
@@ -1898,7 +1898,7 @@ def test_a_fault_while_a_killed_run_is_finished_does_not_say_that_nothing_was_tr
     world.faults.append(Fault("kill_before", TRIGGER))
     killed(world)
     with monkeypatch.context() as patched:
-        patched.setattr(f"{MODULES}._strategies.agree", fault)
+        patched.setattr(f"{MODULES}.strategies.agree", fault)
         result = attempt(world)
     assert (result["outcome"], result["error"]) == ("unknown", "program_failed")
 

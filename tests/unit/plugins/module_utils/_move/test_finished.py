@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.lanes import trace
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.sequence import course
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.states import course
 from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.faults import Fault
 from unit.runs import assert_never_split, assert_truthful, masters, run

@@ -11,9 +11,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.required import STEERING
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import STEERING
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import NEVER_MS, Address, Role
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import NEVER_MS, Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide

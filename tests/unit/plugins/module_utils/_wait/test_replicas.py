@@ -10,7 +10,8 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, AttachedReplica, Role
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import AttachedReplica, Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.deadline import SETTLED, STALLED, TIMED_OUT, WAIT
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.replicas import (

@@ -11,8 +11,9 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, Event, parse_event
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event, parse_event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.poller import Watcher
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.timing import SILENT_S, LastAnswer, NodeState

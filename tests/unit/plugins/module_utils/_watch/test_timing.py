@@ -8,7 +8,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address, parse_event
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.timing import (
     CAME_BACK,
     DONE,

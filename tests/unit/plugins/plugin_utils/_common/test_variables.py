@@ -13,13 +13,13 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.action.guard import ROLES, SHARED
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.text import listed
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import (
     CHECKS,
     RESERVED_BY_ANSIBLE,
     ROLE_RESULTS,
     Known,
     examine,
-    listed,
     nearest,
     one_slip,
     refusal,

@@ -11,13 +11,10 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import (
-    Access,
-    Fleet,
-    redis_py_to_install,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Access, redis_py_to_install
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError, failure
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory import connect as _access
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.connect import opened_fleet
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import SentinelView
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.majority import Agreement, agreement
 from unit.builders import L0, L1, L2, NAME, OM, R, S, sentinel_view

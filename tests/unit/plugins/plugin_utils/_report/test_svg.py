@@ -32,12 +32,11 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.sequence
     MOST_MESSAGES,
     NOTE,
     SPOKEN,
-    WIDTH,
     Conversation,
     converse,
-    course,
-    draw_conversation,
 )
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.sequence_svg import WIDTH, draw_conversation
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.states import course
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.timeline_svg import (
     NARROW,
     WIDE,

@@ -10,12 +10,8 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ERRORS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import plan as _plan
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover import (
-    NOTHING,
-    closing_lines,
-    course,
-    summary,
-)
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover import NOTHING, course
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover_text import closing_lines, summary
 
 OLD, NEW = {"host": "192.0.2.21", "port": 6379}, {"host": "192.0.2.22", "port": 6379}
 OLD_TEXT, NEW_TEXT = "192.0.2.21:6379", "192.0.2.22:6379"

@@ -12,16 +12,15 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.filter.rolling_file import rolling_file
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import way_back
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.flow import (
-    Record,
     course,
     end,
     maintenance_file,
     plan,
-    read_groups,
-    targets,
-    way_back,
 )
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import read_groups, targets
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record
 
 HOSTS = {f"redis-{number}": [f"192.0.2.{number}", f"redis-{number}"] for number in range(1, 6)}
 NOW = "2026-10-05T02:00:00Z"

@@ -1,0 +1,252 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether a replica is eligible for promotion, and why not.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from .._model.address import Address
+from .._model.identity import foreign_nodes, unlisted_replicas
+from .._model.replies import NEVER_MS, ReplicaEntry, Replication
+from .._model.snapshot import NodeView, Snapshot, lag_bytes
+from .markers import plain_priority
+
+SENTINEL_INFO_MAX_AGE_MS = 30_000
+"""Sentinel promotes no replica whose last INFO is older than this: three periods of 10 s (``sentinelSelectSlave``)."""
+
+REFUSES_WRITES = "target_refuses_writes"
+"""The code of a replica that has every write and should not be promoted, because as a master it would take no more."""
+NO_EVICTION = "noeviction"
+NEARLY_FULL = 0.9
+"""The part of ``maxmemory`` from which on a server without eviction will soon refuse writes."""
+
+SENTINEL_PING_MAX_AGE_MS = 5_000
+"""Sentinel promotes no replica whose last valid PONG is older than this: five periods of 1 s (``sentinelSelectSlave``)."""
+
+
+@dataclass(frozen=True)
+class Fitness:
+    """Whether one replica could be promoted, and why not.
+
+    Attributes:
+        address: The address of the replica, as Sentinel shows it.
+        priority: Its ``replica-priority`` without our own steering.
+        run_id: Its run id, by which Sentinel breaks a tie.
+        lag_bytes: How far its applied offset was behind the master's; -1 if that is not known.
+        sentinel_objections: Why Sentinels would not choose it, as (code, text).
+        own_objections: Why this program would not promote it, as (code, text).
+        electable: Whether at least one Sentinel could choose it.
+        hidden: Whether the master shows it and no Sentinel does. Sentinel may choose such a replica, but cannot be told to.
+    """
+
+    address: Address
+    priority: int
+    run_id: str
+    lag_bytes: int
+    sentinel_objections: tuple[tuple[str, str], ...]
+    own_objections: tuple[tuple[str, str], ...]
+    electable: bool
+    hidden: bool = False
+
+    @property
+    def fit(self) -> bool:
+        """Whether it may be the replica to promote."""
+        return not self.objections and not self.hidden
+
+    @property
+    def in_step(self) -> bool:
+        """Whether it has every write of the master, or will have it in a moment."""
+        return not self.sentinel_objections and all(code == REFUSES_WRITES for code, _text in self.own_objections)
+
+    @property
+    def objections(self) -> tuple[tuple[str, str], ...]:
+        return self.sentinel_objections + self.own_objections
+
+    @property
+    def why_not(self) -> str:
+        return "; ".join(text for _code, text in self.objections)
+
+
+def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Fitness]:
+    """Assess every replica of this deployment that a Sentinel knows, in the order in which Sentinel prefers replicas with equal offsets."""
+    foreign = {snapshot.identity(node.address) for node in foreign_nodes(snapshot)}
+    known: dict[Address, Address] = {}
+    for view in snapshot.informed_sentinels:
+        for entry in view.replicas:
+            known.setdefault(snapshot.identity(entry.address), entry.address)
+    if snapshot.master_address is not None:
+        foreign.add(snapshot.identity(snapshot.master_address))
+    listed = [
+        _assess(snapshot, address, max_lag_bytes) for identity, address in known.items() if identity not in foreign
+    ]
+    hidden = [_assess_hidden(snapshot, node, max_lag_bytes) for node in unlisted_replicas(snapshot)]
+    return sorted([*listed, *hidden], key=lambda it: (it.priority, it.run_id.lower()))
+
+
+def _assess_hidden(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> Fitness:
+    own, lag_bytes = _own_objections(snapshot, node, max_lag_bytes)
+    if not node.reachable:
+        own = [("target_down", f"it cannot be asked: {node.error}")]
+    priority = node.replication.priority if node.replication is not None and node.replication.priority >= 0 else 1
+    return Fitness(
+        address=node.address,
+        priority=plain_priority(priority),
+        run_id=node.run_id,
+        lag_bytes=lag_bytes,
+        sentinel_objections=(),
+        own_objections=tuple(own),
+        electable=priority != 0,
+        hidden=True,
+    )
+
+
+def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Fitness:
+    entries = [
+        (view, entry)
+        for view in snapshot.informed_sentinels
+        for entry in view.replicas
+        if snapshot.same(entry.address, address) and view.master is not None
+    ]
+    node = snapshot.node(address)
+    objections = [
+        sentinel_objections(view.address, entry, view.master.link_down_limit_ms)
+        for view, entry in entries
+        if view.master
+    ]
+    by_sentinel: dict[str, str] = {}
+    for code, text in (objection for of_one in objections for objection in of_one):
+        by_sentinel.setdefault(code, text)
+    own, lag_bytes = _own_objections(snapshot, node, max_lag_bytes)
+    priority = node.replication.priority if node and node.replication and node.replication.priority >= 0 else None
+    return Fitness(
+        address=address,
+        priority=plain_priority(entries[0][1].priority if priority is None else priority),
+        run_id=entries[0][1].run_id,
+        lag_bytes=lag_bytes,
+        sentinel_objections=tuple(by_sentinel.items()),
+        own_objections=tuple((code, text) for code, text in own if code not in by_sentinel),
+        electable=not all(objections),
+    )
+
+
+def sentinel_objections(sentinel: Address, entry: ReplicaEntry, link_down_limit_ms: int) -> list[tuple[str, str]]:
+    """Why a Sentinel would not choose the replica that it shows in this entry, as (code, text) (``sentinelSelectSlave``)."""
+    objections = []
+    if entry.down:
+        objections.append(("target_down", f"Sentinel {sentinel} sees it down ({','.join(sorted(entry.flags))})"))
+    elif entry.last_ok_ping_ms > SENTINEL_PING_MAX_AGE_MS:
+        objections.append(("target_down", f"it has not answered Sentinel {sentinel} for {entry.last_ok_ping_ms} ms"))
+    if entry.priority == 0:
+        objections.append(("target_never_promoted", "its replica-priority is 0: it is never to be promoted"))
+    if not entry.down and entry.info_age_ms > SENTINEL_INFO_MAX_AGE_MS:
+        age = "never" if entry.info_age_ms >= NEVER_MS else f"{entry.info_age_ms} ms ago"
+        objections.append(("target_stale", f"Sentinel {sentinel} had its last INFO {age}"))
+    if entry.link_down_ms > link_down_limit_ms:
+        objections.append(("target_link_down", f"its link to the master has been down for {entry.link_down_ms} ms"))
+    return objections
+
+
+def _own_objections(snapshot: Snapshot, node: NodeView | None, max_lag_bytes: int) -> tuple[list[tuple[str, str]], int]:
+    if node is None or not node.reachable or node.replication is None:
+        # Only the fenced strategy needs to ask the node, and it has a check for that.
+        return [], -1
+    replication = node.replication
+    objections = []
+    if replication.priority == 0:
+        objections.append(("target_never_promoted", "its replica-priority is 0: it is never to be promoted"))
+    if replication.is_master:
+        return [*objections, ("target_is_master", "it says that it is a master itself")], -1
+    if not snapshot.same(replication.master, snapshot.master_address):
+        objections.append(("target_chained", f"it follows {replication.master}, not the master"))
+    if node.info.get("loading", "0") != "0":
+        objections.append(("target_loading", "it is loading its data"))
+    objections += _link_objections(replication, snapshot.node(snapshot.master_address))
+    objections += _size_objections(node, snapshot.node(snapshot.master_address))
+    objections += _refusal_objections(node, snapshot.node(snapshot.master_address))
+    objections += [
+        ("target_lagging", text) for address, text in snapshot.stuck.items() if snapshot.same(address, node.address)
+    ]
+    behind_bytes = lag_bytes(snapshot, replication)
+    if behind_bytes is not None and behind_bytes > max_lag_bytes:
+        objections.append(
+            ("target_lagging", f"it is {behind_bytes} bytes behind the master, {max_lag_bytes} are allowed")
+        )
+    return objections, -1 if behind_bytes is None else behind_bytes
+
+
+def _size_objections(node: NodeView, master: NodeView | None) -> list[tuple[str, str]]:
+    """Whether the data of the master fit into a replica. A replica ignores its ``maxmemory`` until it is a master."""
+    limit, used = node.number("maxmemory"), master.info.get("used_memory", "") if master is not None else ""
+    if not limit or master is None or not used.isdigit():
+        return []
+    # A full cache uses a little more than its own limit, because the buffers of its replicas do not count.
+    needed = min(int(used), master.number("maxmemory") or int(used))
+    if limit >= needed:
+        return []
+    return [
+        (
+            "target_too_small",
+            f"its maxmemory is {limit} bytes, and the master uses {used}: it would evict keys or refuse writes",
+        )
+    ]
+
+
+def _refusal_objections(node: NodeView, master: NodeView | None) -> list[tuple[str, str]]:
+    """Why a replica would refuse writes as soon as it is a master, although it takes all of them from its master."""
+    if master is None or not master.reachable:
+        return []  # Such a master is better than none.
+    found = []
+    saves = node.config.get("save", "by default") != "" and node.config.get("stop-writes-on-bgsave-error") != "no"
+    if saves and node.info.get("rdb_last_bgsave_status", "ok") != "ok":
+        found.append("its last BGSAVE has failed")
+    if node.info.get("aof_enabled") == "1" and node.info.get("aof_last_write_status", "ok") != "ok":
+        found.append("it cannot write its append-only file")
+    limit, used = node.number("maxmemory"), master.info.get("used_memory", "")
+    if limit and used.isdigit() and int(used) > NEARLY_FULL * limit and evicts_less(node, master):
+        found.append("its memory is nearly full, and its maxmemory-policy is noeviction")
+    return [(REFUSES_WRITES, f"as a master it would refuse writes: {text}") for text in found]
+
+
+def evicts_less(node: NodeView, master: NodeView) -> bool:
+    """Whether a replica would refuse writes where its master evicts keys."""
+    ours, masters = (it.info.get("maxmemory_policy", NO_EVICTION) for it in (node, master))
+    return ours == NO_EVICTION != masters
+
+
+def skipped_writes(node: NodeView | None) -> str:
+    """Say that a replica has answered commands of its master with errors. Empty if it has not.
+
+    It skips such a command and counts its bytes all the same, so its offset does not show that it lacks something. ``INFO`` has counted these answers
+    since Redis 6.0, from the start of the process or the last ``CONFIG RESETSTAT`` on.
+    """
+    number = node.info.get("unexpected_error_replies", "0") if node is not None else "0"
+    return "" if number == "0" else f"it could not run commands of its master ({number} so far), and skipped them"
+
+
+def _link_objections(replication: Replication, master: NodeView | None) -> list[tuple[str, str]]:
+    if replication.sync_in_progress:
+        return [("target_syncing", "it is in the middle of a full synchronisation")]
+    if not replication.link_up and (master is None or master.is_master):
+        return [("target_link_down", "its link to the master is down")]
+    return []
+
+
+REPLICA_REMEDIES = {
+    "target_down": "Start it, or mend its network, and wait until Sentinel sees it again.",
+    "target_never_promoted": "Set its replica-priority to more than 0, or name another target.",
+    "target_stale": "Mend the network between Sentinel and this replica.",
+    "target_link_down": "Mend its replication: look at masterauth, the network and its log.",
+    "target_is_master": "Look at the deployment with topology_info: two nodes say that they are masters.",
+    "target_chained": "Let it follow the master directly (Sentinel does so after failover-timeout), or name another target.",
+    "target_loading": "Wait until it has loaded its data.",
+    "target_syncing": "Wait until its synchronisation has ended.",
+    "target_lagging": "Wait until it has caught up, or raise max_lag_bytes.",
+    "target_too_small": "Raise its maxmemory to at least the master's.",
+    "target_refuses_writes": "Look at its log and its disk, and let BGSAVE succeed on it. Or give it the maxmemory-policy of the master.",
+}
+"""What to do about each objection to a replica."""

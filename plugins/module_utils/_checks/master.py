@@ -1,0 +1,179 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a move requires of the master, and that there is only one.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.address import Address
+from .._model.identity import holds_data, own_nodes, written_apart
+from .._model.snapshot import NodeView, Snapshot
+from .access import CONNECTIONS_TO_A_NODE, access_check, node_check
+from .result import CRITICAL, OK, Check
+
+MINIMUM_SERVER = (6, 0, 0)
+
+
+def expected_mismatch(said: str, expected: Address | None, remedy: str = "") -> Check:
+    """The failed check for a master that is not the one that the caller expects.
+
+    Args:
+        said: Which node is the master, as part of a sentence.
+        expected: The master that the caller expects.
+        remedy: What the caller can do besides looking at the deployment.
+    """
+    return Check(
+        "expected_master_mismatch",
+        CRITICAL,
+        f"{said}, not {expected} as expected",
+        f"Somebody moved the master: look at the deployment again before you go on. {remedy}".strip(),
+    )
+
+
+def has_restarted_as_replica(snapshot: Snapshot, master: NodeView) -> bool:
+    """Whether the node that the Sentinels name was a master, and came back as a replica of one of its own replicas.
+
+    That happens if its configuration file or its command line names that replica as its master. It may have come back without its data. A master that
+    an interrupted run has demoted has run for longer than the link of that replica has been down.
+    """
+    followed = snapshot.node(master.role.master) if master.role is not None else None
+    if followed is None or followed.is_master or followed.replication is None:
+        return False
+    if master.uptime_s is None or followed.uptime_s is None:
+        return False
+    down_s = followed.replication.link_down_s
+    # A replica that has restarted, too, has had no link yet. Then servers tell a nonsensical time. The whole seconds of two servers may differ by one.
+    return master.uptime_s <= down_s + 1 <= followed.uptime_s + 1
+
+
+def check_master_node(snapshot: Snapshot) -> list[Check]:
+    """The master itself can be asked, is a master, and is fit to be demoted."""
+    address = snapshot.master_address
+    node = snapshot.node(address)
+    if address is None or node is None:
+        return []
+    if not node.reachable:
+        return [node_check(snapshot, address, node.error, node.error_code)]
+    checks = []
+    replication = node.replication
+    if node.role is None or replication is None or not node.is_master:
+        following = f" of {node.role.master}" if node.role and node.role.master else ""
+        detail = f"the Sentinels name {address}, but it says it is a replica{following}"
+        remedy = (
+            "Look at it with topology_info. If a failover was interrupted, run redis_ha.sentinel.failover as soon as "
+            "the node that it follows can be asked: the run finishes that failover."
+        )
+        if has_restarted_as_replica(snapshot, node):
+            detail += ". It has restarted, and may have come back without its data"
+            remedy = (
+                "Do not make it a master again: the others would copy its data. To promote one of the others at once, run with strategy=plain and "
+                "accept_loss=true. If none of them can be promoted any more, send REPLICAOF NO ONE to the one with the greatest offset, and run again. "
+                "If nobody does anything, Sentinel promotes one 20 to 30 s after down-after-milliseconds, if that is at least 4000."
+            )
+        checks.append(Check("master_is_replica", CRITICAL, detail, remedy))
+        return checks
+    if node.compatible_version < MINIMUM_SERVER:
+        checks.append(
+            Check(
+                "server_too_old",
+                CRITICAL,
+                f"{address} runs {'.'.join(map(str, node.version))}, 6.0 is the oldest that can be moved without loss",
+                "Upgrade it.",
+            )
+        )
+    if replication.failover_state != "no-failover":
+        checks.append(
+            Check(
+                "node_failover_in_progress",
+                CRITICAL,
+                f"{address} is in a FAILOVER of its own: {replication.failover_state}",
+                "Wait for it to end, or end it with FAILOVER ABORT on that node.",
+            )
+        )
+    if node.config.get("replica-read-only", "yes") != "yes":
+        checks.append(
+            Check(
+                "replica_writable",
+                CRITICAL,
+                f"{address} has replica-read-only no: once demoted, it would go on accepting writes, which are then lost",
+                "CONFIG SET replica-read-only yes on it.",
+            )
+        )
+    checks += check_second_masters(snapshot, node)
+    return checks or [Check("master_role", OK, f"{address} is a master")]
+
+
+def check_connections(node: NodeView, part: str) -> list[Check]:
+    """A node has room for the connections that a run needs beside the open one. No check if the node does not tell (before 6.2)."""
+    limit, used = (node.info.get(name, "") for name in ("maxclients", "connected_clients"))
+    if not (limit.isdigit() and used.isdigit()) or int(limit) - int(used) >= CONNECTIONS_TO_A_NODE - 1:
+        return []
+    left = max(0, int(limit) - int(used))
+    return [
+        access_check("node", node.address, f"{part} has {left} of {limit} connections left (maxclients)", "clients")
+    ]
+
+
+def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
+    """The failed check for each further master of this deployment. A master of another deployment fails ``foreign_node`` instead."""
+    checks = []
+    for other in own_nodes(snapshot):
+        if not other.is_master or other.replication is None or snapshot.same(other.address, master.address):
+            continue
+        said = f"the Sentinels name {master.address}, but {other.address} says it is a master, too"
+        apart = written_apart(master.replication, other.replication)
+        if apart == 0:
+            said += f"; it has the same history, and has taken no write since {master.address} took over"
+            remedy = "It came back as a master. Sentinel makes it a replica within about 20 s, and nothing is lost: wait, and look again with topology_info."
+        elif apart is not None:
+            said += f"; it has the same history, and {apart} bytes were written to it since {master.address} took over"
+            remedy = (
+                "It came back, or was cut off. Sentinel makes it a replica within about 20 s, and then the writes that only it has are lost. If they may "
+                "matter, stop it now and save its data, before anything else."
+            )
+        elif other.replication.attached or holds_data(other):
+            said += "; it may hold writes that the other master lacks"
+            remedy = (
+                "Sentinel makes it a replica within about 20 s, and then the writes that only it has are lost. If they may matter, stop it now and save its "
+                "data, before anything else. Then look again with topology_info."
+            )
+        else:
+            said += "; it holds no data"
+            remedy = (
+                "It was started without replicaof, and holds no data. Sentinel makes it a replica within about 20 s: wait, and look again with "
+                "topology_info."
+            )
+        checks.append(Check("two_masters", CRITICAL, said, remedy))
+    return checks
+
+
+def last_copies(snapshot: Snapshot) -> list[Address]:
+    """Nodes that follow themselves, and have data that the master may lack. An earlier run has kept them from copying a replica that had restarted."""
+    master = snapshot.node(snapshot.master_address)
+    if master is None or master.replication is None or not master.is_master:
+        return []
+    return [
+        node.address
+        for node in snapshot.nodes
+        if node.replication is not None
+        and snapshot.same(node.replication.master, node.address)
+        and not master.replication.holds(node.replication.position)
+    ]
+
+
+def check_last_copies(snapshot: Snapshot) -> list[Check]:
+    """The failed check for each node that may have the last copy of the data. A move would overwrite it."""
+    master = snapshot.master_address
+    return [
+        Check(
+            "last_copy",
+            CRITICAL,
+            f"{address} follows itself, and has data that the master {master} may lack",
+            f"Send SAVE to {address} at once, and copy its dump file to another folder: after failover-timeout, Sentinel makes it copy {master}. "
+            f"Then every write that only {address} has is lost. If the data of {master} are complete, make {address} follow it with REPLICAOF.",
+        )
+        for address in last_copies(snapshot)
+    ]

@@ -1,0 +1,132 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Checks for servers that belong to another deployment, or stand under two names or addresses.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from .._model.address import Address
+from .._model.identity import OtherName, foreign_nodes, other_names, twins
+from .._model.snapshot import Snapshot
+from .result import CRITICAL, OK, Check, joined
+
+
+def check_other_names(snapshot: Snapshot) -> list[Check]:
+    """No Sentinel watches a server of this deployment under another name, or without the other Sentinels knowing it.
+
+    Each name is failed over by itself. After a move under one name, the Sentinels of the other name see that their master has become a
+    replica. They promote another node, and what was written meanwhile is thrown away.
+    """
+    names = other_names(snapshot)
+    if not names:
+        return [
+            Check(
+                "other_names",
+                OK,
+                f"no Sentinel is seen to watch its servers under another name than {snapshot.master_name}",
+            )
+        ]
+    known = sorted({other.name for other in names if other.name not in ("", snapshot.master_name)})
+    if known:
+        name = known[0]
+        remedy = (
+            f"Lead the applications that ask for {joined(known)} to {snapshot.master_name}, then SENTINEL REMOVE {name} on each Sentinel that is named, and "
+            "run again. As long as both names are watched, every failover of one is undone by the other some 30 to 60 s later, and writes are lost."
+        )
+        remedy = _finish_first(snapshot) + remedy
+    else:
+        remedy = (
+            "Find out under which name these Sentinels watch it (SENTINEL MASTERS there, or permit the collection's user SUBSCRIBE to __sentinel__:hello on the"
+            f" nodes). Then let only Sentinels that know each other as Sentinels of {snapshot.master_name} watch it."
+        )
+    return [Check("other_names", CRITICAL, "; ".join(_other_names_said(snapshot, names)), remedy)]
+
+
+def _finish_first(snapshot: Snapshot) -> str:
+    """What to do first if another name still points to a node that follows our master by now; empty if none does."""
+    behind = sorted(
+        {
+            entry.name
+            for view in snapshot.reachable_sentinels
+            for entry in view.masters
+            # A name that was set up with a replica's address knows no replicas. Nothing is left to finish there.
+            if entry.name != snapshot.master_name and entry.known_replicas and _follows_master(snapshot, entry.address)
+        }
+    )
+    if not behind:
+        return ""
+    return (
+        f"A failover has left {joined(behind)} behind. First run redis_ha.sentinel.failover at once with {joined(f'master_name={name}' for name in behind)}: "
+        "it tells the Sentinels of that name of the new master, and moves nothing. "
+    )
+
+
+def _follows_master(snapshot: Snapshot, address: Address) -> bool:
+    node = snapshot.node(address)
+    return node is not None and node.role is not None and snapshot.same(node.role.master, snapshot.master_address)
+
+
+def _other_names_said(snapshot: Snapshot, names: Iterable[OtherName]) -> list[str]:
+    said: dict[tuple[str, Address], list[str]] = {}
+    for other in names:
+        said.setdefault((other.name, other.server), []).append(other.sentinel)
+    texts = []
+    for (name, server), sentinels in said.items():
+        if name == snapshot.master_name:
+            what = f"as {name}, too, and the Sentinels that were asked do not know that Sentinel"
+        else:
+            what = f"as {name}" if name else "under a name that could not be read"
+        texts.append(f"{server} is watched by Sentinel {joined(sorted(sentinels))} {what}")
+    return texts
+
+
+def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
+    """Every node in the tables of the Sentinels belongs to this deployment."""
+    foreign = foreign_nodes(snapshot)
+    if not foreign:
+        return [Check("foreign_node", OK, "every node that answers belongs to this deployment")]
+    said = []
+    for node in foreign:
+        replication = node.replication
+        if replication is None:
+            said.append(f"{node.address} cannot be asked ({node.error}), and follows a master of another deployment")
+            continue
+        part = f"follows {replication.master}" if replication.master else "is a master of its own"
+        said.append(f"{node.address} {part}, with another history of writes ({replication.replid[:8]}...)")
+    master = snapshot.node(snapshot.master_address)
+    ours = f", {master.replication.replid[:8]}..." if master is not None and master.replication is not None else ""
+    return [
+        Check(
+            "foreign_node",
+            CRITICAL,
+            f"the Sentinels list nodes under {snapshot.master_name} (master {snapshot.master_address}{ours}) that belong to another deployment: "
+            f"{'; '.join(said)}",
+            "If the data of such a node matter, act now: Sentinel makes it a replica of our master, which empties it: a master 10 to 20 s after it was listed, "
+            "a replica after failover-timeout. While no failover is going on and every replica of ours is up and attached, "
+            f"SENTINEL RESET {snapshot.master_name} on each Sentinel: within ten seconds it lists again what is attached to the master, and nothing else. If "
+            "the node belongs to this deployment and was away too long to be recognised, save what only it has, empty it, and start it as a replica.",
+        )
+    ]
+
+
+def check_twins(snapshot: Snapshot) -> list[Check]:
+    """No Sentinel takes one server for two."""
+    found = twins(snapshot)
+    if not found:
+        return [Check("one_address", OK, "every server is known at one address")]
+    said = dict.fromkeys(f"{joined(it.addresses)} are one server, and Sentinel takes it for several" for it in found)
+    return [
+        Check(
+            "one_address",
+            CRITICAL,
+            "; ".join(said),
+            "Let it announce one address for good (replica-announce-ip, replica-announce-port; CONFIG REWRITE). Then, while no failover is going on and every "
+            f"replica is up and attached, SENTINEL RESET {snapshot.master_name} on one Sentinel after the other, at least 30 s apart: each lists again only "
+            "what is attached to the master.",
+        )
+    ]

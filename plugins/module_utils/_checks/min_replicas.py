@@ -1,0 +1,81 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether ``min-replicas-to-write`` lets a master take writes, now and after a move.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from .._model.address import Address
+from .._model.identity import own_nodes
+from .._model.snapshot import NodeView, Snapshot
+from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
+from .result import CRITICAL, Check
+
+
+def wanted_replicas(node: NodeView) -> int:
+    """``min-replicas-to-write`` without our fence; 0 if it is switched off."""
+    count, lag = node.number("min-replicas-to-write") or 0, node.number("min-replicas-max-lag") or 0
+    if count >= FENCE_MIN_REPLICAS:
+        count, lag = count - FENCE_MIN_REPLICAS, lag - FENCE_MAX_LAG if lag >= FENCE_MAX_LAG else lag
+    return count if lag > 0 else 0
+
+
+def good_replicas(node: NodeView) -> int | None:
+    value = node.info.get("min_slaves_good_slaves", "")
+    return int(value) if value.isdigit() else None
+
+
+def refuses_writes(master: NodeView, good: int, wanted: int) -> Check:
+    return Check(
+        "min_replicas",
+        CRITICAL,
+        f"the master {master.address} refuses writes: {good} of the {wanted} replicas that min-replicas-to-write demands are in step",
+        "Mend or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
+    )
+
+
+def check_writes_after(snapshot: Snapshot, target: Address) -> list[Check]:
+    """The master takes writes, and the replica to promote will take them: each has as many replicas as its ``min-replicas-to-write`` demands."""
+    checks = []
+    master = snapshot.node(snapshot.master_address)
+    if master is not None and master.reachable:
+        good, wanted = good_replicas(master), wanted_replicas(master)
+        if good is not None and good < wanted:
+            checks.append(refuses_writes(master, good, wanted))
+    short = too_few_after(snapshot, target)
+    return [*checks, would_refuse_writes([short])] if short else checks
+
+
+def too_few_after(snapshot: Snapshot, promoted: Address) -> str:
+    """Say that a promoted node would have too few replicas for its ``min-replicas-to-write``; empty if it would have enough."""
+    node = snapshot.node(promoted)
+    if node is None or not node.reachable:
+        return ""
+    wanted, followers = wanted_replicas(node), len(followers_after(snapshot, node))
+    return f"{node.address} demands {wanted} and would have {followers}" if followers < wanted else ""
+
+
+def followers_after(snapshot: Snapshot, promoted: NodeView) -> list[NodeView]:
+    """The nodes that would follow a replica once it is promoted: the master, and every replica whose link is up."""
+    return [
+        other
+        for other in own_nodes(snapshot)
+        if other is not promoted
+        and other.reachable
+        and (other.is_master or (other.replication is not None and other.replication.link_up))
+    ]
+
+
+def would_refuse_writes(short: Iterable[str]) -> Check:
+    """The failed check for replicas whose own ``min-replicas-to-write`` could not be met."""
+    return Check(
+        "min_replicas",
+        CRITICAL,
+        f"once promoted, it would refuse writes, because its min-replicas-to-write could not be met: {'; '.join(short)}",
+        "Mend or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node, and CONFIG REWRITE.",
+    )

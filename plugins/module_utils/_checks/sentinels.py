@@ -1,0 +1,313 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a move requires of the Sentinels.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.address import Address
+from .._model.identity import equal_ids, is_name
+from .._model.replies import PeerEntry
+from .._model.snapshot import SentinelView, Snapshot
+from .access import DEAD_MASTER, FORGET_REPLACED, RESET, access_check
+from .result import CRITICAL, OK, WARNING, Check, joined
+
+
+def sentinels_wanted(snapshot: Snapshot, min_sentinels: int | None) -> int:
+    """How many Sentinels must answer: ``min_sentinels``, or all that are known, if it is ``None``."""
+    return len(snapshot.sentinels) if min_sentinels is None else min_sentinels
+
+
+def _why_missing(view: SentinelView) -> Check:
+    if not view.replaced:
+        return access_check("sentinel", view.address, view.error, view.error_code)
+    return Check(
+        "sentinels_missing",
+        CRITICAL,
+        f"a Sentinel on {view.address.host} came back with another run id, and the others still count the old one (they list it with port 0)",
+        f"{FORGET_REPLACED} Until then, set min_sentinels to the number of those that run.",
+    )
+
+
+def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]:
+    """At least ``min_sentinels`` (all that are known, if it is ``None``) answer."""
+    missing = [view for view in snapshot.sentinels if not view.reachable]
+    answering = len(snapshot.reachable_sentinels)
+    wanted = sentinels_wanted(snapshot, min_sentinels)
+    if not missing and answering >= wanted:
+        return [Check("sentinels_reachable", OK, f"all {answering} Sentinels answer")]
+    reasons = [_why_missing(view) for view in missing]
+    if answering == 0:
+        return reasons
+    if answering >= wanted:
+        return [Check("sentinels_reachable", WARNING, reason.detail, reason.remedy) for reason in reasons]
+    known = len(snapshot.sentinels)
+    if wanted > known:
+        return [
+            Check(
+                "sentinels_missing",
+                CRITICAL,
+                f"min_sentinels is {wanted}, and only {known} Sentinels are known",
+                f"Set min_sentinels to {known} or less. If there should be more, see that they run and watch this master.",
+            )
+        ]
+    if missing and all(view.error_code != "unreachable" or view.replaced for view in missing):
+        return reasons
+    return [
+        Check(
+            "sentinels_missing",
+            CRITICAL,
+            f"{answering} of the {known} known Sentinels answer, {wanted} are wanted; "
+            + "; ".join(reason.detail for reason in reasons),
+            "Start the others, or open the way to them; behind NAT or a container network set address_map. If one is gone for good, let "
+            f"Sentinel forget it ({RESET}), or set min_sentinels to accept that fewer answer.",
+        )
+    ]
+
+
+def check_master_known(snapshot: Snapshot) -> list[Check]:
+    """Every Sentinel that answers knows a master of this name."""
+    ignorant = [view.address for view in snapshot.reachable_sentinels if view.master is None]
+    if not ignorant:
+        return [Check("master_known", OK, f"every Sentinel knows {snapshot.master_name}")]
+    if not snapshot.informed_sentinels:
+        return [
+            Check(
+                "master_unknown",
+                CRITICAL,
+                f"no master named {snapshot.master_name!r} at Sentinel {joined(ignorant)}",
+                "Use a name that `redis_ha.sentinel.topology_info` lists, or ask the Sentinels that watch this master.",
+            )
+        ]
+    return [
+        Check(
+            "sentinels_disagree",
+            CRITICAL,
+            f"Sentinel {joined(ignorant)} knows no master named {snapshot.master_name!r}, the others do",
+            "Configure it there (SENTINEL MONITOR), or name only Sentinels that watch this master.",
+        )
+    ]
+
+
+def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
+    """All Sentinels name one master, with one configuration epoch."""
+    views = snapshot.informed_sentinels
+    opinions = {
+        (snapshot.identity(view.current) if view.current else None, view.master.config_epoch)
+        for view in views
+        if view.master
+    }
+    if len(opinions) <= 1:
+        return [Check("sentinels_agree", OK, f"all name {snapshot.master_address}")]
+    said = "; ".join(
+        f"{view.address} says {view.current} of epoch {view.master.config_epoch}" for view in views if view.master
+    )
+    return [
+        Check("sentinels_disagree", CRITICAL, f"the Sentinels disagree: {said}", _why_they_disagree(snapshot, opinions))
+    ]
+
+
+def unresolved(host: str) -> str:
+    """Say why a Sentinel that has heard of a master does not name it, and what to do."""
+    return (
+        f"its host cannot resolve {host}, or the host name of the Sentinel that told it. The Sentinel does not correct this by itself, even once the name "
+        "resolves. Make the name resolve there, then SENTINEL REMOVE and SENTINEL MONITOR on this Sentinel, at the address of the others"
+    )
+
+
+def _unresolved_master(snapshot: Snapshot) -> Address | None:
+    """The master whose host name some Sentinels cannot resolve, so that they name a replica of it; ``None`` if that is not the reason."""
+    named = [view.current for view in snapshot.informed_sentinels if view.current is not None]
+    masters = {address for address in named if (node := snapshot.node(address)) is not None and node.is_master}
+    if len(masters) != 1:
+        return None
+    (master,) = masters
+    others = [snapshot.node(address) for address in named if not snapshot.same(address, master)]
+    follow = all(
+        node is not None and node.role is not None and snapshot.same(node.role.master, master) for node in others
+    )
+    return master if is_name(master) and follow else None
+
+
+def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, int]]) -> str:
+    entries = [view.master for view in snapshot.informed_sentinels if view.master]
+    ids = {entry.run_id for entry in entries}
+    if len(ids) == 1 and "" not in ids and len({address for address, _epoch in opinions}) > 1:
+        return (
+            "These are several addresses of one server (one run id). If an address is right only on the host of its Sentinel (127.0.0.1, a private network), "
+            "map it in address_map to the address of the others. Better: let that Sentinel watch the server at the address of the others (SENTINEL REMOVE, "
+            "then SENTINEL MONITOR there)."
+        )
+    if len({epoch for _address, epoch in opinions}) == 1:
+        if (master := _unresolved_master(snapshot)) is not None:
+            return f"{master} is the master. If a Sentinel names another one, {unresolved(master.host)}."
+        return (
+            "Sentinels of one epoch never agree by themselves: they were set up with different masters, or two failovers began at once. Find out, "
+            "with topology_info, which of these nodes is the master. On each Sentinel that names another node: SENTINEL REMOVE. Only then, on each of "
+            "them: SENTINEL MONITOR with the address of the master."
+        )
+    return (
+        "Wait ten seconds and look again with topology_info: the news of a failover spreads within seconds. If they still disagree, one Sentinel is "
+        "cut off from the others: mend its network first."
+    )
+
+
+def check_sentinel_ids(snapshot: Snapshot) -> list[Check]:
+    """No two Sentinels have the same run id. They would count as one, and each would take the other for itself."""
+    found = equal_ids(snapshot)
+    if not found:
+        return [Check("sentinel_ids", OK, "every Sentinel has a run id of its own")]
+    return [
+        Check(
+            "sentinel_ids",
+            CRITICAL,
+            "; ".join(
+                f"Sentinel {joined(addresses)} have the same run id ({run_id[:8]}...)"
+                for run_id, addresses in found.items()
+            ),
+            "A sentinel.conf was copied. On all but one of these Sentinels: stop it, remove the line `sentinel myid` from its file, and start it. "
+            "It then makes up "
+            "its own id, and the others meet it within seconds.",
+        )
+    ]
+
+
+def check_tilt(snapshot: Snapshot) -> list[Check]:
+    """No Sentinel is in TILT. A Sentinel in TILT answers an order with +OK, and then does nothing for 30 s."""
+    tilted = [view.address for view in snapshot.reachable_sentinels if view.tilt]
+    if not tilted:
+        return [Check("no_tilt", OK, "no Sentinel is in TILT")]
+    return [
+        Check(
+            "tilt",
+            CRITICAL,
+            f"Sentinel {joined(tilted)} is in TILT: its clock jumped, or its process stood still for two seconds",
+            "Wait 30 s: it leaves TILT by itself. If TILT comes back, look for an overloaded or suspended host.",
+        )
+    ]
+
+
+HELLO_MAX_AGE_MS = 10_000
+"""How old the last hello of a Sentinel may be. Each Sentinel publishes one every 2 s on the nodes."""
+
+DOWN_FLAGS = frozenset({"s_down", "o_down", "disconnected"})
+
+CALLED_DOWN = frozenset({"s_down", "o_down"})
+"""Flags by which a Sentinel calls a server down. ``disconnected`` alone means only that the Sentinel reconnects, as after each failover."""
+
+
+def check_master_seen(snapshot: Snapshot) -> list[Check]:
+    """Every Sentinel reaches the master."""
+    views = snapshot.informed_sentinels
+    blind = [view for view in views if view.master and view.master.flags & CALLED_DOWN]
+    if not blind:
+        return [Check("master_seen", OK, "every Sentinel reaches the master")]
+    said = "; ".join(
+        f"Sentinel {view.address} sees the master {view.master.address} as {joined(sorted(view.master.flags & DOWN_FLAGS))}"
+        for view in blind
+        if view.master
+    )
+    if len(blind) == len(views):
+        remedy = f"If the master runs, mend the network between it and the Sentinels. {DEAD_MASTER}"
+    else:
+        remedy = "The others reach it, so this Sentinel is cut off: mend its network, or its auth-user and auth-pass (SENTINEL SET)."
+    return [Check("master_seen", CRITICAL, said, remedy)]
+
+
+def check_quorum(snapshot: Snapshot) -> list[Check]:
+    """Every Sentinel sees quorum and majority (CKQUORUM)."""
+    bad = [view for view in snapshot.informed_sentinels if not view.quorum_ok]
+    if not bad:
+        return [Check("quorum", OK, "every Sentinel sees quorum and majority")]
+    return [
+        Check(
+            "no_quorum",
+            CRITICAL,
+            "; ".join(f"Sentinel {view.address}: {view.quorum_detail}{_quorum_facts(snapshot, view)}" for view in bad),
+            " ".join(dict.fromkeys(_why_no_quorum(snapshot, view) for view in bad)),
+        )
+    ]
+
+
+def _quorum_facts(snapshot: Snapshot, view: SentinelView) -> str:
+    if _sees_master_down_alone(snapshot, view):
+        return " (it sees the master down, but others reach it)"
+    if view.master is not None and view.master.quorum > len(snapshot.sentinels):
+        return f" (the quorum is {view.master.quorum}, and there are {len(snapshot.sentinels)} Sentinels)"
+    return ""
+
+
+def _sees_master_down_alone(snapshot: Snapshot, view: SentinelView) -> bool:
+    others = [other.master for other in snapshot.informed_sentinels if other is not view and other.master]
+    return bool(view.master and view.master.flags & CALLED_DOWN) and any(not it.flags & CALLED_DOWN for it in others)
+
+
+def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
+    count = len(snapshot.sentinels)
+    if _sees_master_down_alone(snapshot, view):
+        return (
+            f"Only Sentinel {view.address} cannot log in to the master, or cannot reach it. So it does not meet the other Sentinels there. Look at its "
+            f"auth-user and auth-pass (SENTINEL SET {snapshot.master_name} auth-pass), then at its network."
+        )
+    if view.master is not None and view.master.quorum > count:
+        return f"No number of votes reaches that quorum: SENTINEL SET {snapshot.master_name} quorum {count // 2 + 1} on every Sentinel, or add Sentinels."
+    if {other.replaced for other in snapshot.sentinels if not other.reachable} == {True}:
+        return FORGET_REPLACED
+    return "Start the Sentinels that are down, or mend the network between them: without a majority the other Sentinels could not heal a failure."
+
+
+def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
+    """Each Sentinel that answers knows, hears and reaches every other one that answers."""
+    checks = []
+    for view in snapshot.informed_sentinels:
+        for other in snapshot.reachable_sentinels:
+            if other is view or other.master is None:
+                continue
+            entry = _entry_of(snapshot, view, other)
+            if entry is None:
+                if _is_announced(snapshot, other):
+                    checks.append(
+                        _meet_check(
+                            f"Sentinel {view.address} does not know Sentinel {other.address}",
+                            "They meet through the nodes within seconds. If they do not: mend the network between this Sentinel and the nodes, "
+                            "and check that its user may PUBLISH and SUBSCRIBE there.",
+                        )
+                    )
+            elif entry.flags & CALLED_DOWN:
+                checks.append(
+                    _meet_check(
+                        f"Sentinel {view.address} does not reach Sentinel {other.address} ({joined(sorted(entry.flags & DOWN_FLAGS))}), which answers here",
+                        "Mend the network between the two, or their passwords (sentinel-user, sentinel-pass).",
+                    )
+                )
+            elif entry.last_hello_ms > HELLO_MAX_AGE_MS:
+                checks.append(
+                    _meet_check(
+                        f"Sentinel {view.address} has heard no hello of Sentinel {other.address} for {entry.last_hello_ms} ms",
+                        f"If Sentinel {other.address} was started just now, wait some seconds. Otherwise it can send neither to the nodes nor to the other "
+                        "Sentinels: mend its network, or what it logs in with (auth-user, auth-pass, sentinel-user, sentinel-pass).",
+                    )
+                )
+    return checks or [Check("sentinels_meet", OK, "each Sentinel knows and reaches the others")]
+
+
+def _meet_check(detail: str, remedy: str) -> Check:
+    return Check("sentinels_apart", CRITICAL, detail, remedy)
+
+
+def _entry_of(snapshot: Snapshot, view: SentinelView, other: SentinelView) -> PeerEntry | None:
+    """The row of ``other`` in the table of ``view``, found by run id or by address. Redis 6.0 does not tell its run id."""
+    for entry in view.peers:
+        if entry.run_id and entry.run_id == other.run_id:
+            return entry
+    return next((entry for entry in view.peers if snapshot.same(entry.address, other.address)), None)
+
+
+def _is_announced(snapshot: Snapshot, other: SentinelView) -> bool:
+    """Whether the other Sentinels can be expected to list this one: it tells its run id, or one of them lists its address."""
+    return bool(other.run_id) or any(
+        snapshot.same(entry.address, other.address) for view in snapshot.informed_sentinels for entry in view.peers
+    )

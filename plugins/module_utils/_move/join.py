@@ -1,0 +1,100 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Joins a failover that somebody else has begun.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from .._model.address import Address
+from .._model.errors import RefusedError, failure
+from .._model.steps import JOIN
+from .._plan.plan import FINISH, Plan
+from .._plan.recovery import is_fence
+from .context import Run, Wait
+from .faults.crash import spare_last_copy
+from .queries import look, role
+from .resume import finish
+from .steps.discover import prepare
+from .steps.lock import lock, lock_new_master
+from .steps.repair import repair
+from .steps.settle import settle
+
+JOIN_POLL_S = 0.05
+
+
+def join(run: Run, plan: Plan) -> None:
+    """Wait for the end of a failover that somebody else began. If it fails and leaves no master, finish the move.
+
+    Raises:
+        AbortedError: The failover ended without moving the master.
+        UnknownOutcomeError: The failover has not ended in time, or there is no master and the move cannot be finished.
+    """
+    run.record.leader = plan.leaders[0]
+    run.record.lossless_reason = (
+        f"a failover that this run did not begin (Sentinel {plan.leaders[0]} led it) was joined"
+    )
+    with run.step(JOIN):
+        new_master = _joined_master(run, plan)
+    if new_master is None or run.same_now(new_master, plan.old_master):
+        _finish_failed_failover(run, plan)
+        return
+    run.record.new_master, run.record.moved = new_master, True
+    old = run.snapshot.node(plan.old_master)
+    if old is not None and old.replication is not None and not old.is_master:
+        # An interrupted run has demoted it, and may have kept it from copying a replica that has restarted.
+        spare_last_copy(run, plan, new_master, old.replication.position)
+    lock_new_master(run, new_master)
+    settle(run, replace(plan, new_master=new_master))
+    repair(run, plan.repairs)
+
+
+def _joined_master(run: Run, plan: Plan) -> Address | None:
+    deadline_s = run.clock.now_s() + run.request.timeout_s
+    wait = Wait(run)
+    while run.clock.now_s() < deadline_s:
+        seen = look(run)
+        names = {run.snapshot.identity(said.named) if said.named else None for said in seen.said.values()}
+        if not seen.silent and not seen.in_progress() and len(names) == 1:
+            named = names.pop()
+            known = {run.snapshot.identity(address): address for address in (*plan.others, plan.old_master)}
+            return known.get(named, named) if named else None
+        wait.tell(lambda: f"the failover led by Sentinel {plan.leaders[0]} goes on")
+        run.clock.sleep(JOIN_POLL_S)
+    fences = [it.address for it in plan.repairs if is_fence(it)]
+    fenced = [f"{address} refuses writes until what an interrupted run left is put back" for address in fences]
+    late = f"the failover led by Sentinel {plan.leaders[0]} has not ended within {run.request.timeout_s:g} s"
+    raise failure("joined_failover_unfinished", "; ".join([late, *fenced]))
+
+
+def _finish_failed_failover(run: Run, plan: Plan) -> None:
+    """Finish the move if a joined failover has ended without a new master, and the old master is a replica.
+
+    That happens if an interrupted run began the failover: it had demoted the old master before.
+
+    Raises:
+        AbortedError: The old master is still the master.
+        UnknownOutcomeError: The old master is a replica or does not answer, and there is no move that can be finished.
+    """
+    ended = f"the failover that was in progress ended without moving {plan.old_master}"
+    now = role(run, plan.old_master)
+    if now == "master":
+        run.record.new_master = plan.old_master
+        # An interrupted run may have left a fence on the old master. Without it the old master takes writes again.
+        repair(run, plan.repairs)
+        raise failure("joined_failover_failed", ended)
+    no_master = f"{ended}, which {'is a replica' if now else 'does not answer'}"
+    run.shared = replace(run.shared, snapshot=None)
+    try:
+        left = prepare(run, listen=True)
+    except RefusedError as refused:
+        raise failure("promotion_in_doubt", f"{no_master}; it cannot be finished: {refused.message}") from refused
+    if left.action != FINISH:
+        run.record.new_master = None
+        raise failure("promotion_in_doubt", no_master)
+    lock(run, left)
+    finish(run, left)

@@ -1,0 +1,195 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reserves an epoch on the Sentinels, and publishes the hello that names the new master.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+
+from ..._model.address import Address
+from ..._model.errors import LinkError, ReplyError
+from ..._model.hello import LOOK_IS_GOOD_MS, PROGRAM, Route, routes
+from ..._model.steps import ANNOUNCE, ANNOUNCE_FAILED, ANNOUNCED, RIVAL_SEEN, TEACH
+from ..._plan.plan import Plan
+from ..context import Run
+from ..queries import SENTINEL_ANSWER_S, Look, is_young, look, look_questions, parse_said, rivals, role
+from .demote import Demotion
+from .trigger import TRIGGER_ANSWER_S, require_replica
+
+MOST_LOOKING_S = 1.0
+"""How long the program tries to get a recent look. Within a second the leader sees the promotion by itself, in its next INFO."""
+
+
+@dataclass(frozen=True)
+class Taught:
+    """Every Sentinel but the leader knows that an epoch is taken. A failover that one of them begins from now on gets a higher epoch.
+
+    Attributes:
+        leader: The Sentinel that was not told.
+        epoch: The epoch that is taken.
+    """
+
+    leader: Address
+    epoch: int
+
+
+@dataclass(frozen=True)
+class Promotion:
+    """There is a new master.
+
+    Attributes:
+        master: Its address.
+        by: Who promoted it: ``program`` or ``sentinel``.
+        leader: The Sentinel that led the failover. ``None`` if no Sentinel did.
+        epoch: The configuration epoch of the news that the program carried.
+        named_by: The Sentinels that were seen to name the new master.
+        beside: The replica that the program, or an earlier run, had promoted, if a Sentinel then chose another one.
+        for_leader: Whether the leader did not manage to promote its choice, and the program did it instead.
+    """
+
+    master: Address
+    by: str
+    leader: Address | None
+    epoch: int | None = None
+    named_by: tuple[Address, ...] = ()
+    beside: Address | None = None
+    for_leader: bool = False
+
+
+def teach_ahead(run: Run, plan: Plan, leader: Address, seen: Look) -> Taught | None:
+    """Tell every Sentinel but the leader that the next epoch is taken. This happens before writes stop, because each Sentinel writes its file for it.
+
+    The next epoch is a guess, and nothing depends on it. The leader draws its own epoch. If that is higher, the others are told it later.
+
+    Args:
+        run: The run.
+        plan: What to do.
+        leader: The Sentinel that will lead.
+        seen: A recent look at all Sentinels.
+
+    Returns:
+        What the Sentinels know now. ``None`` if one of them has not read it.
+    """
+    epoch = 1 + max(said.entry.config_epoch for said in seen.said.values())
+    ways = other_sentinels(routes(run.snapshot, plan.replica_to_promote, leader), leader)
+    with run.step(TEACH):
+        return Taught(leader, epoch) if teach_all(run, ways, epoch) else None
+
+
+def teach_all(run: Run, ways: Mapping[Address, Route | str], epoch: int) -> bool:
+    """Tell Sentinels, side by side, that an epoch is taken. Return whether every one has read it."""
+    read = run.fleet.gather(ways, lambda address: reserve_epoch(run, address, ways[address], epoch))
+    return all(it is True for it in read.values())
+
+
+def by_news(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
+    """Tell every Sentinel of a candidate that is a master already. No Sentinel leads a failover, so none can promote another replica.
+
+    First every Sentinel is told that the next epoch is taken. Then comes a look at all Sentinels. It shows every failover that began before.
+    A failover that begins later gets a higher epoch, and wins. A silent Sentinel may lead a failover of the same epoch, so every one must answer.
+
+    Returns:
+        ``None`` if something speaks against telling them, or if no Sentinel names the new master afterwards.
+
+    Raises:
+        UnknownOutcomeError: Somebody has made the old master a master again, or it does not say what it is.
+    """
+    candidate = plan.replica_to_promote
+    ways = routes(run.snapshot, candidate)
+    if len(ways) < len(run.snapshot.present_sentinels):
+        return None
+    with run.step(TEACH):
+        epoch = 1 + max((said.entry.config_epoch for said in look(run).said.values()), default=0)
+        if not teach_all(run, ways, epoch):
+            return None
+    with run.step(ANNOUNCE):
+        require_replica(run, plan, demotion)
+        if role(run, candidate) != "master" or poll_objections(run, plan, None, epoch, look(run)):
+            return None
+        told = tell_all(run, ways, epoch, candidate)
+        return Promotion(candidate, PROGRAM, None, epoch, told) if told else None
+
+
+def other_sentinels(ways: Mapping[Address, Route | str], leader: Address) -> dict[Address, Route | str]:
+    """The routes to all Sentinels but the leader."""
+    return {address: way for address, way in ways.items() if address != leader}
+
+
+def reserve_epoch(run: Run, sentinel: Address, way: Route | str, epoch: int) -> bool:
+    """Tell a Sentinel that an epoch is taken. Return whether it has read that."""
+    try:
+        if isinstance(way, Route):
+            question = way.epoch_alone(run.request.master_name, epoch)
+            run.fleet.sentinel(sentinel).order(*question, timeout_s=SENTINEL_ANSWER_S)
+            return True
+        said = way
+    except (LinkError, ReplyError) as error:
+        said = error.message
+    run.timeline.add(ANNOUNCE_FAILED, sentinel, said)
+    return False
+
+
+def look_around(run: Run, found: Callable[[Look], str], since_s: float) -> str:
+    """Look at every Sentinel before an action. Return what speaks against the action, or an empty text.
+
+    On a busy host a look may take longer than it stays valid. Then the look is repeated, for a second at most.
+
+    Args:
+        run: The run.
+        found: Returns what in a look speaks against the action, or an empty text.
+        since_s: When that second began, in monotonic seconds.
+    """
+    while True:
+        seen = look(run)
+        if words := found(seen):
+            return words
+        if is_young(run, seen):
+            return ""
+        if run.clock.now_s() - since_s > MOST_LOOKING_S:
+            return f"each look at all Sentinels took longer than {LOOK_IS_GOOD_MS:g} ms"
+
+
+def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, seen: Look) -> str:
+    """What in a look forbids telling any Sentinel of the new master. Empty if nothing does."""
+    found = rivals(run, seen, plan.old_master, leader)
+    for address, text in found.items():
+        run.timeline.add(RIVAL_SEEN, address, text)
+    words = [f"Sentinel {address} {text}" for address, text in found.items()]
+    words += [f"Sentinel {address} does not answer" for address in seen.silent]
+    if epoch <= max((said.entry.config_epoch for said in seen.said.values()), default=0):
+        words.append(f"a Sentinel has an epoch that is not lower than {epoch}")
+    return "; ".join(words)
+
+
+def tell_all(run: Run, ways: Mapping[Address, Route | str], epoch: int, master: Address) -> tuple[Address, ...]:
+    """Tell Sentinels, side by side, that a node is the master since an epoch. Return the Sentinels that name it now.
+
+    The other Sentinels hear it from these within two seconds.
+    """
+    told = run.fleet.gather(ways, lambda address: publish_hello(run, ways[address], address, epoch, master))
+    return tuple(address for address, heard in told.items() if heard is True)
+
+
+def publish_hello(run: Run, way: Route | str, sentinel: Address, epoch: int, master: Address) -> bool:
+    """Tell one Sentinel of the new master. Return whether it now names that master and leads no failover."""
+    if isinstance(way, str):
+        run.timeline.add(ANNOUNCE_FAILED, sentinel, way)
+        return False
+    questions = [way.news(run.request.master_name, epoch), *look_questions(run)]
+    try:
+        heard, *replies = run.fleet.sentinel(sentinel).order_many(questions, timeout_s=TRIGGER_ANSWER_S)
+        said = parse_said(replies)
+    except (LinkError, ReplyError) as error:
+        run.timeline.add(ANNOUNCE_FAILED, sentinel, error.message)
+        return False
+    if run.same_now(said.named, master) and not said.entry.failover_in_progress:
+        run.timeline.add(ANNOUNCED, sentinel, f"Sentinel {sentinel} names {said.named} since epoch {epoch}")
+        return True
+    # The reply to PUBLISH only says that the message was read. What counts is the master that the Sentinel names.
+    run.timeline.add(ANNOUNCE_FAILED, sentinel, f"it read the news ({heard}) and names {said.named}")
+    return False

@@ -1,0 +1,73 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Keeps two runs from moving one master at the same time.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ..._checks.commands import is_asked
+from ..._client.connection import Client
+from ..._model.address import Address
+from ..._model.errors import LinkError, ReplyError, failure
+from ..._model.replies import ClientRow, parse_client_list
+from ..._model.steps import LOCK
+from ..._plan.plan import JOIN, Plan
+from ..context import LOCK_NAME, Run
+
+
+def lock(run: Run, plan: Plan) -> None:
+    """Keep other runs of this program away from the old master.
+
+    Raises:
+        RefusedError: Another run holds the lock, or the node cannot be asked.
+    """
+    with run.step(LOCK):
+        client = run.fleet.lock(plan.old_master)
+        try:
+            client.set_name(LOCK_NAME)
+            rows = check_lock(run, client)
+        except (LinkError, ReplyError) as error:
+            raise failure("node_unreachable", str(error)) from error
+        if plan.action != JOIN:
+            _note_pause(run, plan.old_master, rows)
+
+
+def _note_pause(run: Run, master: Address, rows: Sequence[ClientRow]) -> None:
+    """Note a pause of writes that somebody else has begun: the demotion ends it, and its owner should know.
+
+    Newer servers report a pause in INFO. On others it shows by Sentinel's PUBLISH, which comes every two seconds and waits.
+    """
+    node = run.snapshot.node(master)
+    told = node.info.get("paused_actions", "none") if node is not None else "none"
+    if told != "none" or any("b" in row.flags and row.command == "publish" for row in rows):
+        run.note(f"a pause that this run did not ask for holds writes on {master}; the move ends it")
+
+
+def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
+    # The id is asked each time: after a lost connection the new one has the same name and another id.
+    own = int(client.ask("CLIENT", "ID"))
+    rows = parse_client_list(client.ask("CLIENT", "LIST"))
+    others = sorted((row for row in rows if row.name == LOCK_NAME and row.id < own), key=lambda row: row.id)
+    if others:
+        raise failure(
+            "another_run",
+            f"another run of this program is moving {run.request.master_name}: its connection to {client.address}"
+            f" comes from {others[0].address} and is {others[0].age_s} s old",
+            connection=others[0].id,
+        )
+    return rows
+
+
+def lock_new_master(run: Run, master: Address) -> None:
+    """Keep other runs away from the new master, too. They would take what this run has not put back yet for leftovers of an interrupted run."""
+    if not is_asked(run.snapshot, master):
+        return
+    try:
+        run.fleet.lock(master).set_name(LOCK_NAME)
+    except (LinkError, ReplyError) as error:
+        run.note(f"a second run is not kept away from {master} ({error.message})")

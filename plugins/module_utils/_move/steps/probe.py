@@ -1,0 +1,115 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Finds out, before writes stop, whether the candidate keeps up with the master.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import replace
+
+from ..._model.address import Address
+from ..._model.errors import LinkError, RefusedError, ReplyError, failure
+from ..._model.hello import SENTINEL
+from ..._model.replies import Replication
+from ..._model.steps import PROBE
+from ..._plan.decide import decide
+from ..._plan.plan import Plan, Steering
+from ..context import Run
+from ..queries import replication, wait_applied
+from .discover import check_logins, record_plan
+
+
+def probe(run: Run, plan: Plan) -> Plan:
+    """See that the replica to promote reaches the offset that the master has now. If it does not, take another one, unless the caller names it.
+
+    Returns:
+        The plan without the siblings that do not reach it: under the fence nobody waits for them.
+
+    Raises:
+        RefusedError: No replica that may be promoted reaches it, one cannot be asked, or the master is no longer a master.
+    """
+    with run.step(PROBE):
+        while True:
+            try:
+                return replicas_in_sync(run, plan)
+            except RefusedError as refused:
+                other = _plan_with_another(run, plan, refused) if refused.code == "target_lagging" else None
+                if other is None:
+                    raise
+                plan = other
+
+
+def _plan_with_another(run: Run, plan: Plan, refused: RefusedError) -> Plan | None:
+    """The plan to promote another replica than the one that does not keep up. ``None`` if there is none."""
+    if run.request.target is not None and not run.request.is_proposal:
+        return None
+    behind = refused.seen["behind"]
+    stuck = {it: behind[str(it)] for it in (plan.replica_to_promote, *plan.siblings) if str(it) in behind}
+    snapshot = replace(run.snapshot, stuck={**run.snapshot.stuck, **stuck})
+    # Where this host is too far away to promote, it still is.
+    promotion = SENTINEL if plan.promotion == SENTINEL else run.request.promotion
+    request = replace(run.request, target=None, promotion=promotion)
+    try:
+        other = decide(snapshot, request, run.deaf or ())
+        check_logins(run, other)
+    except RefusedError:
+        return None  # The error that is known already names the replica that would suit best.
+    if other.strategy != plan.strategy:
+        return None
+    run.snapshot, run.request = snapshot, request
+    run.note(f"{other.new_master} is promoted in place of {plan.new_master}: {refused.message}")
+    record_plan(run, other)
+    return other
+
+
+def replicas_in_sync(run: Run, plan: Plan) -> Plan:
+    master = _required_answer(run, plan.old_master)
+    if not master.is_master:
+        raise failure("master_changed", f"{plan.old_master} is no longer a master")
+    wanted = master.position
+    deadline_s = run.clock.now_s() + run.request.catch_up_timeout_s
+    behind = wait_applied(run, (plan.replica_to_promote, *plan.siblings), wanted, deadline_s)
+    if plan.replica_to_promote in behind:
+        _required_answer(run, plan.replica_to_promote)
+        raise failure(
+            "target_lagging",
+            f"{plan.replica_to_promote} did not reach the master's offset {wanted} within "
+            f"{run.request.catch_up_timeout_s:g} s ({behind[plan.replica_to_promote]}) while writes went on",
+            {
+                "wanted_offset": wanted.offset,
+                "behind": {str(address): text for address, text in behind.items()},
+            },
+        )
+    for address, text in behind.items():
+        run.note(f"{address} lags and is not waited for ({text})")
+    return without(plan, behind)
+
+
+def _required_answer(run: Run, address: Address) -> Replication:
+    try:
+        return replication(run, address)
+    except (LinkError, ReplyError) as error:
+        raise failure("node_unreachable", str(error)) from error
+
+
+def without(plan: Plan, lagging: Collection[Address]) -> Plan:
+    """The plan without these siblings. Nobody waits for them. If Sentinel could choose one of them, its priority will be raised."""
+    priorities = dict(plan.priorities)
+    raised = {it.address for it in plan.steering}
+    more = tuple(
+        Steering(address, priorities[address])
+        for address in plan.siblings
+        if address in lagging
+        and address not in raised
+        and 0 < priorities[address] <= priorities[plan.replica_to_promote]
+    )
+    return replace(
+        plan,
+        siblings=tuple(address for address in plan.siblings if address not in lagging),
+        lagging=(*plan.lagging, *(address for address in plan.siblings if address in lagging)),
+        steering=(*plan.steering, *more),
+    )

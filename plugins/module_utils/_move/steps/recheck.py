@@ -1,0 +1,87 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The last look at Sentinels and candidates before writes stop.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._checks.sentinels import sentinels_wanted
+from ..._model.address import Address
+from ..._model.errors import LinkError, ReplyError, failure
+from ..._model.replies import parse_role
+from ..._model.steps import RECHECK
+from ..._plan.plan import Plan
+from ..context import Run
+from ..queries import FAST_ANSWER_S, Look, applied, has_restarted, look, sentinels_missing
+from .lock import check_lock
+
+
+def recheck(run: Run, plan: Plan, leader: Address) -> Look:
+    """Check once more, right before writes stop: the master is a master and has not restarted, the candidates and the leader answer.
+
+    Besides, no Sentinel is in TILT, and there is no failover and no other run.
+
+    Returns:
+        What the Sentinels said.
+
+    Raises:
+        RefusedError: Something has changed.
+    """
+    with run.step(RECHECK):
+        client = run.fleet.node(plan.old_master)
+        try:
+            check_lock(run, run.fleet.lock(plan.old_master))
+            role = parse_role(client.ask("ROLE"))
+            _ask_candidates(run, plan)
+        except (LinkError, ReplyError) as error:
+            raise failure("node_unreachable", str(error)) from error
+        if not role.is_master:
+            raise failure("master_changed", f"{plan.old_master} is no longer a master")
+        if has_restarted(run, plan.old_master):
+            raise failure(
+                "master_changed",
+                f"{plan.old_master} has restarted since this run began, perhaps without its last writes",
+            )
+        return refuse_if_disturbed(run, plan, leader)
+
+
+def _ask_candidates(run: Run, plan: Plan) -> None:
+    """See that every candidate answers. A silent one would hold up writes for nothing."""
+    answers = applied(run, (plan.replica_to_promote, *plan.siblings), FAST_ANSWER_S)
+    for answer in answers.values():
+        if isinstance(answer, (LinkError, ReplyError)):
+            raise answer
+
+
+def _refuse_if_late(run: Run) -> None:
+    latest_s = run.request.not_after_s
+    if latest_s is not None and run.clock.wall_s() > latest_s:
+        raise failure("too_late", f"it is past not_after ({run.request.not_after})")
+
+
+def refuse_if_disturbed(run: Run, plan: Plan, leader: Address) -> Look:
+    """See that enough Sentinels answer, and that no other failover is in progress. Every strategy does this right before it begins.
+
+    Raises:
+        RefusedError: Too few Sentinels answer, or one is in TILT, leads a failover, or names another master. Or the user wants the run to end, or it
+            is too late.
+    """
+    run.stop_if_requested()
+    _refuse_if_late(run)
+    seen = look(run, tilt=True)
+    if seen.silent:
+        seen = look(run, tilt=True)
+    wanted = sentinels_wanted(run.snapshot, run.request.min_sentinels)
+    if leader in seen.silent or len(seen.said) < wanted:
+        raise sentinels_missing(seen)
+    for address, said in seen.said.items():
+        if said.tilt:
+            raise failure("tilt", f"Sentinel {address} has gone into TILT")
+        if said.entry.failover_in_progress:
+            raise failure("failover_started", f"Sentinel {address} has begun a failover of its own")
+        if not run.snapshot.same(said.entry.address, plan.old_master):
+            raise failure("master_changed", f"Sentinel {address} now names {said.entry.address}")
+    return seen

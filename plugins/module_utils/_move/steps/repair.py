@@ -1,0 +1,76 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Restores the settings that an interrupted run has left.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ..._model.address import Address
+from ..._model.errors import LinkError, ReplyError, failure
+from ..._model.replies import parse_role
+from ..._model.steps import REPAIR, REPAIRED
+from ..._plan.plan import Repair
+from ..context import Run
+from ..queries import rewrite
+
+
+def repair(run: Run, repairs: Sequence[Repair]) -> None:
+    """Put back what an interrupted run left.
+
+    Raises:
+        RefusedError, IncompleteError: A node refuses the repair, or somebody has moved the master since the snapshot.
+    """
+    if not repairs:
+        return
+    with run.step(REPAIR):
+        for it in repairs:
+            if it.on_sentinel:
+                _repair_sentinel(run, it)
+                continue
+            client = run.fleet.node(it.address)
+            try:
+                if it.follow is not None:
+                    _refuse_if_moved(run, it.address, it.follow)
+                    client.order("REPLICAOF", it.follow.host, it.follow.port)
+                else:
+                    client.transact(*(("CONFIG", "SET", name, value) for name, value in it.settings))
+                run.record.repaired.append(str(it))
+                run.timeline.add(REPAIRED, it.address, str(it))
+                rewrite(run, client)
+            except (LinkError, ReplyError) as error:
+                raise failure(
+                    "repair_left" if run.record.moved else "repair_failed", f"{it}: {error.message}"
+                ) from error
+
+
+def _repair_sentinel(run: Run, repair: Repair) -> None:
+    """Put settings of a Sentinel back. If that fails, it is only a note, because no move needs them."""
+    try:
+        for name, value in repair.settings:
+            run.fleet.sentinel(repair.address).order("SENTINEL", "SET", run.request.master_name, name, value)
+    except (LinkError, ReplyError) as error:
+        run.note(f"{repair}: {error.message}")
+        return
+    run.record.repaired.append(str(repair))
+    run.timeline.add(REPAIRED, repair.address, str(repair))
+
+
+def _refuse_if_moved(run: Run, replica: Address, master: Address) -> None:
+    """See that ``replica`` is still a replica and ``master`` still a master, before the one is told to follow the other.
+
+    The snapshot of a drain may be old. If the replica was promoted since, it would lose what it has acknowledged.
+
+    Raises:
+        RefusedError: The roles have changed.
+        LinkError, ReplyError: One of the two nodes cannot be asked.
+    """
+    roles = {address: parse_role(run.fleet.node(address).ask("ROLE")) for address in (replica, master)}
+    if roles[replica].is_master:
+        raise failure("master_changed", f"{replica} has become a master")
+    if not roles[master].is_master:
+        raise failure("master_changed", f"{master} is no longer a master")

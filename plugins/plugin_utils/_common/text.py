@@ -1,0 +1,30 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Names and addresses as text for a person.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+
+def listed(value: Any) -> tuple[str, ...]:
+    """The entries of a list, or of a text separated by commas as a survey gives it. Empty entries are left out."""
+    parts = value.split(",") if isinstance(value, str) else value or ()
+    return tuple(text for text in (str(part).strip() for part in parts) if text)
+
+
+def address(node: Any) -> str:
+    """A node of a result as ``host:port``; empty if there is none."""
+    if not node:
+        return ""
+    host = str(node["host"])
+    return f"[{host}]:{node['port']}" if ":" in host else f"{host}:{node['port']}"
+
+
+def address_parts(text: str) -> dict[str, Any]:
+    host, _colon, port = text.rpartition(":")
+    return {"host": host.strip("[]"), "port": int(port)}

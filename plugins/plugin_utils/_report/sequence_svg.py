@@ -1,0 +1,117 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The position of everything in the sequence diagram.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from .sequence import NOTE, Conversation, Message
+from .summary import duration
+from .timeline_svg import CHARACTER_PX, short_names, shorten
+
+WIDTH = 960
+TIME_WIDTH = 84.0
+HEAD_HEIGHT = 44.0
+ROW = 30.0
+GAP_ROW = 24.0
+PRINTED = 1.1
+"""How much wider text is on paper than on the screen."""
+LONG_SILENCE_MS = 400.0
+
+
+@dataclass(frozen=True)
+class Column:
+    """A participant on the page."""
+
+    x: float
+    role: str
+    name: str
+    full_name: str
+    key: str
+
+
+@dataclass(frozen=True)
+class Arrow:
+    """A message on the page; for a note, `x` to `end_x` is its box."""
+
+    y: float
+    x: float
+    end_x: float
+    kind: str
+    when: str
+    text: str
+    text_x: float
+    text_width: float
+    sentence: str
+
+
+@dataclass(frozen=True)
+class Silence:
+    """A time without messages."""
+
+    y: float
+    label: str
+
+    @property
+    def width(self) -> float:
+        """The width of the label with the space around it."""
+        return (len(self.label) + 4) * CHARACTER_PX * PRINTED
+
+
+@dataclass(frozen=True)
+class Diagram:
+    """The conversation, ready to be drawn."""
+
+    width: int
+    height: float
+    column_width: float
+    columns: tuple[Column, ...]
+    arrows: tuple[Arrow, ...]
+    silences: tuple[Silence, ...]
+
+
+def draw_conversation(conversation: Conversation) -> Diagram:
+    """Compute the position of every message."""
+    people = conversation.participants
+    spacing = (WIDTH - TIME_WIDTH) / max(1, len(people))
+    names = short_names(it.name for it in people if ":" in it.name)
+    columns = {
+        it.key: Column(
+            TIME_WIDTH + spacing * (number + 0.5),
+            it.role,
+            shorten(names.get(it.name, it.name), int(spacing / 7)),
+            it.name,
+            it.key,
+        )
+        for number, it in enumerate(people)
+    }
+    arrows, silences = [], []
+    y = HEAD_HEIGHT + 4
+    last_ms: float | None = None
+    for message in conversation.messages:
+        if last_ms is not None and message.at_ms - last_ms > LONG_SILENCE_MS:
+            silences.append(Silence(y + 6, f"{duration(message.at_ms - last_ms)} later"))
+            y += GAP_ROW
+        last_ms = message.at_ms
+        y += ROW
+        arrows.append(_arrow(conversation, columns, message, y))
+    return Diagram(WIDTH, y + 16, spacing, tuple(columns.values()), tuple(arrows), tuple(silences))
+
+
+def _arrow(conversation: Conversation, columns: dict[str, Column], message: Message, y: float) -> Arrow:
+    x, end_x = columns[message.source].x, columns[message.target].x
+    text = shorten(message.full_text, 70)
+    width = len(text) * CHARACTER_PX
+    if message.kind == NOTE:
+        half = width / 2 + 8
+        middle = min(max(x, TIME_WIDTH + half), WIDTH - half)
+        x, end_x = middle - half, middle + half
+    middle = (x + end_x) / 2
+    text_x = min(max(middle, TIME_WIDTH + width / 2), WIDTH - width / 2 - 2)
+    sentence = f"{conversation.between(message)}: {message.full_text}"
+    return Arrow(y, x, end_x, message.kind, conversation.when(message), text, text_x, width * PRINTED, sentence)

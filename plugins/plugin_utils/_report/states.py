@@ -1,0 +1,130 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The state diagram of a run, derived from its events.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ...module_utils._model.steps import (
+    ANNOUNCED,
+    DEMOTED,
+    FENCE_RAISED,
+    PROMOTED,
+    TRIGGERED,
+)
+from .lanes import Trace
+from .parse import ABORTED, INCOMPLETE, REFUSED, UNKNOWN, Run
+from .summary import duration
+
+
+@dataclass(frozen=True)
+class State:
+    """A state of the deployment as a whole.
+
+    Attributes:
+        key: Its name in diagrams.
+        title: What it is called.
+        detail: What it meant in this run.
+        inner: Whether it is a part of the state Promoting.
+    """
+
+    key: str
+    title: str
+    detail: str
+    inner: bool = False
+
+
+@dataclass(frozen=True)
+class Step:
+    """The change from one state to another."""
+
+    source: str
+    target: str
+    text: str
+
+
+@dataclass(frozen=True)
+class Course:
+    """The course of the deployment: Ready -> Promoting -> Ready, or another end."""
+
+    states: tuple[State, ...]
+    steps: tuple[Step, ...]
+    promoting_ms: float | None
+
+    @property
+    def inner_states(self) -> tuple[State, ...]:
+        return tuple(state for state in self.states if state.inner)
+
+    @property
+    def outer_states(self) -> tuple[State, ...]:
+        return tuple(state for state in self.states if not state.inner)
+
+    @property
+    def inner_steps(self) -> tuple[Step, ...]:
+        """The steps within Promoting."""
+        inside = {state.key for state in self.inner_states}
+        return tuple(step for step in self.steps if step.source in inside and step.target in inside)
+
+
+_INNER = {
+    FENCE_RAISED: ("WritesWait", "Writes wait", "the old master acknowledges none"),
+    DEMOTED: ("Demoted", "No master", "the old master is a replica"),
+    TRIGGERED: ("Triggered", "Sentinel at work", "it has begun the failover"),
+    PROMOTED: ("Promoted", "Promoted", "not every Sentinel names it yet"),
+}
+
+
+def course(run: Run, traced: Trace) -> Course:
+    """The states that the deployment went through."""
+    states = [State("Ready", "Ready", f"{run.old_master or 'the old master'} is the master")]
+    entered: list[tuple[str, float]] = []
+    for it in run.said(*_INNER):
+        key, title, detail = _INNER[it.kind]
+        if all(state.key != key for state in states):
+            states.append(State(key, title, detail, inner=True))
+            entered.append((key, it.at_ms))
+    if not entered and (told := run.said(ANNOUNCED)):
+        states.append(State("Promoted", "Promoted before", "the Sentinels are told", inner=True))
+        entered.append(("Promoted", told[0].at_ms))
+    if not entered:
+        states.append(State("Failover", "Sentinel at work", "as its events tell", inner=True))
+        entered.append(("Failover", traced.zero_ms))
+    end_ms = _end_ms(traced)
+    states.append(_end(run))
+    steps = [Step("Ready", "Promoting", "")]
+    steps += [
+        Step(source, target, _after(until_ms - from_ms))
+        for (source, from_ms), (target, until_ms) in zip(entered, entered[1:])
+    ]
+    promoting_ms = end_ms - entered[0][1] if end_ms is not None else None
+    steps.append(Step("Promoting", states[-1].key, _after(promoting_ms)))
+    return Course(tuple(states), tuple(steps), promoting_ms)
+
+
+def _end_ms(traced: Trace) -> float | None:
+    closed = [stop.end_ms for stop in traced.stops if stop.end_ms is not None]
+    return traced.agreed_ms or traced.promoted_ms or (max(closed) if closed else None)
+
+
+def _end(run: Run) -> State:
+    if run.moved:
+        ready = f"{run.new_master} is the master"
+        if run.outcome == INCOMPLETE:
+            return State("ReadyAgain", "Ready, work left", ready)
+        return State("ReadyAgain", "Ready", ready)
+    if run.outcome in (ABORTED, REFUSED):
+        return State("NotMoved", "Not moved", f"{run.error or run.outcome}".replace("_", " "))
+    if run.outcome == UNKNOWN:
+        return State("NotKnown", "Not known", "it may still finish")
+    return State("Ended", run.outcome.capitalize(), run.error.replace("_", " "))
+
+
+def _after(ms: float | None) -> str:
+    if ms is None:
+        return ""
+    return f"after {duration(ms)}" if ms >= 0.05 else "at once"

@@ -1,0 +1,63 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which masters the role move_back moves, and where to.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .._common.host_match import host_part
+from .rolling.order import RefusalError, Result
+from .rolling.state_file import read_record
+
+
+def way_back(seen: Result) -> dict[str, Any]:
+    """The masters that are not where they should be, and the runs of ``drain`` that move them there.
+
+    Each host is drained by a run of its own, because a master from another host may have to move to it.
+
+    Args:
+        seen: ``targets`` (name -> ``host:port``), ``state`` (text of a state file, for a run without targets), ``masters`` of topology_info.
+    """
+    nothing: dict[str, Any] = {"refusal": "", "drains": [], "lines": []}
+    wanted = dict(seen.get("targets") or {})
+    masters = seen.get("masters") or {}
+    try:
+        wanted = wanted or dict(read_record(seen.get("state")).masters)
+        if not wanted:
+            raise RefusalError(
+                "Say in move_back_targets where each master is to be, or in move_back_state_file which file tells it."
+            )
+        for name, address in wanted.items():
+            _refuse_unknown_target(name, str(address), masters)
+    except RefusalError as refusal:
+        return {**nothing, "refusal": f"{refusal} Nothing was done."}
+    away = {name: str(target) for name, target in wanted.items() if masters[name]["master"] != target}
+    left_by: dict[str, dict[str, str]] = {}
+    for name, target in sorted(away.items()):
+        left_by.setdefault(host_part(str(masters[name]["master"])), {})[name] = target
+    return {
+        "refusal": "",
+        "drains": [{"host": host, "targets": targets} for host, targets in sorted(left_by.items())],
+        "lines": [f"{name}: {masters[name]['master']} to {target}" for name, target in sorted(away.items())]
+        or ["every master is where it is to be"],
+    }
+
+
+def _refuse_unknown_target(name: str, address: str, masters: Mapping[str, Result]) -> None:
+    """Refuse a master, or a place for it, that the Sentinels do not know.
+
+    Raises:
+        RefusalError: The master is unknown, the Sentinels do not agree on it, or it has no node at this address.
+    """
+    if name not in masters:
+        raise RefusalError(f"No Sentinel knows a master {name}.")
+    if not masters[name].get("master"):
+        raise RefusalError(f"The Sentinels do not name one master of {name}.")
+    if address not in {row["address"] for row in masters[name].get("nodes") or ()}:
+        raise RefusalError(f"{name} has no node {address}.")

@@ -1,0 +1,318 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The order in which rolling maintenance takes hosts away, and which of them may go together.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ..._common.host_match import host_of, hosts_of
+from ..._common.text import listed
+
+Result = Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class Node:
+    """A data node: its address, the inventory host that it is on (empty if none), whether it could take over, and its ``replica-priority``."""
+
+    address: str
+    host: str
+    fit: bool
+    priority: int
+
+
+@dataclass(frozen=True)
+class Watcher:
+    """A Sentinel: its address, the inventory host that it is on (empty if none), whether it answers."""
+
+    address: str
+    host: str
+    answers: bool
+
+
+@dataclass(frozen=True)
+class Group:
+    """One master with its replicas and Sentinels.
+
+    Attributes:
+        name: The name of the master.
+        master: The address of the master; empty if the Sentinels do not agree on one.
+        nodes: All nodes, including the master.
+        watchers: All Sentinels.
+        needed: How many Sentinels must stay: enough for the quorum, and for a majority of all that are known.
+    """
+
+    name: str
+    master: str
+    nodes: tuple[Node, ...]
+    watchers: tuple[Watcher, ...]
+    needed: int
+
+    def on(self, hosts: Iterable[str]) -> list[Node]:
+        """The nodes that are on these hosts."""
+        away = set(hosts)
+        return [node for node in self.nodes if node.host in away]
+
+    def touched_by(self, hosts: Iterable[str]) -> bool:
+        """Whether a server of this master is on one of these hosts."""
+        away = set(hosts)
+        return bool(away & {*(node.host for node in self.nodes), *(watcher.host for watcher in self.watchers)})
+
+    def master_on(self, hosts: Iterable[str]) -> bool:
+        """Whether the master is on one of these hosts."""
+        return any(node.address == self.master for node in self.on(hosts))
+
+
+class RefusalError(Exception):
+    """The maintenance cannot go on. The message says why, in one sentence."""
+
+
+def read_groups(masters: Mapping[str, Result], hosts: Mapping[str, Iterable[str]]) -> list[Group]:
+    """The masters that ``topology_info`` returned, with the inventory host of each server.
+
+    Args:
+        masters: The value ``masters`` that ``topology_info`` returned.
+        hosts: Inventory host -> its addresses, as ``host_addresses`` returns them.
+    """
+    return [_group(name, view, hosts) for name, view in masters.items()]
+
+
+def _group(name: str, view: Result, hosts: Mapping[str, Iterable[str]]) -> Group:
+    master = str(view.get("master") or "")
+    nodes = tuple(_node(row, master, hosts) for row in view.get("nodes") or () if not row.get("foreign"))
+    sentinels = view.get("sentinels") or ()
+    watchers = tuple(Watcher(row["address"], host_of(row["address"], hosts), not row["error"]) for row in sentinels)
+    known = max((1 + len(row.get("sentinels") or ()) for row in sentinels), default=0)
+    quorum = max((int(row.get("quorum") or 0) for row in sentinels), default=0)
+    return Group(name, master, nodes, watchers, max(quorum, known // 2 + 1))
+
+
+def _node(row: Result, master: str, hosts: Mapping[str, Iterable[str]]) -> Node:
+    replication = row.get("replication") or {}
+    answers = not row["error"] and not row.get("loading")
+    fit = bool(answers and (row["address"] == master or (row["role"] == "replica" and replication.get("link_up"))))
+    priority = replication.get("priority")
+    return Node(row["address"], host_of(row["address"], hosts), fit, 100 if priority is None else int(priority))
+
+
+def named_hosts(asked: Any, groups: Mapping[str, Iterable[str]], places: Sequence[str]) -> list[str]:
+    """The inventory hosts that somebody has named, in the order of the inventory.
+
+    Args:
+        asked: Names of hosts and groups.
+        groups: The groups of the inventory.
+        places: The hosts of the inventory.
+
+    Raises:
+        RefusalError: The inventory has no host or group of a given name.
+    """
+    names = listed(asked)
+    for name in names:
+        if name not in groups and name not in places:
+            raise RefusalError(f"The inventory has no host and no group {name}.")
+    named = {host for name in names for host in groups.get(name, [name])}
+    return [place for place in places if place in named]
+
+
+def these_first(names: Iterable[str], hosts: Mapping[str, Iterable[str]]) -> dict[str, Iterable[str]]:
+    """The hosts with the named ones first. If a machine has several names in the inventory, a server belongs to the first one."""
+    return {**{name: hosts[name] for name in names if name in hosts}, **hosts}
+
+
+def refuse_second_names(masters: Mapping[str, Result], hosts: Mapping[str, Iterable[str]]) -> None:
+    """Refuse two hosts with one address. Only one of them would be maintained.
+
+    Args:
+        masters: The value ``masters`` that ``topology_info`` returned.
+        hosts: The hosts that may be maintained, with their addresses.
+
+    Raises:
+        RefusalError: There are two such hosts.
+    """
+    for view in masters.values():
+        for row in (*(view.get("nodes") or ()), *(view.get("sentinels") or ())):
+            names = hosts_of(row["address"], hosts)
+            if len(names) > 1:
+                raise RefusalError(
+                    f"In the inventory {' and '.join(names)} have the address of {row['address']}. Correct the address that is wrong. "
+                    "If they are one machine, name the hosts to maintain in rolling_hosts, each by one name."
+                )
+
+
+def wanted_hosts(asked: Any, named: Sequence[str], places: Sequence[str], found: Sequence[Group]) -> list[str]:
+    """The inventory hosts to maintain, in the order of the inventory.
+
+    Args:
+        asked: Names of hosts and groups; empty for every host that carries a server.
+        named: The hosts that these names stand for.
+        places: The hosts of the inventory.
+        found: The masters.
+
+    Raises:
+        RefusalError: A host carries no server.
+    """
+    chosen = (
+        list(named)
+        if listed(asked)
+        else [place for place in places if any(group.touched_by([place]) for group in found)]
+    )
+    where = "by its name, its ansible_host or its redis_ha_address"
+    if not chosen:
+        raise RefusalError(f"No host of the inventory carries a server that the Sentinels know, {where}.")
+    for host in chosen:
+        if not any(group.touched_by([host]) for group in found):
+            raise RefusalError(f"{host} carries no server that the Sentinels know, {where}.")
+    return chosen
+
+
+def why_not(groups: Sequence[Group], batch: Sequence[str], min_replicas: int) -> str:
+    """Why these hosts may not be taken away together now, in one sentence; empty if they may.
+
+    Args:
+        groups: The masters.
+        batch: The hosts.
+        min_replicas: How many replicas in sync each master must keep.
+    """
+    together = " and ".join(batch)
+    for group in groups:
+        if not group.touched_by(batch):
+            continue
+        if not group.master:
+            return f"{together} cannot be taken away: the Sentinels do not name one master of {group.name}."
+        if lost := [node.address for node in group.nodes if not node.host]:
+            # Such a node may be on one of these hosts, and may be the master.
+            return (
+                f"{together} cannot be taken away: the inventory has no host for {', '.join(lost)} of {group.name}. "
+                "Set redis_ha_address for the host that it is on, or add that host."
+            )
+        if len({node.host for node in group.on(batch)}) > 1:
+            return f"{together} cannot be taken away together: each of them has a node of {group.name}."
+        reason = _too_few_sentinels(group, batch) or _too_few_replicas(group, batch, min_replicas)
+        if reason:
+            return f"{together} cannot be taken away: {reason}"
+    return ""
+
+
+def _too_few_sentinels(group: Group, batch: Sequence[str]) -> str:
+    if not any(watcher.host in batch for watcher in group.watchers):
+        return ""
+    left = sum(1 for watcher in group.watchers if watcher.answers and watcher.host not in batch)
+    if left >= group.needed:
+        return ""
+    return f"{left} of {len(group.watchers)} Sentinels of {group.name} would be left, and {group.needed} are needed."
+
+
+def _too_few_replicas(group: Group, batch: Sequence[str], min_replicas: int) -> str:
+    if not group.on(batch):
+        return ""
+    stay = [node for node in group.nodes if node.host not in batch and node.fit]
+    # One of the nodes that stay is the master, or becomes it.
+    left = len(stay) - 1
+    if left < 0:
+        return f"every node of {group.name} that is in sync would be away."
+    if left >= min_replicas:
+        return ""
+    least = f"{min_replicas} {'is' if min_replicas == 1 else 'are'} wanted (rolling_min_replicas)"
+    return f"{left} replicas of {group.name} in sync would be left, and {least}."
+
+
+def batches(groups: Sequence[Group], wanted: Sequence[str], serial: int, min_replicas: int) -> list[list[str]]:
+    """The order in which the hosts are taken away, as a list of batches. The hosts of a batch go together.
+
+    Hosts without a master come first, so that the masters of later hosts can move to a host that is done. Of the other hosts, those with
+    fewer masters come first. Two hosts with nodes of the same master are never in one batch.
+
+    Args:
+        groups: The masters.
+        wanted: The hosts.
+        serial: How many may go together, at most.
+        min_replicas: How many replicas in sync each master must keep.
+
+    Raises:
+        RefusalError: A host cannot be taken away, not even alone.
+    """
+    for host in wanted:
+        reason = why_not(groups, [host], min_replicas)
+        if reason:
+            raise RefusalError(reason)
+    position = {host: number for number, host in enumerate(wanted)}
+    left = sorted(wanted, key=lambda host: (masters_on(groups, host), position[host]))
+    found: list[list[str]] = []
+    while left:
+        batch = [left.pop(0)]
+        # A host without masters is never in a batch with one that has some: it would have to wait until those have moved.
+        alike = [host for host in left if (masters_on(groups, host) == 0) == (masters_on(groups, batch[0]) == 0)]
+        for host in alike:
+            if len(batch) < serial and _may_join(groups, batch, host, min_replicas):
+                batch.append(host)
+                left.remove(host)
+        found.append(batch)
+    return found
+
+
+def masters_on(groups: Sequence[Group], host: str) -> int:
+    """How many masters a host carries."""
+    return sum(1 for group in groups if group.master_on([host]))
+
+
+def _may_join(groups: Sequence[Group], batch: Sequence[str], host: str, min_replicas: int) -> bool:
+    shared = any(group.on(batch) and group.on([host]) for group in groups)
+    return not shared and not why_not(groups, [*batch, host], min_replicas)
+
+
+def targets(groups: Sequence[Group], batch: Sequence[str], done: Iterable[str]) -> dict[str, str]:
+    """The replica that each master on these hosts is best moved to. It is on a host that is done, so that no master is moved twice.
+
+    Only the replicas with the lowest ``replica-priority`` count, because Sentinel prefers them. Of these, the one on the host with the
+    fewest masters is chosen. A master without such a replica is left out.
+
+    Args:
+        groups: The masters.
+        batch: The hosts that the masters must leave.
+        done: The hosts that are done.
+    """
+    finished = set(done) - set(batch)
+    load = {host: masters_on(groups, host) for host in finished}
+    found = {}
+    for group in groups:
+        if not group.master_on(batch):
+            continue
+        fit = [node for node in group.nodes if node.fit and node.priority > 0 and node.host not in batch]
+        least = min((node.priority for node in fit), default=0)
+        best = [node for node in fit if node.priority == least and node.host in finished]
+        if best:
+            chosen = min(best, key=lambda node: (load[node.host], node.address))
+            load[chosen.host] += 1
+            found[group.name] = chosen.address
+    return found
+
+
+def expected(groups: Sequence[Group], batch: Sequence[str], min_sentinels: int) -> dict[str, dict[str, list[str]]]:
+    """The servers that must be back before the next host goes: those of every master that has a server on these hosts.
+
+    A node on another host that was out of sync before is not waited for.
+
+    Args:
+        groups: The masters.
+        batch: The hosts.
+        min_sentinels: How many Sentinels must answer; 0 for all. If fewer are enough, one that is down on another host need not come back.
+    """
+    return {
+        group.name: {
+            "nodes": [node.address for node in group.nodes if node.fit or node.host in batch],
+            "sentinels": [
+                watcher.address
+                for watcher in group.watchers
+                if watcher.answers or watcher.host in batch or not min_sentinels
+            ],
+        }
+        for group in groups
+        if group.touched_by(batch)
+    }

@@ -1,0 +1,110 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The state file of rolling maintenance: which hosts are done, and where the masters were.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from .order import Group, RefusalError
+
+UNREADABLE = "unreadable"
+"""What the roles give in place of the text of a state file that exists and cannot be read."""
+
+
+@dataclass(frozen=True)
+class Record:
+    """What the state file holds.
+
+    Attributes:
+        maintenance: What is done on each host, as ``rolling_maintenance_tasks`` said.
+        hosts: The hosts to maintain.
+        done: The hosts that are done.
+        masters: Where each master was when the maintenance began: name -> ``host:port``.
+        began_at: When the maintenance began, in UTC.
+        ended_at: When all was done, in UTC; empty until then. The masters have been given back by then, if that was asked for.
+    """
+
+    maintenance: str = ""
+    hosts: tuple[str, ...] = ()
+    done: tuple[str, ...] = ()
+    masters: Mapping[str, str] = field(default_factory=dict)
+    began_at: str = ""
+    ended_at: str = ""
+
+    def as_result(self) -> dict[str, Any]:
+        return {
+            "maintenance": self.maintenance,
+            "hosts": list(self.hosts),
+            "done": list(self.done),
+            "masters": dict(self.masters),
+            "began_at": self.began_at,
+            "ended_at": self.ended_at,
+        }
+
+
+def read_record(state: object) -> Record:
+    """Read the state file. An empty text means that nothing was done yet.
+
+    Args:
+        state: The text of the file. Ansible up to 2.18 turns a text that looks like a dictionary into one.
+
+    Raises:
+        RefusalError: The file could not be read, or the text is not that of a state file.
+    """
+    text = json.dumps(state) if isinstance(state, Mapping) else str(state or "")
+    if not text.strip():
+        return Record()
+    if text == UNREADABLE:
+        raise RefusalError(
+            "The state file exists and cannot be read, so nobody knows what is done already. Run as the user who owns it, or name another file."
+        )
+    try:
+        found = json.loads(text)
+        return Record(
+            str(found["maintenance"]),
+            tuple(found["hosts"]),
+            tuple(found["done"]),
+            dict(found["masters"]),
+            str(found["began_at"]),
+            str(found["ended_at"]),
+        )
+    except (ValueError, TypeError, LookupError) as error:
+        raise RefusalError(
+            "The file rolling_state_file was not written by this role. Name another one, or remove it."
+        ) from error
+
+
+def go_on(
+    record: Record, maintenance: str, wanted: Sequence[str], groups: Sequence[Group], now: str, give_back: bool
+) -> Record:
+    """The record to go on with: the one of an unfinished maintenance, or a new one.
+
+    If all hosts are done, the maintenance is unfinished only as long as masters are to be given back.
+
+    Raises:
+        RefusalError: The unfinished maintenance is about other hosts, or does something else on them.
+    """
+    away = any(record.masters.get(group.name, group.master) != group.master for group in groups)
+    hosts_are_done = set(record.hosts) <= set(record.done)
+    if not record.began_at or record.ended_at or (hosts_are_done and not (give_back and away)):
+        masters = {group.name: group.master for group in groups if group.master}
+        return Record(maintenance, tuple(wanted), (), masters, now)
+    if record.maintenance != maintenance or set(record.hosts) != set(wanted):
+        raise RefusalError(
+            f"The file rolling_state_file is of a maintenance of {', '.join(record.hosts)} that was begun at {record.began_at} "
+            f"with rolling_maintenance_tasks={record.maintenance} and is not done. Finish it, name another file, or remove this one."
+        )
+    return record
+
+
+def finish(record: Record, done: Iterable[str]) -> Record:
+    """The record with these hosts added to those that are done."""
+    return replace(record, done=tuple(dict.fromkeys([*record.done, *done])))
