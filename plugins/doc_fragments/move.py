@@ -67,4 +67,20 @@ options:
       - A run that moves the master on from where Sentinel had promoted a replica waits as long once more.
     type: float
     default: 120.0
+  waivers:
+    description:
+      - Names of checks whose critical finding is accepted, as M(redis_ha.sentinel.health_check) names them.
+      - This lifts a refusal for a difference between the master and its replica. A known loss needs O(accept_loss), and what a move cannot do
+        without is demanded in any case.
+    type: list
+    elements: str
+    default: []
+  rewrite_config:
+    description:
+      - Whether the nodes save their new roles with C(CONFIG REWRITE). Set it to V(false) if their files are read-only or managed elsewhere. Then
+        the module rewrites no file, and a note says that a restarted node takes the role that its file gives it.
+      - A rewrite also saves every other setting that was changed at run time. If C(loadmodule) or C(replicaof) stands in an included file, a node may
+        not start after a rewrite, or start in its old role.
+    type: bool
+    default: true
 """

@@ -58,6 +58,8 @@ MOVE: dict[str, dict[str, Any]] = {
     "max_lag_bytes": {"type": "int", "default": 10 * 1024 * 1024},
     "catch_up_timeout": {"type": "float", "default": 1.0},
     "timeout": {"type": "float", "default": 120.0},
+    "waivers": {"type": "list", "elements": "str", "default": []},
+    "rewrite_config": {"type": "bool", "default": True},
 }
 """The options that doc_fragments/move.py documents."""
 
@@ -339,4 +341,6 @@ def move_request(params: Mapping[str, Any], now_s: float) -> Request:
         max_lag_bytes=params["max_lag_bytes"],
         catch_up_timeout_s=params["catch_up_timeout"],
         timeout_s=params["timeout"],
+        waivers=tuple(params["waivers"]),
+        rewrite_config=params["rewrite_config"],
     )

@@ -41,6 +41,8 @@ class Request:
     catch_up_timeout_s: float = 1.0
     timeout_s: float = 120.0
     is_proposal: bool = False
+    waivers: tuple[str, ...] = ()
+    rewrite_config: bool = True
 
 
 def understood(request: Request) -> str:
