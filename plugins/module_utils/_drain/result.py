@@ -14,7 +14,6 @@ from dataclasses import dataclass
 from typing import Any
 
 from .._model.address import Address
-from .._model.errors import AbortedError, RefusedError
 from .._move.result import OUTCOMES
 from .._plan.plan import Plan
 from .placement import DrainPlan, DrainRequest, Row
@@ -132,14 +131,12 @@ def _master(row: Row, result: Mapping[str, Any] | None, check_mode: bool) -> dic
     planned = row.plan.new_master if row.plan and row.is_to_do else None
     planned_master = str(planned) if planned else None
     if result is not None:
-        # The result of a single move names the planned master here if nothing was moved.
-        stayed = result["outcome"] in (RefusedError.outcome, AbortedError.outcome)
         return {
             "name": row.name,
             "msg": None,
             **{name: result[name] for name in COPIED_KEYS if name in result},
             "old_master": _text(result["old_master"]),
-            "new_master": _text(result["old_master" if stayed else "new_master"]),
+            "new_master": _text(result["new_master"]),
             "planned_master": planned_master,
         }
     nothing: dict[str, Any] = {**dict.fromkeys(COPIED_KEYS), "changed": False, "repaired": [], "notes": []}

@@ -14,10 +14,13 @@ from typing import Any
 
 from .._model.address import Address
 from .._model.errors import FailoverError
+from .._model.former_keys import agree_ms, with_former_steps, with_what
 from .._plan.plan import Plan
 
 NAME_WHAT_IS_LEFT = ("left_to_do", "master_elsewhere")
 """Errors whose message names everything that is left to do. With any other error, the notes name it."""
+MASTER_IS_ELSEWHERE = ("master_changed",)
+"""Errors of a run that moved nothing, and found that the old master is not the master any more."""
 OUTCOMES = ("switched", "unchanged", "planned", "refused", "aborted", "incomplete", "unknown")
 
 
@@ -134,11 +137,12 @@ def result_of(record: Record, timeline: list[dict[str, Any]], outcome: str, chan
         "lossless": lossless,
         "lossless_reason": lossless_reason,
         "write_gap_ms": record.write_gap_ms,
+        "agree_ms": agree_ms(timeline),
         "started_at": record.started_at,
         "fenced_at": record.fenced_at,
         "ended_at": record.ended_at,
-        "phases_ms": record.steps_ms,
-        "timeline": timeline,
+        "phases_ms": with_former_steps(record.steps_ms),
+        "timeline": with_what(timeline),
         "replicas": record.replicas,
         "server_versions": record.server_versions,
         "repaired": record.repaired,
@@ -158,6 +162,9 @@ def failed_result(record: Record, timeline: list[dict[str, Any]], error: Failove
     changed = record.moved or outcome in ("incomplete", "unknown") or bool(record.repaired) or record.altered
     if error.code not in NAME_WHAT_IS_LEFT:
         record.notes += record.left
+    if outcome in ("refused", "aborted") and not record.moved:
+        # Until here it was the planned master. The plan still names that one.
+        record.new_master = None if error.code in MASTER_IS_ELSEWHERE else record.old_master
     return {
         **result_of(record, timeline, outcome, changed),
         "failed": True,

@@ -1,0 +1,45 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a result says of the master and of the times is true, and the keys of the first release are still there."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.former_keys import is_only_former
+from unit.builders import OM, R
+from unit.faults import Fault
+from unit.runs import masters, run
+from unit.world import World
+
+
+@pytest.mark.parametrize("promotion", ["program", "sentinel"])
+def test_the_keys_of_the_first_release_are_there(promotion: str) -> None:
+    result = run(World(1), promotion=promotion)
+    phases_ms, at_ms = result["phases_ms"], {entry["what"]: entry["at_ms"] for entry in result["timeline"]}
+    assert (phases_ms["align"], phases_ms["await_tick"]) == (0, 0)
+    assert phases_ms["release"] == phases_ms["disconnect"] > 0
+    assert {"agree", "steer"} <= set(phases_ms)
+    assert {"fence", "demoted", "promoted", "agreed", "release", "released", "settled", "+switch-master"} <= set(at_ms)
+    assert result["agree_ms"] == pytest.approx(at_ms["agreed"] - at_ms["promoted"], abs=0.11)
+    assert result["agree_ms"] < result["write_gap_ms"]
+
+
+def test_the_former_keys_can_be_told_from_the_steps_that_were_taken() -> None:
+    result = run(World(1), promotion="sentinel")
+    taken = {entry["step"] for entry in result["timeline"] if entry["kind"] == "step_begins"}
+    shown = {key for key in result["phases_ms"] if not is_only_former(key, result["phases_ms"])}
+    assert shown == {step for step in taken if step != "steer" or result["phases_ms"][step]}
+
+
+def test_a_run_that_moves_nothing_has_no_time_of_agreement() -> None:
+    assert run(World(1), target=OM)["agree_ms"] is None
+
+
+@pytest.mark.parametrize(("word", "outcome"), [("REPLICAOF 10.", "aborted"), ("CLIENT SETNAME", "refused")])
+def test_the_new_master_of_a_move_that_came_to_nothing_is_the_master(word: str, outcome: str) -> None:
+    world = World(1)
+    world.faults.append(Fault("refuse", word, OM, alone=outcome == "refused", times=9))
+    result = run(world, target=R)
+    assert (result["outcome"], masters(world)) == (outcome, [OM])
+    assert (result["new_master"], result["plan"]["new_master"]) == (OM.as_result(), R.as_result())
