@@ -180,7 +180,9 @@ old_master:
       type: int
   sample: {host: 192.0.2.21, port: 6379}
 new_master:
-  description: The master after, or the planned one. Null if it could not be established.
+  description:
+    - The master after the run. After V(refused) and V(aborted) it is the old master. Null if it could not be established.
+    - In check mode, and if the outcome is V(unknown), it may be the planned one.
   returned: always
   type: dict
   contains:
@@ -310,6 +312,13 @@ write_gap_ms:
   returned: always
   type: float
   sample: 11.4
+agree_ms:
+  description:
+    - Milliseconds from the promotion until every Sentinel named the new master. They are a part of RV(write_gap_ms).
+    - Null if the run did not see both.
+  returned: always
+  type: float
+  sample: 1.9
 started_at:
   description: When the run began, by the clock of the host that ran it, in UTC.
   returned: always
@@ -326,7 +335,10 @@ ended_at:
   type: str
   sample: '2026-01-31T01:00:00.410Z'
 phases_ms:
-  description: Milliseconds spent in each step, by the name of the step, as in RV(phase).
+  description:
+    - Milliseconds spent in each step, by the name of the step, as in RV(phase).
+    - Five keys are always there. C(agree) and C(steer) are 0 if the run did not take that step. C(release) repeats C(disconnect). C(align) and
+      C(await_tick) are 0.
   returned: always
   type: dict
   sample: {discover: 31.0, fence: 0.9}
@@ -347,6 +359,9 @@ timeline:
       type: str
     step:
       description: The step that the run was in, as in RV(phase).
+      type: str
+    what:
+      description: The step that begins, what the module did, or the event of a Sentinel. RV(timeline[].kind) and RV(timeline[].step) tell these apart.
       type: str
     subject:
       description: The server that it is about, as C(host:port). Empty if it is about none.

@@ -40,6 +40,7 @@ NOTHING: dict[str, Any] = {
     "lossless": None,
     "lossless_reason": "nothing was moved",
     "write_gap_ms": None,
+    "agree_ms": None,
     "started_at": None,
     "fenced_at": None,
     "ended_at": None,

@@ -20,7 +20,7 @@ def summary(result: Result, master_name: str, report_files: Mapping[str, str]) -
     keys = ("changed", "outcome", "error", "remedy", "strategy", "lossless", "write_gap_ms", "started_at", "way_back")
     return {
         "master_name": master_name,
-        **{key: result.get(key) for key in keys},
+        **{key: result.get(key) for key in (*keys, "agree_ms")},
         "old_master": address(result.get("old_master")) or None,
         "new_master": address(result.get("new_master")) or None,
         "report_files": dict(report_files),
