@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from .address import Address
+from .reply_forms import is_port
 
 NEVER_MS = 2**53
 """The age in milliseconds that stands for never."""
@@ -35,6 +36,11 @@ def _number(fields: Mapping[str, str], name: str, default: int = 0) -> int:
         return int(fields.get(name, default))
     except ValueError:
         return default
+
+
+def _port(fields: Mapping[str, str], name: str) -> int:
+    """A port, or 0 if it is none. A replica may announce any number."""
+    return int(fields[name]) if is_port(fields.get(name)) else 0
 
 
 def _info_age_ms(fields: Mapping[str, str]) -> int:
@@ -98,7 +104,7 @@ def parse_master_entry(reply: Sequence[Any]) -> MasterEntry:
     fields = _map(reply)
     return MasterEntry(
         name=fields.get("name", ""),
-        address=Address(fields.get("ip", ""), _number(fields, "port")),
+        address=Address(fields.get("ip", ""), _port(fields, "port")),
         run_id=fields.get("runid", ""),
         flags=frozenset(fields.get("flags", "").split(",")),
         config_epoch=_number(fields, "config-epoch"),
@@ -144,17 +150,17 @@ def parse_replica_entries(reply: Sequence[Sequence[Any]]) -> tuple[ReplicaEntry,
     entries = []
     for row in reply:
         fields = _map(row)
-        if _number(fields, "port") == 0:
+        if _port(fields, "port") == 0:
             # Somebody copied the data of the master, for example with redis-cli --rdb. Sentinel lists such a client until SENTINEL RESET.
             continue
         entries.append(
             ReplicaEntry(
-                address=Address(fields.get("ip", ""), _number(fields, "port")),
+                address=Address(fields.get("ip", ""), _port(fields, "port")),
                 run_id=fields.get("runid", ""),
                 flags=frozenset(fields.get("flags", "").split(",")),
                 link_up=fields.get("master-link-status") == "ok",
                 link_down_ms=_number(fields, "master-link-down-time"),
-                master=Address(fields.get("master-host", ""), _number(fields, "master-port")),
+                master=Address(fields.get("master-host", ""), _port(fields, "master-port")),
                 priority=_number(fields, "slave-priority", 100),
                 offset=_number(fields, "slave-repl-offset"),
                 info_age_ms=_info_age_ms(fields),
@@ -186,7 +192,7 @@ def parse_peer_entries(reply: Sequence[Sequence[Any]]) -> tuple[PeerEntry, ...]:
         fields = _map(row)
         entries.append(
             PeerEntry(
-                address=Address(fields.get("ip", ""), _number(fields, "port")),
+                address=Address(fields.get("ip", ""), _port(fields, "port")),
                 run_id=fields.get("runid", ""),
                 flags=frozenset(fields.get("flags", "").split(",")),
                 last_hello_ms=_number(fields, "last-hello-message"),
@@ -324,7 +330,7 @@ def parse_replication(fields: Mapping[str, str]) -> Replication:
             parts = dict(part.split("=", 1) for part in value.split(",") if "=" in part)
             attached.append(
                 AttachedReplica(
-                    address=Address(parts.get("ip", ""), _number(parts, "port")),
+                    address=Address(parts.get("ip", ""), _port(parts, "port")),
                     state=parts.get("state", ""),
                     offset=_number(parts, "offset"),
                     lag_s=_number(parts, "lag"),
@@ -338,7 +344,7 @@ def parse_replication(fields: Mapping[str, str]) -> Replication:
         offset=_number(fields, "master_repl_offset"),
         applied_offset=_number(fields, "slave_repl_offset", -1),
         second_offset=_number(fields, "second_repl_offset", -1),
-        master=Address(fields["master_host"], _number(fields, "master_port")) if is_replica else None,
+        master=Address(fields["master_host"], _port(fields, "master_port")) if is_replica else None,
         link_up=fields.get("master_link_status") == "up",
         link_down_s=_number(fields, "master_link_down_since_seconds", -1),
         sync_in_progress=fields.get("master_sync_in_progress") == "1",
@@ -442,7 +448,7 @@ class Hello:
 def parse_hello(text: str) -> Hello | None:
     """Read a hello: ``ip,port,runid,current_epoch,name,master_ip,master_port,master_config_epoch``; ``None`` if the text is no hello."""
     words = text.split(",")
-    if len(words) != 8 or not (words[1].isdigit() and words[6].isdigit()):
+    if len(words) != 8 or not (is_port(words[1]) and is_port(words[6])):
         return None
     return Hello(Address(words[0], int(words[1])), words[2], words[4], Address(words[5], int(words[6])))
 
@@ -463,7 +469,7 @@ def parse_event(channel: str, payload: str) -> Event:
     name = ""
     instance = None
     if channel == "+switch-master" and len(words) >= 5:
-        name, instance = words[0], Address(words[3], int(words[4]))
+        name, instance = words[0], _event_address(words[3], words[4])
     elif words and words[0] == "master" and len(words) >= 4:
         name, instance = words[1], _event_address(words[2], words[3])
     elif words and words[0] in {"slave", "sentinel"} and len(words) >= 4:
@@ -476,4 +482,4 @@ def parse_event(channel: str, payload: str) -> Event:
 
 
 def _event_address(host: str, port: str) -> Address | None:
-    return Address(host.strip("[]"), int(port)) if port.isdigit() else None
+    return Address(host.strip("[]"), int(port)) if is_port(port) else None

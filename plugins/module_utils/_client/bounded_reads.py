@@ -1,0 +1,241 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads replies within a deadline and a size limit.
+
+The parsers of redis-py have neither: their timeout begins anew with each byte, and they keep all that comes. So redis-py connects, logs in and
+sends, and this module reads RESP2 from its socket, with or without hiredis. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import socket
+import ssl
+import threading
+import time
+from typing import Any, Callable
+
+# connection.py reports a missing redis-py, before any connection is made.
+with contextlib.suppress(ImportError):
+    from redis import exceptions as redis_errors
+
+MOST_REPLY_BYTES = 64 * 2**20
+"""The longest reply is that of ``CLIENT LIST``. This is enough for more than 100,000 clients."""
+MOST_LIST_BYTES = 8 * 2**20
+MOST_LINE_BYTES = 64 * 2**10
+MOST_ELEMENTS = 200_000
+"""``SENTINEL MASTERS`` has about 40 elements and 1 KiB for each master."""
+MOST_DEPTH = 16
+LARGE_REPLY_BYTES = 2**20
+LARGE_REPLY_ELEMENTS = 20_000
+_CHUNK_BYTES = 64 * 2**10
+
+_large_replies = threading.BoundedSemaphore(2)
+"""Servers are asked in parallel. Only two large replies are read at a time, so the memory does not grow with the number of servers."""
+
+
+class Reader:
+    """Reads the replies that come on one socket.
+
+    Args:
+        opened: The socket, with or without TLS.
+        parse_error: Makes the exception for an error of the server.
+    """
+
+    def __init__(self, opened: socket.socket, parse_error: Callable[[str], Exception]) -> None:
+        self.socket = opened
+        self._parse_error = parse_error
+        self._received = bytearray()
+        self._deadline_s = 0.0
+        self._bytes = self._elements = 0
+        self._is_large = False
+
+    def can_read(self, timeout_s: float | None) -> bool:
+        """Whether a reply has begun, or begins within the time.
+
+        Raises:
+            redis.ConnectionError: The connection has ended.
+        """
+        return bool(self._received) or self._receive(timeout_s)
+
+    def read(self, timeout_s: float) -> Any:
+        """Read one whole reply within the time. An error of the server is returned, not raised.
+
+        Raises:
+            redis.TimeoutError: The reply is not complete in time.
+            redis.InvalidResponse: The reply is beyond a limit, or is not RESP2.
+            redis.ConnectionError: The connection has ended, or the server's error says that it is of no use.
+        """
+        self._deadline_s = time.monotonic() + timeout_s
+        self._bytes = self._elements = 0
+        try:
+            return self._value(depth=0)
+        except BaseException:
+            # The error may be kept for long, and its traceback keeps this reader.
+            self._received.clear()
+            raise
+        finally:
+            if self._is_large:
+                self._is_large = False
+                _large_replies.release()
+
+    def _value(self, depth: int) -> Any:
+        line = self._line()
+        kind = line[:1]
+        if kind == b"$":
+            return self._bulk(_length(line))
+        if kind == b"*":
+            return self._array(_length(line), depth + 1)
+        if kind == b"+":
+            return line[1:].decode(errors="replace")
+        if kind == b":":
+            return _integer(line)
+        error = self._parse_error(line[1:].decode(errors="replace"))
+        if isinstance(error, redis_errors.ConnectionError):
+            raise error
+        return error
+
+    def _line(self) -> bytearray:
+        received = self._received
+        while True:
+            if received and received[0] not in b"$*+:-":
+                raise _not_resp(received)
+            end = received.find(b"\r\n", 0, MOST_LINE_BYTES)
+            if end >= 0:
+                break
+            if len(received) >= MOST_LINE_BYTES:
+                raise redis_errors.InvalidResponse(f"its reply has a line of more than {MOST_LINE_BYTES // 2**10} KiB")
+            self._receive_in_time()
+        self._count(size_bytes=end + 2)
+        line = received[:end]
+        del received[: end + 2]
+        return line
+
+    def _bulk(self, length: int) -> str | None:
+        if length < 0:
+            return None
+        self._count(size_bytes=length + 2)
+        received = self._received
+        while len(received) < length + 2:
+            self._receive_in_time()
+        if received[length : length + 2] != b"\r\n":
+            raise _not_resp(received[length : length + 40])
+        with memoryview(received) as view:
+            text = str(view[:length], "utf-8", "replace")
+        del received[: length + 2]
+        return text
+
+    def _array(self, length: int, depth: int) -> list[Any] | None:
+        if length < 0:
+            return None
+        if depth > MOST_DEPTH:
+            raise redis_errors.InvalidResponse(f"its reply is nested more than {MOST_DEPTH} deep")
+        self._count(elements=length)
+        return [self._value(depth) for _element in range(length)]
+
+    def _count(self, size_bytes: int = 0, elements: int = 0) -> None:
+        """Count what the server announces, before it is received."""
+        self._bytes += size_bytes
+        self._elements += elements
+        if self._bytes <= LARGE_REPLY_BYTES and self._elements <= LARGE_REPLY_ELEMENTS:
+            return
+        most_bytes = MOST_LIST_BYTES if self._elements else MOST_REPLY_BYTES
+        if self._bytes > most_bytes:
+            raise redis_errors.InvalidResponse(f"its reply is longer than {most_bytes // 2**20} MiB")
+        if self._elements > MOST_ELEMENTS:
+            raise redis_errors.InvalidResponse(f"its reply has more than {MOST_ELEMENTS:,} elements")
+        self._is_large = self._is_large or _large_replies.acquire(timeout=self._left_s())
+        if not self._is_large:
+            raise redis_errors.TimeoutError("the reply was not read in time")
+
+    def _left_s(self) -> float:
+        # What has arrived is read even after the deadline: this host may have stood still.
+        return max(0.0, self._deadline_s - time.monotonic())
+
+    def _receive_in_time(self) -> None:
+        if not self._receive(self._left_s()):
+            raise redis_errors.TimeoutError("the reply did not end in time")
+
+    def _receive(self, timeout_s: float | None) -> bool:
+        """Receive some bytes. Return whether any came within the time."""
+        usual_s = self.socket.gettimeout()
+        try:
+            self.socket.settimeout(timeout_s)
+            try:
+                chunk = self.socket.recv(_CHUNK_BYTES)
+            finally:
+                self.socket.settimeout(usual_s)
+        except OSError as error:
+            if _is_silence(error):
+                return False
+            raise redis_errors.ConnectionError(f"Error while reading from socket: {error.args}") from error
+        if not chunk:
+            raise redis_errors.ConnectionError("Connection closed by server.")
+        self._received += chunk
+        return True
+
+
+def _is_silence(error: OSError) -> bool:
+    """Whether an error only says that nothing has come. A timeout with a number is the kernel's: the connection is dead."""
+    timed_out = isinstance(error, socket.timeout) and error.errno is None
+    return timed_out or isinstance(error, (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError))
+
+
+def _integer(line: bytearray) -> int:
+    digits = line[2:] if line[1:2] == b"-" else line[1:]
+    if not digits.isdigit() or len(digits) > 20:
+        raise _not_resp(line)
+    return int(line[1:])
+
+
+def _length(line: bytearray) -> int:
+    length = _integer(line)
+    if length < -1:
+        raise _not_resp(line)
+    return length
+
+
+def _not_resp(received: bytearray) -> Exception:
+    shown = repr(bytes(received[:40]).partition(b"\r\n")[0])[1:]
+    error: Exception = redis_errors.InvalidResponse(f"its reply is not in the protocol of Redis: {shown}")
+    return error
+
+
+class _BoundedReads:
+    """Takes the place of the reading methods of a redis-py connection. The timeout of the socket is the time for one whole reply."""
+
+    _sock: Any
+    _parser: Any
+    disconnect: Callable[[], None]
+    _reader: Reader | None = None
+
+    def can_read(self, timeout: float | None = 0) -> bool:
+        return self._reader_of_socket().can_read(timeout)
+
+    def read_response(self, *_arguments: object, **_options: object) -> Any:
+        reader = self._reader_of_socket()
+        try:
+            reply = reader.read(reader.socket.gettimeout() or 0.0)
+        except BaseException:
+            # The rest of this reply must not be taken for the next one.
+            self._reader = None
+            self.disconnect()
+            raise
+        if isinstance(reply, Exception):
+            raise reply
+        return reply
+
+    def _reader_of_socket(self) -> Reader:
+        if self._sock is None:
+            raise redis_errors.ConnectionError("Connection closed by server.")
+        if self._reader is None or self._reader.socket is not self._sock:
+            self._reader = Reader(self._sock, self._parser.parse_error)
+        return self._reader
+
+
+@functools.cache
+def with_bounded_reads(kind: Any) -> Any:
+    """A connection class of redis-py whose replies have a deadline and a size limit."""
+    return type(kind.__name__, (_BoundedReads, kind), {})
