@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils._model.address import Address
+from ...module_utils._model.former_keys import is_only_former
 from ...module_utils._model.replies import Event, parse_event
 from ...module_utils._model.steps import ANNOUNCE_FAILED, ANNOUNCED, MOVED_ON, PROMOTED, TRIGGER_REFUSED, TRIGGERED
 
@@ -306,7 +307,7 @@ def read_run(
             (clean(name, 40), spent_ms)
             for name, value in _mapping(fields.get("phases_ms")).items()
             for spent_ms in (read_number(value),)
-            if spent_ms is not None
+            if spent_ms is not None and not is_only_former(name, _mapping(fields.get("phases_ms")))
         ),
         timeline=timeline,
         left_out=left_out,
