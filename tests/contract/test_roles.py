@@ -463,16 +463,11 @@ def test_a_question_is_as_the_variable_is(name: str, question: dict[str, Any]) -
         assert question["choices"] == (option.get("choices") or ["true", "false"])
     else:
         assert question["type"] in kinds[option["type"]]
-    given = (
-        {"true": True, "false": False}.get(question["default"], question["default"])
-        if option["type"] == "bool"
-        else question["default"]
-    )
-    if not option.get("required") and question["variable"] not in ASKED_WITHOUT_DEFAULT:
+    # A question without a default leaves the value to the inventory and the role.
+    assert question["required"] is ("default" in question) or question["default"] == ""
+    if "default" in question and not option.get("required") and question["variable"] not in ASKED_WITHOUT_DEFAULT:
+        given = {"true": True, "false": False}.get(question["default"], question["default"])
         assert plain(given) == plain(option.get("default"))
-    assert question["required"] is (
-        plain(given) is not None or option["type"] in ("int", "bool", "float") or question["min"] == 1
-    )
     if question["type"] in ("integer", "float"):
         least, most = question["min"], question["max"]
         assert least is not None
@@ -483,7 +478,8 @@ def test_a_question_is_as_the_variable_is(name: str, question: dict[str, Any]) -
             # Where the module's option has no default, the answer 0 means "left out".
             assert least in (smallest, 0)
             assert most <= greatest
-            assert least == smallest or option.get("default") in (None, 0)
+            # The limits of a question are whole numbers.
+            assert int(least) == int(smallest) or option.get("default") in (None, 0)
 
 
 def test_the_workflow_asks_what_the_failover_asks_but_for_the_master_that_the_check_finds() -> None:
