@@ -18,7 +18,7 @@ import socket
 import subprocess
 import sys
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Self
 
@@ -64,7 +64,14 @@ class ModuleServer:
         self._process.communicate()
         shutil.rmtree(self._folder)
 
-    def run(self, name: str, arguments: Path, environment: Mapping[str, str], timeout_s: float) -> tuple[str, str]:
+    def run(
+        self,
+        name: str,
+        arguments: Path,
+        environment: Mapping[str, str],
+        timeout_s: float,
+        started: Callable[[int], object] = lambda _pid: None,
+    ) -> tuple[str, str]:
         """Run a module to its end. Return what it printed, and its errors.
 
         Args:
@@ -72,6 +79,7 @@ class ModuleServer:
             arguments: The file that has its arguments.
             environment: Its whole environment.
             timeout_s: How many seconds it may take.
+            started: Is told the process id of the module.
 
         Raises:
             LabError: The module did not end in time, and was killed.
@@ -85,6 +93,7 @@ class ModuleServer:
             with connection.makefile("r", encoding="utf-8") as answer:
                 try:
                     pid = int(answer.readline() or 0)
+                    started(pid)
                     output = answer.read()
                 except TimeoutError as error:
                     if pid:
