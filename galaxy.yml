@@ -39,6 +39,7 @@ build_ignore:
   - tests/integration
   - tests/lab
   - tests/output
+  - tests/releases
   - tests/slow
   - tests/tools
   - tests/unit

@@ -27,12 +27,12 @@ def test_sanity_takes_the_oldest_core_that_is_promised_and_the_newest_that_is_su
     oldest, newest = ends(CASES)
     promised = yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["requires_ansible"]
     assert promised == f">={oldest.version}.0"
-    assert newest.version == next(case.core for case in reversed(CASES) if not case.information)
+    assert newest.version == CASES[-1].core
 
 
-def test_versions_are_numbers_and_what_is_there_for_information_is_no_end() -> None:
+def test_versions_are_numbers() -> None:
     cases = (Case("3.9", "2.9"), Case("3.12", "2.21"), Case("3.13", "2.21"), Case("3.13", "2.20"))
-    assert ends((*cases, Case("3.14", "2.22", information=True))) == (
+    assert ends(cases) == (
         Core("2.9", ("3.9",)),
         Core("2.21", ("3.12", "3.13")),
     )
