@@ -25,6 +25,8 @@ from typing import Any, Callable, TypeVar
 
 from .._model.address import Address, parse_address
 from .._model.errors import AuthError, LinkError, ReplyError, TlsError
+from .._model.reply_forms import why_garbled
+from .bounded_reads import with_bounded_reads
 from .tls import refusal
 
 try:
@@ -139,7 +141,7 @@ def open_connection(address: Address, access: Access, timeout_s: float) -> Any:
         options["driver_info"] = None
     elif "lib_name" in accepted:
         options.update(lib_name=None, lib_version=None)
-    return kind(**options)
+    return with_bounded_reads(kind)(**options)
 
 
 @functools.cache
@@ -398,6 +400,8 @@ class Client:
                 # The rest of a long answer may come later. redis-py waits for it as long as the socket does.
                 connection._sock.settimeout(self._left_s(deadline_s))
                 replies.append(self._read(connection))
+                if garbled := why_garbled(command, replies[-1]):
+                    raise redis_errors.InvalidResponse(garbled)
                 self._answered = True
             return replies
         except (redis_errors.RedisError, OSError) as error:

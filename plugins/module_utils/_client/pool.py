@@ -27,6 +27,11 @@ with contextlib.suppress(ImportError):
     from redis import exceptions as redis_errors
 
 
+def _is_message(reply: Any, kind: str, length: int) -> bool:
+    is_text = isinstance(reply, list) and all(isinstance(word, str) for word in reply)
+    return is_text and len(reply) == length and reply[0] == kind
+
+
 class Listener:
     """A thread that passes every event of one Sentinel to ``on_event``, with its arrival time in monotonic seconds."""
 
@@ -63,7 +68,7 @@ class Listener:
             while not self._stop.is_set():
                 if self._connection.can_read(0.1):
                     message = self._connection.read_response()
-                    if isinstance(message, list) and len(message) == 4 and message[0] == "pmessage":
+                    if _is_message(message, "pmessage", 4):
                         self._on_event(self._address, time.monotonic(), parse_event(message[2], message[3]))
         except (redis_errors.RedisError, OSError):
             self._on_event(
@@ -147,7 +152,7 @@ class Fleet:
             while (left_s := deadline_s - time.monotonic()) > 0:
                 if connection.can_read(left_s):
                     message = connection.read_response()
-                    if message[0] == "message" and is_enough(str(message[2])):
+                    if _is_message(message, "message", 3) and is_enough(message[2]):
                         return
         except (redis_errors.RedisError, OSError) as error:
             raise LinkError(str(address), f"it cannot be listened to: {error}") from error

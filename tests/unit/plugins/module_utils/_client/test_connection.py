@@ -768,7 +768,7 @@ def test_a_sentinel_that_refuses_events() -> None:
 
 
 def test_a_renamed_command_is_sent_by_its_new_name_to_nodes_alone() -> None:
-    with serving(answer=lambda _words: b"+OK\r\n") as server:
+    with serving(answer=lambda words: said() if "GET" in words else b"+OK\r\n") as server:
         fleet = Fleet(ConnectionOptions((), renamed_commands={"CONFIG": "ADMINCONFIG", "CLIENT": "ADMINCLIENT"}))
         try:
             fleet.node(server.address).set_name("mine")
