@@ -263,6 +263,8 @@ class Replication:
     backlog_first_offset: int
     backlog_bytes: int
     attached: tuple[AttachedReplica, ...]
+    good_replicas: int | None = None
+    """How many replicas count for ``min-replicas-to-write``. ``None`` if that setting is off."""
 
     @property
     def position(self) -> Position:
@@ -359,6 +361,7 @@ def parse_replication(fields: Mapping[str, str]) -> Replication:
         backlog_first_offset=_number(fields, "repl_backlog_first_byte_offset"),
         backlog_bytes=_number(fields, "repl_backlog_histlen"),
         attached=tuple(attached),
+        good_replicas=_number(fields, "min_slaves_good_slaves") if "min_slaves_good_slaves" in fields else None,
     )
 
 
@@ -394,6 +397,7 @@ class ClientRow:
     flags: str = ""
     command: str = ""
     age_s: int = 10**9
+    idle_s: int = 10**9
 
     @property
     def is_ordinary(self) -> bool:
@@ -420,6 +424,7 @@ def parse_client_list(text: str) -> tuple[ClientRow, ...]:
                 fields.get("flags", ""),
                 fields.get("cmd", ""),
                 _number(fields, "age", 10**9),
+                _number(fields, "idle", 10**9),
             )
         )
     return tuple(rows)

@@ -21,7 +21,19 @@ NAME_WHAT_IS_LEFT = ("left_to_do", "master_elsewhere")
 """Errors whose message names everything that is left to do. With any other error, the notes name it."""
 MASTER_IS_ELSEWHERE = ("master_changed",)
 """Errors of a run that moved nothing, and found that the old master is not the master any more."""
+UNWRITABLE_REMEDY = (
+    "Let these nodes write to their configuration files and folders, and send them CONFIG REWRITE. If the files are read-only on purpose or managed"
+    " elsewhere, put the new roles there, and set rewrite_config to false."
+)
 OUTCOMES = ("switched", "unchanged", "planned", "refused", "aborted", "incomplete", "unknown")
+
+
+@dataclass(frozen=True)
+class Outage:
+    """Why no write succeeds when the run ends, and what to do. The result says that first."""
+
+    message: str
+    remedy: str
 
 
 @dataclass
@@ -35,7 +47,13 @@ class Record:
         promotion_reason: Why the program or Sentinel promotes.
         fenced_at_s: When writes stopped, in monotonic seconds. If the move was rolled back and repeated, for the last time.
         earlier_stop_ms: The longest write stop of an attempt that was rolled back.
-        agreed_at_s: When every Sentinel named the new master and it took writes.
+        agreed_at_s: When every Sentinel named the new master, and it was a master.
+        refusal: Why the new master refuses writes, if it did when it was last asked.
+        writable_at_s: When a new master that had refused writes was first seen to take them.
+        stuck: Why the Sentinels do not replace a new master that has died.
+        saved: The nodes whose configuration files this run has rewritten.
+        unsaved: For each node whose file could not be rewritten, the entry of ``left`` that says so.
+        unwritable: Those of them that have refused. Time does not mend that.
         moved: Whether there is a new master.
         demoted_first: Whether the old master was demoted before any replica was promoted. It has acknowledged nothing since.
         healed: Whether Sentinels that named two masters were told of one. Their failovers have ended then, and no Sentinel leads the replicas.
@@ -67,6 +85,12 @@ class Record:
     fenced_at_s: float | None = None
     earlier_stop_ms: float = 0.0
     agreed_at_s: float | None = None
+    refusal: Outage | None = None
+    writable_at_s: float | None = None
+    stuck: Outage | None = None
+    saved: set[Address] = field(default_factory=set)
+    unsaved: dict[Address, str] = field(default_factory=dict)
+    unwritable: set[Address] = field(default_factory=set)
     moved: bool = False
     demoted_first: bool = False
     healed: bool = False
@@ -88,6 +112,25 @@ class Record:
         self.lossless = False
         self.lossless_reason = reason
 
+    def now_saved(self, address: Address) -> None:
+        """Record that the file of a node was rewritten. An earlier failure is no longer left to do."""
+        self._forget_failed_save(address)
+        self.saved.add(address)
+
+    def not_saved(self, address: Address, why: str, is_refused: bool = False) -> None:
+        """Record that the file of a node could not be rewritten. That is left to do."""
+        self._forget_failed_save(address)
+        self.saved.discard(address)
+        self.unsaved[address] = f"{address}: {why}"
+        self.left.append(self.unsaved[address])
+        if is_refused:
+            self.unwritable.add(address)
+
+    def _forget_failed_save(self, address: Address) -> None:
+        self.unwritable.discard(address)
+        if address in self.unsaved:
+            self.left.remove(self.unsaved.pop(address))
+
     @property
     def proof(self) -> tuple[bool | None, str]:
         """Whether it is shown that nothing was lost, and what shows it, or why it is not shown. ``None`` if nothing was moved or put at risk."""
@@ -105,9 +148,10 @@ class Record:
 
         If an attempt was rolled back before, the longest of these times.
         """
-        if self.fenced_at_s is None or self.agreed_at_s is None:
+        if self.fenced_at_s is None or self.agreed_at_s is None or self.refusal or self.stuck:
             return None
-        return max(self.earlier_stop_ms, round((self.agreed_at_s - self.fenced_at_s) * 1000, 1))
+        ended_s = max(self.agreed_at_s, self.writable_at_s or self.agreed_at_s)
+        return max(self.earlier_stop_ms, round((ended_s - self.fenced_at_s) * 1000, 1))
 
 
 def second_master(other: Address) -> str:
@@ -165,6 +209,7 @@ def failed_result(record: Record, timeline: list[dict[str, Any]], error: Failove
     if outcome in ("refused", "aborted") and not record.moved:
         # Until here it was the planned master. The plan still names that one.
         record.new_master = None if error.code in MASTER_IS_ELSEWHERE else record.old_master
+    error = _with_causes(record, error)
     return {
         **result_of(record, timeline, outcome, changed),
         "failed": True,
@@ -174,6 +219,21 @@ def failed_result(record: Record, timeline: list[dict[str, Any]], error: Failove
         "remedy": error.remedy,
         "seen": error.seen,
     }
+
+
+def _with_causes(record: Record, error: FailoverError) -> FailoverError:
+    """The error with what the run knows better than its usual remedy: that no write succeeds, or that files cannot be written."""
+    message, remedy, seen = error.message, error.remedy, dict(error.seen)
+    is_general = error.code in ("left_to_do", "joined_failover_unfinished")
+    if record.unwritable:
+        seen["unwritable"] = sorted(map(str, record.unwritable))
+        only_files = is_general and len(record.left) == len(record.unwritable)
+        remedy = UNWRITABLE_REMEDY if only_files else f"{remedy} {UNWRITABLE_REMEDY}"
+    if outage := record.stuck or record.refusal:
+        seen["outage"] = outage.message
+        message = f"{outage.message}; {message}"
+        remedy = outage.remedy if is_general else f"{remedy} {outage.remedy}"
+    return type(error)(error.code, message, remedy, error.phase, seen)
 
 
 def result_of_both_moves(first: Mapping[str, Any], second: Mapping[str, Any]) -> dict[str, Any]:

@@ -1,0 +1,93 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which connections of a replica belong to clients whose writes it refuses.
+
+A server counts the commands that it refuses, and lists the last command of each connection. It does not say whom it has refused. Pure. This module
+is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, field
+
+from .replies import ClientRow
+
+_WRITES = re.compile(
+    r"set(nx|ex|bit|range)?|[mp]set(nx|ex)?|get(set|del|ex)|append|(incr|decr)(by|byfloat)?|del|unlink|rename(nx)?|copy|p?expire(at)?|persist"
+    r"|h(m?set(nx|ex)?|del|incrby(float)?|p?expire(at)?)|[lr]pushx?|b?[lr]pop(lpush)?|b?l(move|mpop)|l(set|rem|trim|insert)|s(add|rem|pop|move)"
+    r"|z(add|incrby|rem(rangeby\w+)?)|b?z(popmin|popmax|mpop)|x(add|del|trim|ack|readgroup|claim|autoclaim)|pf(add|merge)|geoadd|\w+store"
+)
+"""The common commands that write. The server's counts show the others, from Redis 6.2 on."""
+MAY_WRITE = frozenset({"exec", "eval", "evalsha", "fcall"})
+"""Commands that fail if a command inside them is refused."""
+
+
+@dataclass(frozen=True)
+class Refusals:
+    """What a node has refused since its start, or in some span of time.
+
+    Attributes:
+        writes: How many commands it has answered with ``-READONLY``. ``None`` before Redis 6.2, which does not count them.
+        commands: How often it has refused each command, for whatever reason.
+        connections: How many connections it has accepted.
+        quits: How many connections were ended with ``QUIT``, as the health checks of proxies do. Counted from Redis 7.0 on.
+    """
+
+    writes: int | None = None
+    commands: Mapping[str, int] = field(default_factory=dict)
+    connections: int = 0
+    quits: int = 0
+
+    def since(self, earlier: Refusals) -> Refusals:
+        """What was refused between an earlier reading and this one."""
+        return Refusals(
+            None if self.writes is None else max(0, self.writes - (earlier.writes or 0)),
+            Counter(self.commands) - Counter(earlier.commands),
+            self.connections - earlier.connections,
+            self.quits - earlier.quits,
+        )
+
+
+REFUSAL_QUESTIONS: list[tuple[object, ...]] = [("INFO", "stats"), ("INFO", "errorstats"), ("INFO", "commandstats")]
+
+
+def parse_refusals(info: Mapping[str, str]) -> Refusals:
+    """Read the sections ``stats``, ``errorstats`` and ``commandstats`` of a parsed ``INFO``."""
+    commands = {}
+    for key, value in info.items():
+        name = key.removeprefix("cmdstat_")
+        if name != key:
+            commands[name] = _count(value, "rejected_calls") + (name in MAY_WRITE) * _count(value, "failed_calls")
+    accepted = info.get("total_connections_received", "")
+    return Refusals(
+        writes=_count(info.get("errorstat_READONLY", ""), "count") if "total_error_replies" in info else None,
+        commands=commands,
+        connections=int(accepted) if accepted.isdecimal() else 0,
+        quits=_count(info.get("cmdstat_quit", ""), "calls"),
+    )
+
+
+def _count(value: str, name: str) -> int:
+    found = re.search(rf"(?:^|,){name}=([0-9]{{1,20}})", value)
+    return int(found[1]) if found else 0
+
+
+def is_application(row: ClientRow) -> bool:
+    """Whether a connection is not that of a replica, a master, a subscriber, a monitor, a Sentinel or this collection."""
+    return set(row.flags).isdisjoint("SMPO") and not row.is_sentinel and not row.name.startswith("redis_ha.sentinel")
+
+
+def writers(rows: Iterable[ClientRow], refused: Collection[str] = ()) -> list[ClientRow]:
+    """The connections of applications whose last command writes, or is one of the ``refused`` commands."""
+    return [row for row in rows if is_application(row) and (row.command in refused or _WRITES.fullmatch(row.command))]
+
+
+def clients_in_words(rows: Collection[ClientRow]) -> str:
+    """Name clients by their hosts, for example ``2 connections from 192.0.2.5 (shop)``. Behind a proxy the host is that of the proxy."""
+    places = Counter(row.address.rpartition(":")[0] + (f" ({row.name[:60]})" if row.name else "") for row in rows)
+    named = [f"{count} connection{'s' * (count > 1)} from {place}" for place, count in places.most_common(5)]
+    return ", ".join(named) + (f" and from {len(places) - 5} more" if len(places) > 5 else "")

@@ -1,0 +1,76 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Saves the roles of the nodes in their configuration files, so that they keep them after a restart.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from .._checks.commands import may
+from .._client.connection import Client
+from .._model.address import Address
+from .._model.errors import LinkError, ReplyError
+from .._model.identity import own_nodes
+from .._model.replies import parse_info
+from .context import Run
+
+NOT_REWRITTEN = "rewrite_config is false, so this run has rewritten no node's configuration file: a node that restarts takes the role that its file has"
+ROLE_COMMANDS = ("cmdstat_replicaof", "cmdstat_failover")
+"""Sentinel sends SLAVEOF instead, and rewrites the file in the same transaction."""
+
+
+def rewrite(run: Run, client: Client) -> None:
+    """Send CONFIG REWRITE to a node, unless the caller forbids it. If the node refuses, the result says so.
+
+    A server that was started without a configuration file has none to rewrite. That is only a note.
+
+    Raises:
+        LinkError: The node cannot be asked.
+    """
+    if not run.request.rewrite_config:
+        run.note(NOT_REWRITTEN)
+        return
+    record, address = run.record, client.address
+    try:
+        client.ask("CONFIG", "REWRITE")
+    except ReplyError as error:
+        if "without a config file" not in error.message:
+            why = f"CONFIG REWRITE failed ({error.message}); after a restart it has its old settings and role"
+            record.not_saved(address, why, is_refused=True)
+            return
+        run.note(f"{address} has no configuration file: after a restart it does not know its role")
+    record.now_saved(address)
+
+
+def save_role(run: Run, address: Address) -> None:
+    """Rewrite the file of a node. If that fails, it is left to do, until a later attempt succeeds."""
+    try:
+        rewrite(run, run.fleet.node(address))
+    except LinkError as error:
+        run.record.not_saved(address, f"CONFIG REWRITE ({error.message}); after a restart it has its old role")
+
+
+def save_other_roles(run: Run, addresses: Iterable[Address]) -> None:
+    """Rewrite the files that this run has not written yet. Whoever changed these roles may have been interrupted before it saved them."""
+    done = run.record.saved | set(run.record.unwritable)
+    unsaved = [it for it in addresses if not any(run.snapshot.same(it, other) for other in done)]
+    permitted = [it for it in unsaved if may(run.snapshot.node(it), ("CONFIG REWRITE",))]
+    for address in permitted:
+        save_role(run, address)
+
+
+def save_changed_roles(run: Run) -> None:
+    """Save the role of each node that was told to change it since its start. This is for a run that moves nothing.
+
+    An earlier run may have been killed before it saved a role, and no server shows what its file says.
+    """
+    if not run.request.rewrite_config:
+        return
+    nodes = [node.address for node in own_nodes(run.snapshot) if node.reachable]
+    calls = run.fleet.gather(nodes, lambda address: parse_info(run.fleet.node(address).ask("INFO", "commandstats")))
+    changed = [it for it, info in calls.items() if isinstance(info, dict) and any(map(info.get, ROLE_COMMANDS))]
+    save_other_roles(run, changed)

@@ -1,0 +1,168 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Sends away the clients that come back to a demoted master and stay there, although it refuses their writes.
+
+A proxy or a virtual address leads to the old master until its health check has noticed the move. A client that reconnects meanwhile is stranded
+if it connects anew only when its connection closes. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Callable
+
+from .._client.connection import Client
+from .._client.timeline import Clock
+from .._model.address import Address
+from .._model.errors import LinkError, ReplyError
+from .._model.refusals import (
+    MAY_WRITE,
+    REFUSAL_QUESTIONS,
+    Refusals,
+    clients_in_words,
+    is_application,
+    parse_refusals,
+    writers,
+)
+from .._model.replies import ClientRow, parse_client_list, parse_info
+
+LONGEST_S = 15.0
+"""How long clients are sent away at most. keepalived needs up to ten seconds to move an address."""
+COMES_BACK_S = 0.5
+"""How long a client whose connection was closed may take to show up again, if nothing points to a proxy."""
+QUIET_S = 1.5
+"""For how long nobody must be refused once somebody has come back. Many clients wait for a second before they reconnect."""
+POLL_S = 0.1
+SLOW_POLL_AFTER_S, SLOW_POLL_S = 4.0, 0.5
+"""HAProxy's default checks need three seconds. A client that is still there after that may know no other address."""
+ANSWER_S = 1.0
+ACTIVE_S = 1
+"""A connection that was idle for no longer than this is in use."""
+MOST_UNEXPLAINED = 3
+"""After this many polls with refusals that no connection shows, all connections in use are closed. A writer's last command may be a read."""
+
+
+def read_refusals(client: Client) -> tuple[Refusals, bool]:
+    """What a node has refused since its start, and whether it is a master.
+
+    Raises:
+        LinkError, ReplyError: The node cannot be asked.
+    """
+    info = parse_info("\n".join(client.ask_many([*REFUSAL_QUESTIONS, ("INFO", "replication")], timeout_s=ANSWER_S)))
+    return parse_refusals(info), info.get("role") == "master"
+
+
+def time_to_wait_s(rows: Sequence[ClientRow], now: Refusals, before: Refusals) -> float:
+    """How long to wait for the clients of a demoted master to come back after their connections are closed. 0 if none is expected.
+
+    A client that asks Sentinel leaves by itself when it is refused. So a writer is expected back if it has stayed although writes are refused, or if
+    a proxy checks this node.
+
+    Args:
+        rows: The connections before they are closed.
+        now: What the node has refused by now.
+        before: What it had refused when the run began.
+    """
+    refused = [name for name, count in now.commands.items() if count and name in MAY_WRITE]
+    active = [row for row in rows if is_application(row) and row.idle_s <= ACTIVE_S]
+    count = now.since(before).writes
+    # Each client that leaves by itself was refused once, and has opened a connection to be refused again.
+    has_stayed = bool(active) and (count or 0) > max(0, now.connections - before.connections)
+    writes = bool(writers(active, refused))
+    if now.quits and (writes or (count and active)):
+        return QUIET_S
+    return COMES_BACK_S if has_stayed or (writes and count != 0) else 0.0
+
+
+class Stranded:
+    """The clients that a demoted master still refuses. Each poll closes their connections.
+
+    Args:
+        address: The demoted master.
+        clock: The clock.
+        refusals: What it had refused when all its connections were closed.
+        wait_s: How long to wait for the first client to come back.
+        longest_s: When to give up, counted from now.
+    """
+
+    def __init__(self, address: Address, clock: Clock, refusals: Refusals, wait_s: float, longest_s: float) -> None:
+        self.address = address
+        self._clock = clock
+        self._refusals = refusals
+        self._began_s = self._refused_at_s = self._polled_at_s = clock.now_s()
+        self._poll_at_s = self._began_s + POLL_S
+        self._quiet_at_s = self._began_s + wait_s
+        self._latest_s = self._began_s + min(longest_s, LONGEST_S)
+        self._closed = self._unexplained = 0
+        self._last: Sequence[ClientRow] = ()
+        self._is_refusing = self._has_ended = False
+
+    @property
+    def is_pending(self) -> bool:
+        """Whether a client may still come back."""
+        return not self._has_ended and self._polled_at_s < self._quiet_at_s
+
+    def poll_if_due(self, client: Client) -> None:
+        """Close the connections of the clients that were refused since the last poll, if it is time. It never waits, and raises no error."""
+        now_s = self._clock.now_s()
+        if self._has_ended or now_s < self._poll_at_s:
+            return
+        self._polled_at_s = now_s
+        self._poll_at_s = now_s + (POLL_S if now_s - self._began_s < SLOW_POLL_AFTER_S else SLOW_POLL_S)
+        try:
+            self._poll(client)
+        except (LinkError, ReplyError):
+            # The run reports a node that does not answer. It refuses nobody meanwhile.
+            self._is_refusing = False
+        self._has_ended = self._has_ended or now_s >= self._latest_s
+
+    def wait(self, client: Client, stop_requested: Callable[[], bool], meanwhile: Callable[[], None]) -> str:
+        """Poll until nobody is refused any more, or the time is over. Return a note for the caller, or an empty text if nobody came back."""
+        while self.is_pending and not stop_requested():
+            meanwhile()
+            self._clock.sleep(max(0.001, self._poll_at_s - self._clock.now_s()))
+            self.poll_if_due(client)
+        return self._note()
+
+    def _poll(self, client: Client) -> None:
+        now, is_master = read_refusals(client)
+        new, self._refusals = now.since(self._refusals), now
+        if is_master:
+            self._is_refusing = False
+            return
+        rows = [] if new.writes == 0 else self._refused(client, new)
+        if rows:
+            client.ask_many([("CLIENT", "KILL", "ID", row.id) for row in rows], ANSWER_S, keep_errors=True)
+            self._closed += len(rows)
+            self._last = rows
+        if rows or self._unexplained:
+            self._refused_at_s = self._clock.now_s()
+            self._quiet_at_s = self._refused_at_s + QUIET_S
+        self._is_refusing = bool(self._closed) and self._polled_at_s < self._quiet_at_s
+
+    def _refused(self, client: Client, new: Refusals) -> list[ClientRow]:
+        own, listing = client.ask_many([("CLIENT", "ID"), ("CLIENT", "LIST")], timeout_s=ANSWER_S)
+        rows = [row for row in parse_client_list(listing) if row.id != own]
+        found = writers(rows, new.commands)
+        # A client that connects for each request is refused once for each connection, and needs no help.
+        is_unexplained = not found and (new.writes or 0) > new.connections
+        self._unexplained = self._unexplained + 1 if is_unexplained else 0
+        if self._unexplained < MOST_UNEXPLAINED:
+            return found
+        self._unexplained = 0
+        return [row for row in rows if is_application(row) and row.idle_s <= ACTIVE_S]
+
+    def _note(self) -> str:
+        if not self._closed:
+            return ""
+        took_s = self._refused_at_s - self._began_s
+        if self._is_refusing:
+            return (
+                f"{self.address} still refused writes {took_s:.1f} s after the move, of {clients_in_words(self._last)}:"
+                " closing their connections did not help; lead these clients to the new master"
+            )
+        return (
+            f"clients came back to {self.address} and could not write until {took_s:.1f} s after the move ({clients_in_words(self._last)}); their"
+            " connections were closed again. A proxy that checks more often shortens this (docs/clients.md)"
+        )
