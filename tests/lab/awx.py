@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Stands in for AWX, with as much of its API as the modules of awx.awx use. It stores objects, and runs no jobs."""
+"""Stands in for AWX, with as much of its API as the modules of awx.awx use. It stores the objects that AWX would, and runs no jobs."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from http import HTTPStatus
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
+from lab.awx_rules import credential_type_faults, survey_faults
 from lab.errors import NotAvailableError
 from lab.modules import COLLECTIONS
 from lab.web import Answer, Asked, WebServer
@@ -94,7 +95,16 @@ class Awx(WebServer):
         return made
 
     def _create(self, kind: str, sent: Item) -> Reply:
+        if kind == "credential_types" and (faults := credential_type_faults(sent)):
+            return HTTPStatus.BAD_REQUEST, {"error": faults}
         return HTTPStatus.CREATED, self._make(kind, sent)
+
+    def _survey(self, method: str, url: str, sent: Item) -> Reply:
+        if method == "POST":
+            if faults := survey_faults(sent):
+                return HTTPStatus.BAD_REQUEST, {"error": faults}
+            self.surveys[url] = sent
+        return HTTPStatus.OK, self.surveys.get(url, {})
 
     def _found(self, kind: str, query: dict[str, str]) -> list[Item]:
         kinds = _TEMPLATES if kind == "unified_job_templates" else (kind,)
@@ -104,9 +114,7 @@ class Awx(WebServer):
     def _below(self, method: str, item: Item, name: str, sent: Item) -> Reply:
         url = item["url"]
         if name == _SPEC:
-            if method == "POST":
-                self.surveys[url] = sent
-            return HTTPStatus.OK, self.surveys.get(url, {})
+            return self._survey(method, url, sent)
         if name == _APPROVAL:
             made = self._make("workflow_approval_templates", sent)
             item["unified_job_template"] = made["id"]

@@ -11,6 +11,7 @@ from typing import Any
 import jinja2
 from ansible.parsing.dataloader import DataLoader
 
+from lab.awx_rules import accepts
 from lab.playbooks import AWX
 
 # AWX sets these variables for every job, and sets each of them once more with the prefix `tower_`.
@@ -23,11 +24,10 @@ def survey_answers(name: str, **given: Any) -> dict[str, Any]:
     unknown = set(given) - {question["variable"] for question in questions}
     if unknown:
         raise ValueError(f"the survey {name} does not ask for {', '.join(sorted(unknown))}")
-    # For a question that nobody answered AWX passes on the default. If that is empty, AWX passes on an empty text, but no empty number.
-    defaults = {question["variable"]: question["default"] for question in questions if question["default"] != ""}
-    empty = {question["variable"]: "" for question in questions if question["type"] in ("text", "textarea")}
+    # For a question that nobody answered AWX passes on the default, if that is a valid answer.
+    defaults = {it["variable"]: it["default"] for it in questions if accepts(it, it.get("default"))}
     said = {**_JOB_VARIABLES, **{f"tower_{key[4:]}": value for key, value in _JOB_VARIABLES.items()}}
-    return {**said, **empty, **defaults, **given}
+    return {**said, **defaults, **given}
 
 
 def injected(**inputs: Any) -> dict[str, str]:

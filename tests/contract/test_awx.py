@@ -1,0 +1,108 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""AWX would store every survey and credential type, and a question that nobody answers changes nothing."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+
+from lab.awx_rules import accepts, credential_type_faults, survey_faults
+from lab.jobs import survey_answers
+from lab.playbooks import AWX
+
+SURVEYS = {path.stem: json.loads(path.read_text()) for path in sorted(AWX.glob("surveys/*.json"))}
+CREDENTIAL_TYPES = DataLoader().load_from_file(str(AWX / "vars/credential_types.yml"))["awx_setup_credential_types"]
+DECIDED_AT_EACH_LAUNCH = {"accept_loss": "false", "drill_allowed": "false", "fleet_role": "precheck"}
+"""What can do harm is not left to the inventory. The default is the answer that does none."""
+QUESTION = {"question_name": "Seconds", "variable": "wait", "type": "float", "required": False}
+CHOICE = {"type": "multiplechoice", "choices": ["a", "b"]}
+FIELD = {"id": "word", "label": "Word"}
+
+
+@pytest.mark.parametrize("name", SURVEYS)
+def test_awx_stores_the_survey(name: str) -> None:
+    assert survey_faults(SURVEYS[name]) == []
+
+
+@pytest.mark.parametrize("kind", CREDENTIAL_TYPES, ids=lambda kind: str(kind["name"]))
+def test_awx_stores_the_credential_type(kind: dict[str, Any]) -> None:
+    (play,) = DataLoader().load_from_file(str(AWX / "setup.yml"))
+    (task,) = (task["awx.awx.credential_type"] for task in play["tasks"] if "awx.awx.credential_type" in task)
+    assert credential_type_faults({**kind, "kind": task["kind"]}) == []
+
+
+@pytest.mark.parametrize("name", SURVEYS)
+def test_a_question_without_an_answer_leaves_the_value_of_the_inventory(name: str) -> None:
+    """AWX gives the default to the job as an extra variable, even an empty text. That would override the inventory."""
+    given = {key: value for key, value in survey_answers(name).items() if not key.startswith(("awx_", "tower_"))}
+    asked = {question["variable"] for question in SURVEYS[name]["spec"]}
+    assert given == {key: value for key, value in DECIDED_AT_EACH_LAUNCH.items() if key in asked}
+
+
+@pytest.mark.parametrize(
+    ("change", "fault"),
+    [
+        ({"min": 0.05}, "min is no integer"),
+        ({"max": "60"}, "max is no integer"),
+        ({"required": "no"}, "required is missing or has the wrong type"),
+        ({"type": "boolean"}, "the type is unknown"),
+        ({"default": None}, "the default has the wrong type"),
+        ({"type": "integer", "default": 1.5}, "the default has the wrong type"),
+        ({"type": "text", "default": "$encrypted$"}, "the default begins with a reserved word"),
+        ({"type": "multiselect"}, "there are no choices"),
+        ({**CHOICE, "default": True}, "the default has the wrong type"),
+        ({**CHOICE, "default": "c"}, "the default is no choice"),
+        ({**CHOICE, "default": "a\nb"}, "there are several defaults"),
+    ],
+)
+def test_the_rules_find_a_wrong_question(change: dict[str, Any], fault: str) -> None:
+    assert survey_faults({"name": "", "description": "", "spec": [{**QUESTION, **change}]}) == [f"wait: {fault}"]
+
+
+def test_the_rules_find_a_wrong_survey() -> None:
+    assert survey_faults({"name": "", "spec": [QUESTION]}) == ["description is missing or has the wrong type"]
+    assert survey_faults({"name": "", "description": "", "spec": []}) == ["there is no question"]
+    assert survey_faults({"name": "", "description": "", "spec": [QUESTION] * 2}) == ["wait is there twice"]
+
+
+@pytest.mark.parametrize(
+    ("change", "good", "bad"),
+    [
+        ({"min": 0, "max": 60}, 0.05, 61),
+        ({"type": "integer"}, 1, ""),
+        ({"type": "text", "min": 1}, "a", ""),
+        (CHOICE, "a", ""),
+        ({**CHOICE, "type": "multiselect"}, ["a"], "a"),
+    ],
+)
+def test_the_rules_tell_answers_apart(change: dict[str, Any], good: object, bad: object) -> None:
+    assert [accepts({**QUESTION, **change}, answer) for answer in (good, bad)] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("field", "injectors", "fault"),
+    [
+        ({"id": "tower"}, {}, "tower: the id is no name of a variable, or reserved"),
+        ({"description": "x"}, {}, "word: description is unknown or has the wrong type"),
+        ({"type": "integer"}, {}, "word: the type is unknown"),
+        ({"type": "boolean", "secret": True}, {}, "word: a boolean has a key of texts"),
+        ({"type": "boolean", "default": "false"}, {}, "word: the default has the wrong type"),
+        ({"choices": ["a", "a"]}, {}, "word: the choices are not different texts"),
+        ({"ask_at_runtime": True}, {}, "word: only the types of AWX may ask at run time"),
+        ({}, {"env": {"ANSIBLE_X": "x"}}, "ANSIBLE_X may not be set"),
+        ({}, {"env": {"PYTHONPATH": "x"}}, "PYTHONPATH may not be set"),
+        ({}, {"env": {"X": "ä"}}, "X is no text in ASCII"),
+        ({}, {"env": {"X": "{{ other }}"}}, "X cannot be filled in"),
+        ({}, {"file": {"template.a": ""}, "env": {"X": "{{ tower.filename }}"}}, "X cannot be filled in"),
+        ({}, {"file": {"template.a": "", "template": ""}}, "one of several files has no name"),
+        ({}, {"file": {"ca": ""}}, "ca is no name of a file"),
+    ],
+)
+def test_the_rules_find_a_wrong_credential_type(field: dict[str, Any], injectors: dict[str, Any], fault: str) -> None:
+    kind = {"kind": "cloud", "inputs": {"fields": [{**FIELD, **field}]}, "injectors": injectors}
+    assert credential_type_faults(kind) == [fault]
