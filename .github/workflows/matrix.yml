@@ -26,6 +26,7 @@ jobs:
           - 3.11-2.19
           - 3.13-2.20
           - 3.14-2.21
+          - 3.14-2.22
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:
@@ -33,17 +34,14 @@ jobs:
     steps:
       - name: Install what it takes to check out and to begin
         run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git make python3
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Let root work in what the runner checked out
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Test with each redis-py that belongs to them
         run: make matrix ARGS='-t ${{ matrix.versions }}'
-      - name: Show what was tested
-        if: always()
-        run: sed -n '/^| ansible-core/,$p' docs/versions.md >> "$GITHUB_STEP_SUMMARY"
       - name: Keep what the tests said
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs of ${{ matrix.versions }}
           path: .cache/matrix/logs

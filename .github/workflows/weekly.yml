@@ -27,10 +27,10 @@ jobs:
     steps:
       - name: Install what it takes to check out and to begin
         run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git make python3
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Let root work in what the runner checked out
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - name: Test

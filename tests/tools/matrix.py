@@ -1,10 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The cases of the version matrix, how one is tested, and how its result is written down. noxfile.py makes a session of each case.
-
-Each case has a line on docs/versions.md, which names the commit that was tested. A new run replaces only the lines of its own cases. So the
-cases can be run in parts, and on several machines if one of them cannot have every version.
+"""The cases of the version matrix, and how one is tested. noxfile.py makes a session of each case.
 
 The oldest and the newest case run the unit tests once more, as others do: by ansible-test units, on what git tracks. They also run the tests of all
 roles, of the ad-hoc commands and of the jobs of AWX.
@@ -18,7 +15,6 @@ from __future__ import annotations
 import os
 import re
 import tempfile
-import time
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -26,12 +22,10 @@ from pathlib import Path
 
 from lab.errors import NotAvailableError
 from lab.interpreters import interpreter, make_environment, run_logged
-from lab.tracked import copy_tracked, git
+from lab.tracked import copy_tracked
 
 ROOT = Path(__file__).resolve().parents[2]
 CACHE = ROOT / ".cache" / "matrix"
-PAGE = ROOT / "docs" / "versions.md"
-MARK = "<!-- written by tests/tools/matrix.py -->"
 
 QUIET = "cryptography<51"
 """With a newer one, each command of Ansible prints a warning: ansible-core imports what cryptography 51 deprecates."""
@@ -44,6 +38,7 @@ TEST_TOOLS = (
     "PyYAML",
     QUIET,
     "ansible-runner",
+    "hypothesis>=6.100,<7",
     "jinja2",
     "markdown-it-py",
     "nox",
@@ -93,21 +88,14 @@ class Case:
     python: str
     core: str
     redis_py: str = NEWEST
-    information: bool = False
 
     @property
     def label(self) -> str:
         return f"python-{self.python} ansible-core-{self.core} redis-py-{'newest' if self.redis_py == NEWEST else self.redis_py}"
 
     @property
-    def cells(self) -> tuple[str, str, str]:
-        """The cells that identify the case in the table."""
-        redis_py = "newest" if self.redis_py == NEWEST else self.redis_py
-        return f"{self.core}{' (for information)' if self.information else ''}", self.python, redis_py
-
-    @property
     def core_requirement(self) -> str:
-        return f"ansible-core>={self.core}.0{'b1' if self.information else ''},=={self.core}.*"
+        return f"ansible-core=={self.core}.*"
 
     @property
     def redis_requirement(self) -> str:
@@ -124,28 +112,22 @@ CASES = (
     Case("3.12", "2.21"),
     Case("3.13", "2.20"),
     Case("3.13", "2.21", "4.3.4"),
+    Case("3.13", "2.22"),
     Case("3.14", "2.20"),
     Case("3.14", "2.21"),
-    Case("3.14", "2.22", information=True),
+    Case("3.14", "2.22"),
 )
-ENDS = (CASES[0], next(case for case in reversed(CASES) if not case.information))
-"""The oldest and the newest case that is supported."""
+ENDS = (CASES[0], CASES[-1])
+"""The oldest and the newest case."""
 
 
 @dataclass(frozen=True)
 class Outcome:
-    """How a case ended (`passed`, `failed` or `left out`), why, and which commit was tested."""
+    """How a case ended (`passed`, `failed` or `left out`), and why."""
 
     case: Case
     ended: str
     detail: str
-    commit: str = ""
-
-
-def commit_here() -> str:
-    """The commit that is checked out, and whether anything but the table has changed since."""
-    changed = git(ROOT, "status", "--porcelain", "--", ".", f":(exclude){PAGE.relative_to(ROOT)}")
-    return git(ROOT, "rev-parse", "--short=10", "HEAD") + (" and changes" if changed else "")
 
 
 def environment_of(case: Case, log: Path) -> tuple[Path, Path]:
@@ -187,11 +169,10 @@ def judge(case: Case) -> Outcome:
     log = CACHE / "logs" / f"{case.label.replace(' ', '_')}.log"
     log.parent.mkdir(parents=True, exist_ok=True)
     log.unlink(missing_ok=True)
-    commit = commit_here()
     try:
         tests, modules = environment_of(case, log)
     except NotAvailableError as error:
-        return Outcome(case, "left out", str(error), commit=commit)
+        return Outcome(case, "left out", str(error))
     environment = variables(tests, modules)
     pytest = (tests / "bin" / "python", "-m", "pytest", "-q", "--numprocesses=2")
     codes = [run_logged([*pytest, *words], log, environment) for words in SUITES]
@@ -203,7 +184,7 @@ def judge(case: Case) -> Outcome:
         codes.append(run_logged([*pytest, "--numprocesses=5", *OF_ROLES], of_roles, variables(tests, tests)))
         codes.append(run_units(case.python, tests, by_others))
         detail += f"; of the roles {_counted_in(of_roles)}; by ansible-test units {_counted_in(by_others)}"
-    return Outcome(case, "failed" if any(codes) else "passed", detail, commit)
+    return Outcome(case, "failed" if any(codes) else "passed", detail)
 
 
 def _counted_in(log: Path) -> str:
@@ -251,26 +232,3 @@ def counted(text: str) -> str:
     for number, word in re.findall(r"(\d+) (\w+)", "\n".join(closing)):
         counts[word.removesuffix("s") if word.startswith("error") else word] += int(number)
     return ", ".join(f"{number} {word}" for word, number in counts.items())
-
-
-def row(outcome: Outcome) -> str:
-    """An outcome as a row of the table."""
-    cells = (*outcome.case.cells, time.strftime("%Y-%m-%d"), outcome.commit, f"{outcome.ended}: {outcome.detail}")
-    return f"| {' | '.join(cells)} |"
-
-
-def table(outcomes: Sequence[Outcome], older: str) -> list[str]:
-    """The table of the documentation with these outcomes. A case that was not run now keeps its row of the older table."""
-    known = {tuple(cell.strip() for cell in line.split("|")[1:4]): line for line in older.splitlines()}
-    for outcome in outcomes:
-        # A case that cannot run here may have passed on another machine.
-        if outcome.ended != "left out" or "| passed: " not in known.get(outcome.case.cells, ""):
-            known[outcome.case.cells] = row(outcome)
-    rows = [known.get(case.cells, f"| {' | '.join(case.cells)} | | | not run yet |") for case in CASES]
-    return ["| ansible-core | Python | redis-py | run | commit | |", "|---|---|---|---|---|---|", *rows]
-
-
-def write_page(outcomes: Sequence[Outcome]) -> None:
-    """Write the table below its mark on the page."""
-    head, _mark, older = PAGE.read_text().partition(MARK)
-    PAGE.write_text(f"{head}{MARK}\n\n" + "\n".join(table(outcomes, older)) + "\n")

@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the collection with every ansible-core, Python and redis-py that it supports, and write the results to docs/versions.md.
+"""Test the collection with every ansible-core, Python and redis-py that it supports.
 
 make matrix                   all cases
 make matrix ARGS="-t 2.16"    the cases with this version of ansible-core, or of Python
-make matrix ARGS="-t ends"    the oldest and the newest case that is supported
+make matrix ARGS="-t ends"    the oldest and the newest case
 make matrix ARGS=--list       the names of all cases
 """
 
@@ -14,7 +14,7 @@ from __future__ import annotations
 import os
 
 import nox
-from tools.matrix import CASES, ENDS, Case, judge, write_page
+from tools.matrix import CASES, ENDS, Case, judge
 
 
 def tags_of(case: Case) -> list[str]:
@@ -28,11 +28,10 @@ def tags_of(case: Case) -> list[str]:
 def versions(session: nox.Session, case: Case) -> None:
     """Run the unit and contract tests, and a core of the integration tests."""
     outcome = judge(case)
-    write_page([outcome])
     said = f"{outcome.ended}: {outcome.detail}"
     if outcome.ended == "passed":
         session.log(said)
-    elif case.information or (outcome.ended == "left out" and os.environ.get("CI") != "true"):
+    elif outcome.ended == "left out" and os.environ.get("CI") != "true":
         session.skip(said)
     else:
         session.error(said)

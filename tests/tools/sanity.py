@@ -21,6 +21,7 @@ import argparse
 import ast
 import configparser
 import os
+import re
 import subprocess
 import sys
 import tarfile
@@ -79,11 +80,10 @@ class Core:
 
 
 def ends(cases: Sequence[Case]) -> tuple[Core, Core]:
-    """The oldest and the newest supported ansible-core of the matrix. A version that is tested for information only is not supported."""
-    supported = [case for case in cases if not case.information]
-    versions = sorted({case.core for case in supported}, key=lambda core: [int(part) for part in core.split(".")])
+    """The oldest and the newest supported ansible-core of the matrix."""
+    versions = sorted({case.core for case in cases}, key=lambda core: [int(part) for part in core.split(".")])
     oldest, *_, newest = (
-        Core(version, tuple(dict.fromkeys(case.python for case in supported if case.core == version)))
+        Core(version, tuple(dict.fromkeys(case.python for case in cases if case.core == version)))
         for version in versions
     )
     return oldest, newest
@@ -124,6 +124,15 @@ def prepare_home() -> None:
         pip_settings().write(config)
 
 
+def take_from_the_index(environment: Path) -> None:
+    """Let ansible-test install a release of each tool that it would download by URL, so that the package index is all that it needs.
+
+    ansible-core 2.22 names an archive of dill, for the sake of Python 3.15. The releases of dill do for the Pythons of the matrix.
+    """
+    for path in environment.glob("lib/*/site-packages/ansible_test/_data/requirements/sanity.*.txt"):
+        path.write_text(re.sub(r"^(\S+) @ https://.*$", r"\1", path.read_text(), flags=re.MULTILINE))
+
+
 def oldest_python() -> Path | None:
     """The Python of the version `FLOOR`. If it cannot be had, it is left out, and a message says so.
 
@@ -152,6 +161,7 @@ def judge(core: Core, archive: Path, words: Sequence[str]) -> int:
     oldest = oldest_python() if core == ends(CASES)[0] else None
     environment = HOME / f"core-{core.version}"
     make_environment((core.requirement,), environment, python, LOG)
+    take_from_the_index(environment)
     prepare_home()
     # ansible-test finds each Python by this path.
     path = [environment / "bin", *([oldest.parent] if oldest else []), os.environ.get("PATH", os.defpath)]
