@@ -1,0 +1,88 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run a release on real servers, and keep what it returned and wrote: `record.py COMMIT`, after `surface.py COMMIT`.
+
+results.txt has the keys of the results of its examples. baseline.json, history.jsonl and the state files are as the release wrote them.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import shutil
+import sys
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from tools.surface import as_text, unpacked
+
+from lab import Deployment
+from lab.errors import LabError
+from lab.playbooks import PlaybookRun, Workspace
+from lab.releases import FOLDER, HOSTS, inventory, result_keys, run_examples
+
+
+def _demand(run: PlaybookRun, status: str = "successful") -> None:
+    if run.status != status:
+        raise LabError(f"the playbook ended {run.status}:\n{run.stdout[-3000:]}")
+
+
+def record_history(deployment: Deployment, workspace: Workspace, environment: Mapping[str, str], folder: Path) -> None:
+    """Keep the history of a move, of a run that had nothing to do, and of a refusal."""
+    history, old = workspace.folder / "history.jsonl", deployment.master()
+    given = {"master_name": "mymaster", "history_file": str(history), "failover_report": False}
+    for more, status in (
+        ({"avoid": old.host}, "successful"),
+        ({"avoid": old.host}, "successful"),
+        ({"expected_master": old.address}, "failed"),
+    ):
+        _demand(workspace.run("failover.yml", {**given, **more}, environment=environment), status)
+    shutil.copyfile(history, folder / history.name)
+
+
+def record_states(workspace: Workspace, environment: Mapping[str, str], folder: Path) -> None:
+    """Keep the state file of a rolling maintenance that has stopped after its first host, and of the same one when it is done."""
+    state, tasks = workspace.folder / "state.json", workspace.folder / "maintain.yml"
+    given = {"rolling_maintenance_tasks": str(tasks), "rolling_state_file": str(state)}
+    stop = f"(lookup('file', '{state}') | from_json).done | length > 0"
+    for name, when, status in (("stopped", stop, "failed"), ("done", "false", "successful")):
+        tasks.write_text(json.dumps([{"ansible.builtin.fail": {}, "when": when}]))
+        _demand(
+            workspace.run("rolling_maintenance.yml", given, environment=environment, inventory=inventory(workspace)),
+            status,
+        )
+        shutil.copyfile(state, folder / f"state-{name}.json")
+
+
+def main(arguments: Sequence[str]) -> None:
+    """Write the files of one release."""
+    parser = argparse.ArgumentParser(prog="record.py", description="Keeps what a release returns and writes.")
+    parser.add_argument("commit", help="as for surface.py")
+    commit = parser.parse_args(arguments).commit
+    folder = FOLDER / commit
+    with (
+        unpacked(commit) as tree,
+        Deployment(host=HOSTS, down_after_ms=10_000, failover_timeout_ms=10_000) as deployment,
+        Workspace(from_nothing=True) as workspace,
+    ):
+        deployment.ask_every_second()
+        environment = {
+            "ANSIBLE_COLLECTIONS_PATH": str(tree.parents[2]),
+            "PYTHONPATH": "",
+            "REDIS_SENTINELS": deployment.sentinel_addresses[0],
+            "USER": "ann",
+        }
+        run = run_examples([commit], deployment, workspace, environment)
+        _demand(run)
+        (folder / "results.txt").write_text(as_text(result_keys(run)))
+        baseline = run.result("Look whether the deployment is fit")["snapshot"]
+        (folder / "baseline.json").write_text(json.dumps(baseline) + "\n")
+        if (tree / "playbooks/history.yml").exists():
+            record_history(deployment, workspace, environment, folder)
+        if (tree / "roles/rolling").exists():
+            record_states(workspace, environment, folder)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])
