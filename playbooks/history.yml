@@ -18,6 +18,4 @@
 
     - name: Show it
       ansible.builtin.debug:
-        msg: >-
-          {{ lookup('ansible.builtin.file', failover_history_file | ansible.builtin.expanduser | ansible.builtin.realpath)
-             | redis_ha.sentinel.history_lines(redis_ha_master_name) }}
+        msg: "{{ failover_history_file | redis_ha.sentinel.history_text | redis_ha.sentinel.history_lines(redis_ha_master_name) }}"

@@ -13,6 +13,7 @@ version_added: 0.1.0
 short_description: '[INTERNAL] A history of moves as a table that a person can read'
 description:
   - Turns the file that the role P(redis_ha.sentinel.failover#role) writes, one JSON object a line, into a table, the newest move first.
+  - A line that cannot be read is named below the table. A format of a later release is an error.
 positional: _input
 extends_documentation_fragment:
   - redis_ha.sentinel.internal
@@ -52,9 +53,9 @@ from ..plugin_utils._roles.history import table
 def history_lines(text: str, master_name: str = "") -> list[str]:
     """A header and a row for each move, the newest first."""
     try:
-        return table(text, master_name)
+        return table(str(text), str(master_name or "").strip())
     except ValueError as error:
-        raise AnsibleFilterError(f"redis_ha.sentinel.history_lines: {error}") from error
+        raise AnsibleFilterError(f"The history cannot be shown: {error}") from None
 
 
 class FilterModule:

@@ -14,6 +14,7 @@ from typing import Any, Callable
 
 from .._checks.result import OK, Check
 from .._model.address import Address, parse_address
+from .._model.formats import BASELINE_FORMAT, FormatError, require_format
 from .._model.identity import own_nodes
 from .._model.no_log import MASKS, is_masked
 from .._model.replies import Replication
@@ -92,12 +93,13 @@ class Baseline:
 
 
 def parse_baseline(data: Mapping[str, Any]) -> Baseline:
-    """Read a ``snapshot`` that ``health_check`` returned.
+    """Read a ``snapshot`` that ``health_check`` returned. Formats 1 and 2 differ only in keys that are not read here.
 
     Raises:
-        ValueError: The data is no such snapshot; the message says why.
+        ValueError: The data is no such snapshot, or one of a later release; the message says why.
     """
     try:
+        require_format(data, BASELINE_FORMAT)
         nodes = tuple(_parse_node(node) for node in data["nodes"])
         sentinels = list(data["sentinels"])
         epochs = [epoch for view in sentinels if (epoch := _optional_int(view["config_epoch"])) is not None]
@@ -107,6 +109,8 @@ def parse_baseline(data: Mapping[str, Any]) -> Baseline:
             if (total := _optional_int(view["tilt_total"])) is not None and not is_masked(view["address"])
         }
         master = _address(data["master"]) if data["master"] else None
+    except FormatError as error:
+        raise ValueError(f"it {error}") from error
     except (KeyError, TypeError, AttributeError) as error:
         raise ValueError(
             f"it is not a snapshot that health_check returned ({type(error).__name__}: {error})"

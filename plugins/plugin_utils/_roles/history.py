@@ -9,51 +9,151 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 from typing import Any
+
+from ...module_utils._model.formats import HISTORY_FORMAT, FormatError, require_format
+from .failover_text import summary
 
 HEADER = ("ENDED", "MASTER", "OUTCOME", "FROM", "TO", "WRITES STOOD STILL", "LOST NOTHING", "BY")
 NOTHING = "-"
+MOST_WARNINGS = 10
+_LOSSLESS = {"true": True, "yes": True, "false": False, "no": False}
+
+
+@dataclass
+class History:
+    """What could be read of a history.
+
+    Attributes:
+        moves: The records, the oldest first.
+        damage: One sentence for each line that could not be read in full.
+        refusals: One sentence for each line whose format this release does not read.
+    """
+
+    moves: list[dict[str, Any]] = field(default_factory=list)
+    damage: list[str] = field(default_factory=list)
+    refusals: list[str] = field(default_factory=list)
+
+
+def record(result: Mapping[str, Any], master_name: str, run: Mapping[str, Any]) -> dict[str, Any]:
+    """What the history keeps of a run.
+
+    Args:
+        result: What the module has returned.
+        master_name: The name of the master.
+        run: ``report_files``, ``by`` (who has started the run), ``job`` (its number in AWX), ``now`` (for a result that has no time).
+    """
+    return {
+        "format": HISTORY_FORMAT,
+        **summary(result, master_name, run.get("report_files") or {}),
+        "ended_at": result.get("ended_at") or run.get("now"),
+        "by": run.get("by") or "",
+        "job": run.get("job") or None,
+    }
+
+
+def addition(move: Mapping[str, Any], last_byte: bytes) -> str:
+    """The text to append to a history that ends with this byte. A record begins on a line of its own, even after a torn one."""
+    return ("" if last_byte in (b"", b"\n") else "\n") + json.dumps(move)
+
+
+def read_history(text: str) -> History:
+    """Read every line that can be read."""
+    found = History()
+    # Files that were joined may each have brought a byte order mark.
+    for number, line in enumerate(re.split(r"\r\n|\r|\n", text.replace("\ufeff", "")), 1):
+        moves, is_whole = _records(line)
+        if not is_whole:
+            found.damage.append(f"line {number} is torn, or no record of a move")
+        for move in moves:
+            try:
+                require_format(move, HISTORY_FORMAT)
+            except FormatError as error:
+                found.refusals.append(f"line {number} {error}")
+            else:
+                found.moves.append(_typed(move))
+    return found
+
+
+def _records(line: str) -> tuple[list[dict[str, Any]], bool]:
+    """The records in a line, and whether it holds nothing else. Earlier releases appended their record right behind a torn one."""
+    moves, is_whole, rest = [], True, line.strip()
+    while rest:
+        move, length = _first_record(rest)
+        if move:
+            moves.append(move)
+            rest = rest[length:].lstrip()
+        else:
+            is_whole = False
+            rest = "".join(rest[1:].partition('{"')[1:])
+    return moves, is_whole
+
+
+def _first_record(text: str) -> tuple[dict[str, Any], int]:
+    """The record with which a text begins, and its length. It is empty if there is none."""
+    try:
+        found, length = json.JSONDecoder().raw_decode(text)
+    except (ValueError, RecursionError):
+        return {}, 0
+    move = {key.strip().lower(): value for key, value in found.items()} if isinstance(found, dict) else {}
+    # A later format may have other keys.
+    return (move, length) if "outcome" in move or "format" in move else ({}, 0)
+
+
+def _typed(move: Mapping[str, Any]) -> dict[str, Any]:
+    """A record as it was written, if another program has turned its values into texts. What cannot be understood stays as it is."""
+    typed = {key: value.strip() or None if isinstance(value, str) else value for key, value in move.items()}
+    gap_ms, lossless = typed.get("write_gap_ms"), typed.get("lossless")
+    if isinstance(gap_ms, str) and re.fullmatch(r"\d+(\.\d+)?", gap_ms):
+        typed["write_gap_ms"] = float(gap_ms)
+    if isinstance(lossless, str):
+        typed["lossless"] = _LOSSLESS.get(lossless.lower(), lossless)
+    return typed
 
 
 def table(text: str, master_name: str = "") -> list[str]:
-    """A header and a row for each move, the newest first.
+    """A header and a row for each move, the newest first; then a warning for each line that could not be read.
 
     Args:
         text: One JSON object per line.
         master_name: Show the moves of this master only; if empty, those of all masters.
 
     Raises:
-        ValueError: A line is not a JSON object.
+        ValueError: A line has a newer format, or no line is a record.
     """
-    moves = [_read(number, line) for number, line in enumerate(text.splitlines(), 1) if line.strip()]
-    rows = [_row(move) for move in reversed(moves) if not master_name or move.get("master_name") == master_name]
-    return _aligned([HEADER, *rows]) if rows else ["No move is on record."]
+    found = read_history(text)
+    if found.refusals:
+        raise ValueError(f"{found.refusals[0]}.")
+    if found.damage and not found.moves:
+        raise ValueError("no line is the record of a move. A history has one JSON object on each line.")
+    rows = [_row(move) for move in reversed(found.moves) if master_name in ("", str(move.get("master_name")))]
+    lines = _aligned([HEADER, *rows]) if rows else ["No move is on record."]
+    return lines + _warnings(found.damage)
 
 
-def _read(number: int, line: str) -> Mapping[str, Any]:
-    try:
-        move = json.loads(line)
-    except ValueError as error:
-        raise ValueError(f"line {number} is no JSON object: {error}") from error
-    if not isinstance(move, dict):
-        raise ValueError(f"line {number} is no JSON object")
-    return move
+def _warnings(damage: Sequence[str]) -> list[str]:
+    more = len(damage) - MOST_WARNINGS
+    shown = [*damage[:MOST_WARNINGS], *([f"{more} more lines cannot be read"] if more > 0 else [])]
+    return [f"Warning: {text}. The table may lack a move." for text in shown]
 
 
 def _row(move: Mapping[str, Any]) -> tuple[str, ...]:
-    gap_ms = move.get("write_gap_ms")
-    lossless = move.get("lossless")
-    return (
-        str(move.get("ended_at") or NOTHING),
-        str(move.get("master_name") or NOTHING),
-        str(move.get("outcome") or NOTHING),
-        str(move.get("old_master") or NOTHING),
-        str(move.get("new_master") or NOTHING),
-        NOTHING if gap_ms is None else f"{gap_ms:g} ms",
-        NOTHING if lossless is None else "yes" if lossless else "NO PROOF",
-        str(move.get("by") or NOTHING),
+    gap_ms, lossless = move.get("write_gap_ms"), move.get("lossless")
+    cells = (
+        *(move.get(key) for key in ("ended_at", "master_name", "outcome", "old_master", "new_master")),
+        f"{gap_ms:g} ms" if isinstance(gap_ms, (int, float)) else gap_ms,
+        ("yes" if lossless else "NO PROOF") if isinstance(lossless, bool) else lossless,
+        move.get("by"),
     )
+    return tuple(NOTHING if cell is None else _printable(str(cell)) for cell in cells)
+
+
+def _printable(text: str) -> str:
+    """A text that cannot steer a terminal, or begin a row of its own."""
+    return "".join(letter if letter.isprintable() else ascii(letter)[1:-1] for letter in text)
 
 
 def _aligned(rows: Sequence[Sequence[str]]) -> list[str]:

@@ -8,7 +8,8 @@
     - name: Add a line to the history
       ansible.builtin.command:
         argv: [tee, -a, "{{ failover_history_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"]
-        stdin: "{{ __failover_record | to_json }}"
+        # Without the filter string, ansible-core up to 2.18 may turn the text into a dictionary.
+        stdin: "{{ failover_result | redis_ha.sentinel.history_addition(failover_master_name, failover_history_file, __failover_run) | string }}"
       delegate_to: localhost
       become: false
       changed_when: false
@@ -16,12 +17,12 @@
         # The inventory may set these for all hosts. The file is for the user who has started Ansible, and another host may have Python elsewhere.
         ansible_become: false
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
-        __failover_by: "{{ lookup('ansible.builtin.env', 'USER') }}"
-        __failover_record: >-
-          {{ failover_result | redis_ha.sentinel.failover_summary(failover_master_name, report_files)
-             | combine({'ended_at': failover_result.ended_at or now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ'),
-                        'by': awx_user_name | default(tower_user_name | default(__failover_by)),
-                        'job': awx_job_id | default(tower_job_id | default(none))}) }}
+        # It is one expression, so that a number stays one with every ansible-core.
+        __failover_run: >-
+          {{ {'report_files': report_files,
+              'by': awx_user_name | default(tower_user_name | default(lookup('ansible.builtin.env', 'USER'))),
+              'job': awx_job_id | default(tower_job_id | default(none)),
+              'now': now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ')} }}
   rescue:
     - name: Note that the history lacks this run
       ansible.builtin.set_fact:

@@ -13,10 +13,19 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ....module_utils._model.formats import STATE_FORMAT, FormatError, require_format
 from .order import Group, RefusalError
 
 UNREADABLE = "unreadable"
 """What the roles give in place of the text of a state file that exists and cannot be read."""
+_KEYS: Mapping[str, tuple[type, str]] = {
+    "maintenance": (str, "a text"),
+    "hosts": (list, "a list of hosts"),
+    "done": (list, "a list of hosts"),
+    "masters": (dict, "an object with host:port for each master"),
+    "began_at": (str, "a time as text"),
+    "ended_at": (str, 'a time as text, or ""'),
+}
 
 
 @dataclass(frozen=True)
@@ -41,6 +50,7 @@ class Record:
 
     def as_result(self) -> dict[str, Any]:
         return {
+            "format": STATE_FORMAT,
             "maintenance": self.maintenance,
             "hosts": list(self.hosts),
             "done": list(self.done),
@@ -57,29 +67,58 @@ def read_record(state: object) -> Record:
         state: The text of the file. Ansible up to 2.18 turns a text that looks like a dictionary into one.
 
     Raises:
-        RefusalError: The file could not be read, or the text is not that of a state file.
+        RefusalError: The file could not be read, the text is not that of a state file, or a later release has written it.
     """
-    text = json.dumps(state) if isinstance(state, Mapping) else str(state or "")
+    text = json.dumps(state) if isinstance(state, Mapping) else str(state or "").lstrip("\ufeff")
     if not text.strip():
         return Record()
     if text == UNREADABLE:
         raise RefusalError(
             "The state file exists and cannot be read, so nobody knows what is done already. Run as the user who owns it, or name another file."
         )
+    found = _parsed(text)
+    try:
+        require_format(found, STATE_FORMAT)
+    except FormatError as error:
+        raise RefusalError(f"The state file {error}.") from error
+    _require_keys(found)
+    return Record(
+        found["maintenance"].strip(),
+        tuple(host.strip() for host in found["hosts"]),
+        tuple(host.strip() for host in found["done"]),
+        {name: address.strip() for name, address in found["masters"].items()},
+        found["began_at"].strip(),
+        found["ended_at"].strip(),
+    )
+
+
+def _foreign(cause: str) -> RefusalError:
+    return RefusalError(
+        f"The state file was not written by this role, or was changed since: {cause}. Mend it, name another one, or remove it."
+    )
+
+
+def _parsed(text: str) -> dict[str, Any]:
+    if "\0" in text:
+        raise _foreign("it has zero bytes, as a file in UTF-16 has, and must be in UTF-8")
     try:
         found = json.loads(text)
-        return Record(
-            str(found["maintenance"]),
-            tuple(found["hosts"]),
-            tuple(found["done"]),
-            dict(found["masters"]),
-            str(found["began_at"]),
-            str(found["ended_at"]),
-        )
-    except (ValueError, TypeError, LookupError) as error:
-        raise RefusalError(
-            "The file rolling_state_file was not written by this role. Name another one, or remove it."
-        ) from error
+    except (ValueError, RecursionError) as error:
+        raise _foreign(f"it is no JSON ({error})") from error
+    if not isinstance(found, dict):
+        raise _foreign("it is no JSON object")
+    return found
+
+
+def _require_keys(found: Mapping[str, Any]) -> None:
+    """Refuse a value of another type. A text in place of a list would be read letter by letter, and its host would be maintained again."""
+    for key, (kind, form) in _KEYS.items():
+        if key not in found:
+            raise _foreign(f"it has no key {key}")
+        value = found[key]
+        parts = value.values() if isinstance(value, dict) else value
+        if not isinstance(value, kind) or not all(isinstance(part, str) for part in parts):
+            raise _foreign(f"{key} is not {form}")
 
 
 def go_on(

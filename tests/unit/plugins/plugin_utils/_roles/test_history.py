@@ -1,14 +1,19 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The history of moves as a table."""
+"""The history of moves: its records, its file, and the table."""
 
 from __future__ import annotations
 
 import json
+from pathlib import Path
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import table
+from ansible.errors import AnsibleFilterError
+from ansible_collections.redis_ha.sentinel.plugins.filter.history_addition import history_addition
+from ansible_collections.redis_ha.sentinel.plugins.filter.history_lines import history_lines
+from ansible_collections.redis_ha.sentinel.plugins.filter.history_text import history_text
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import read_history, table
 
 MOVE = {
     "ended_at": "2026-10-05T03:12:45Z",
@@ -66,7 +71,82 @@ def test_no_move_is_said() -> None:
     assert table(json.dumps(MOVE), "carts") == ["No move is on record."]
 
 
-@pytest.mark.parametrize("line", ["{", "[]", "7"])
-def test_a_line_that_is_no_move_is_named(line: str) -> None:
-    with pytest.raises(ValueError, match="line 2 is no JSON object"):
-        table(f"{json.dumps(MOVE)}\n{line}")
+LINE = json.dumps(MOVE)
+
+
+@pytest.mark.parametrize("line", ["{", "[]", "7", '{"other": 1}', "\0\0\0", "[" * 100_000], ids=lambda line: line[:12])
+def test_a_line_that_is_no_move_is_named_and_the_others_are_shown(line: str) -> None:
+    *shown, warning = table(f"{LINE}\n{line}\n{LINE}\n")
+    assert shown == table(f"{LINE}\n{LINE}")
+    assert warning == "Warning: line 2 is torn, or no record of a move. The table may lack a move."
+
+
+def test_a_record_right_behind_a_torn_one_is_found_wherever_that_was_cut() -> None:
+    torn = json.dumps({**MOVE, "report_files": {"html": "a"}, "by": "bob"})
+    for length in range(1, len(torn)):
+        found = read_history(torn[:length] + LINE)
+        assert (found.moves, len(found.damage)) == ([MOVE], 1), length
+
+
+def test_many_warnings_are_counted() -> None:
+    assert table(LINE + "\nx" * 25)[-1].startswith("Warning: 15 more lines cannot be read")
+
+
+def test_a_file_of_something_else_is_refused() -> None:
+    with pytest.raises(AnsibleFilterError, match="no line is the record of a move"):
+        history_lines("root:x:0:0\n")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"\ufeff{LINE}\r\n",
+        f"\r  {LINE}\t\r\r",
+        json.dumps({key.upper(): value for key, value in MOVE.items()}),
+        json.dumps({key: f" {value} " for key, value in MOVE.items()}),
+        json.dumps({**MOVE, "format": "1"}),
+    ],
+)
+def test_another_spelling_gives_the_same_table(text: str) -> None:
+    assert table(text, "orders") == table(LINE)
+
+
+@pytest.mark.parametrize(("written", "shown"), [("false", "NO PROOF"), ("No", "NO PROOF"), ("perhaps", "perhaps")])
+def test_a_text_is_not_taken_for_a_proof(written: str, shown: str) -> None:
+    assert table(json.dumps({**MOVE, "lossless": written}))[1].split()[7:-1] == shown.split()
+
+
+def test_a_name_cannot_steer_the_terminal() -> None:
+    assert "  a\\x1b[2J\\nb  " in table(json.dumps({**MOVE, "master_name": "a\x1b[2J\nb"}))[1]
+
+
+@pytest.mark.parametrize(("before", "warnings"), [(None, 0), ("", 0), (f"{LINE}\n", 0), (LINE, 0), (LINE[:40], 1)])
+def test_a_record_gets_a_line_of_its_own(before: str | None, warnings: int, tmp_path: Path) -> None:
+    path = tmp_path / "moves.jsonl"
+    if before is not None:
+        path.write_text(before)
+    result = {"outcome": "refused", "old_master": {"host": "::1", "port": 6379}, "ended_at": None}
+    run = {"by": "ann", "job": "", "now": "2026-10-06T03:12:45Z"}
+    text = (before or "") + history_addition(result, "carts", str(path), run) + "\n"
+    assert all(text.splitlines())
+    assert len(read_history(text).damage) == warnings
+    wanted = {"format": 1, "master_name": "carts", "old_master": "[::1]:6379", "ended_at": run["now"], "job": None}
+    assert json.loads(text.splitlines()[-1]).items() >= wanted.items()
+
+
+@pytest.mark.parametrize(
+    ("name", "cause"),
+    [("", "no file is named"), ("missing", "there is no file .*missing"), (".", "Is a directory"), ("wide", "UTF-16")],
+)
+def test_a_file_that_cannot_be_read_is_refused_with_the_cause(
+    name: str, cause: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("wide").write_text(LINE, encoding="utf-16")
+    with pytest.raises(AnsibleFilterError, match=cause):
+        history_text(name)
+
+
+def test_bytes_that_are_no_text_spoil_only_their_line(tmp_path: Path) -> None:
+    (tmp_path / "moves").write_bytes(b"\xc3\n" + LINE.encode())
+    assert history_lines(history_text(str(tmp_path / "moves")))[:2] == table(LINE)

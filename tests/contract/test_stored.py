@@ -1,0 +1,118 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The files that earlier releases have really written are read as they were meant. Those of a later release are refused."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import parse_baseline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model import formats
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.no_log import MASKS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import record, table
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import RefusalError
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import go_on, read_record
+
+from lab.modules import CHECKOUT
+from lab.releases import HOSTS, RELEASES, kept
+
+HISTORY = kept("1d81442", "history.jsonl")
+STOPPED = kept("1d81442", "state-stopped.json")
+Reader = Callable[[dict[str, Any]], object]
+STORED: dict[str, tuple[Reader, dict[str, Any], int]] = {
+    "history": (lambda data: table(json.dumps(data)), json.loads(HISTORY.splitlines()[0]), formats.HISTORY_FORMAT),
+    "state file": (lambda data: read_record(json.dumps(data)), json.loads(STOPPED), formats.STATE_FORMAT),
+    "baseline": (parse_baseline, json.loads(kept("1d81442", "baseline.json")), formats.BASELINE_FORMAT),
+}
+
+
+def test_a_history_is_shown_and_today_s_records_have_its_keys() -> None:
+    moved = json.loads(HISTORY.splitlines()[0])
+    _header, refused, unchanged, switched = (line.split() for line in table(HISTORY))
+    assert (refused[2], unchanged[2]) == ("refused", "unchanged")
+    where = [moved[key] for key in ("ended_at", "master_name", "outcome", "old_master", "new_master")]
+    assert switched == [*where, f"{moved['write_gap_ms']:g}", "ms", "yes", "ann"]
+    assert record({}, "mymaster", {}).keys() >= moved.keys()
+
+
+def test_a_maintenance_that_has_stopped_goes_on() -> None:
+    written = json.loads(STOPPED)
+    found = go_on(read_record(STOPPED), written["maintenance"], HOSTS, (), "now", give_back=False)
+    assert len(found.done) == 1
+    assert found.as_result() == {**written, "format": formats.STATE_FORMAT}
+
+
+def test_after_a_maintenance_that_is_done_a_new_one_begins() -> None:
+    done = read_record(kept("1d81442", "state-done.json"))
+    assert (sorted(done.done), done.masters) == (list(HOSTS), json.loads(STOPPED)["masters"])
+    found = go_on(done, "restart", HOSTS, (), "now", give_back=True)
+    assert (found.done, found.began_at) == ((), "now")
+
+
+@pytest.mark.parametrize("release", RELEASES)
+def test_a_baseline_is_read(release: str) -> None:
+    written = json.loads(kept(release, "baseline.json"))
+    found = parse_baseline(written)
+    assert [str(node.address) for node in found.nodes if node.was_master] == [str(found.master)] == [written["master"]]
+    assert found.config_epoch == written["sentinels"][0]["config_epoch"] > 0
+    assert [(node.run_id, node.replid, node.offset, node.full_resyncs) for node in found.nodes] == [
+        (node["run_id"], node["replication"]["replid"], node["replication"]["offset"], node["full_resyncs"])
+        for node in written["nodes"]
+    ]
+
+
+@pytest.mark.parametrize("name", STORED)
+def test_every_format_up_to_the_newest_is_read(name: str) -> None:
+    read, data, newest = STORED[name]
+    # Ansible may have turned the number into text, or masked it.
+    for named in (*range(1, newest + 1), str(newest), MASKS[0]):
+        assert read({**data, "format": named}) == read(data)
+    (row,) = (
+        line for line in (CHECKOUT / "docs/versions.md").read_text().splitlines() if line.startswith(f"| {name} ")
+    )
+    assert row.split("|")[3].strip() == str(newest)
+
+
+@pytest.mark.parametrize("name", STORED)
+def test_a_newer_format_is_refused_by_name_whatever_else_it_holds(name: str) -> None:
+    read, data, newest = STORED[name]
+    for rest in (data, {}):
+        with pytest.raises(
+            (ValueError, RefusalError), match=f"has format {newest + 1}, .* up to format {newest}. Upgrade"
+        ):
+            read({**rest, "format": newest + 1})
+    with pytest.raises((ValueError, RefusalError), match="format 'new', which no release has written"):
+        read({**data, "format": "new"})
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"\ufeff{STOPPED}",
+        json.dumps(json.loads(STOPPED), indent=2).replace("\n", "\r\n"),
+        STOPPED.replace('"127', '" 127'),
+    ],
+)
+def test_a_state_file_from_an_editor_is_read(text: str) -> None:
+    assert read_record(text) == read_record(STOPPED)
+
+
+@pytest.mark.parametrize(
+    ("text", "cause"),
+    [
+        (STOPPED[:50], "it is no JSON .*line 1"),
+        (STOPPED.encode("utf-16-le").decode(), "UTF-16"),
+        (STOPPED.replace('"done"', '"Done"'), "it has no key done"),
+        (json.dumps({**json.loads(STOPPED), "done": HOSTS[0]}), "done is not a list of hosts"),
+        (json.dumps({**json.loads(STOPPED), "ended_at": None}), "ended_at is not a time"),
+        (json.dumps({**json.loads(STOPPED), "masters": {"mymaster": 6379}}), "masters is not an object with host:port"),
+    ],
+    ids=range(6),
+)
+def test_a_damaged_state_file_is_refused_with_the_cause(text: str, cause: str) -> None:
+    with pytest.raises(RefusalError, match=cause):
+        read_record(text)
