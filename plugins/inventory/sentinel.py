@@ -13,6 +13,7 @@ version_added: 0.1.0
 description:
   - Asks the Sentinels that are named, those that they know, and every node that they know, once for all masters, and makes hosts of them.
   - The name of the source's file ends in C(sentinel.yml) or C(sentinel.yaml); C(redis_ha_sentinel.yml) and C(fleet.sentinel.yml) are good names.
+  - A key that is no option is refused.
   - Groups are C(redis_masters), C(redis_replicas) and C(redis_sentinels), and for each master C(redis_NAME) with the children C(redis_master_of_NAME),
     C(redis_replicas_of_NAME) and C(redis_sentinels_of_NAME). A character that a group name may not have becomes an underscore. If two masters would share a
     group, the source fails.
@@ -106,6 +107,7 @@ sentinels: ["192.0.2.11:26379", "192.0.2.12:26379", "192.0.2.13:26379"]
 
 import hashlib
 import json
+import os
 from collections.abc import Mapping
 from typing import Any
 
@@ -115,6 +117,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructa
 from ..module_utils._ansible.argspec import CONNECTION
 from ..module_utils._client.pool import Fleet
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
+from ..plugin_utils._common.variables import nearest
 from ..plugin_utils._inventory.connect import opened_fleet
 from ..plugin_utils._inventory.hosts import GroupNameTakenError, Inventory, Row, inventory_of, server_rows, warnings
 
@@ -138,6 +141,23 @@ def _untrusted(variables: Mapping[str, Any]) -> dict[str, Any]:
     return {name: wrap_var(value) for name, value in variables.items()}
 
 
+def _digest(deployments: Mapping[str, Mapping[str, Any]], master_names: object) -> str:
+    """A short text that changes if the source asks for other servers. It is part of the key in the cache.
+
+    The values count, whether a template or the environment gives them. No secret goes into it, because it could be guessed from a hash.
+    """
+    secret = {name for name, rules in CONNECTION.items() if rules.get("no_log")}
+    variables = [
+        rules["fallback"][1] for name, rules in CONNECTION.items() if "fallback" in rules and name not in secret
+    ]
+    asked = [
+        {label: {key: values[key] for key in sorted(values.keys() - secret)} for label, values in deployments.items()},
+        [os.environ.get(name) for names in variables for name in names],
+        master_names,
+    ]
+    return hashlib.sha256(json.dumps(asked, default=str).encode()).hexdigest()[:16]
+
+
 class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
     """Asks the servers, and gives the hosts to Ansible."""
 
@@ -155,6 +175,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         """
         super().parse(inventory, loader, path)
         self._written: Mapping[str, Any] = self._read_config_data(path)
+        self._refuse_unknown_keys()
         try:
             found = inventory_of(
                 self._cached_rows(path, cache), self.get_option("host_for"), self.get_option("group_prefix")
@@ -165,8 +186,21 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             ) from error
         self._fill(found)
 
+    def _refuse_unknown_keys(self) -> None:
+        """Ansible ignores such a key. The environment would then stand in for a misspelt option, and may name another deployment."""
+        known = set(self.option_definitions)
+        faults = [
+            f"There is no option {key!r}" + (f"; did you mean {meant}?" if meant else ".")
+            for key in map(str, self._written)
+            if key not in known
+            for meant in [nearest(key.strip().lower(), known, 0.6)]
+        ]
+        if faults:
+            raise AnsibleParserError(f"{' '.join(faults)} `ansible-doc -t inventory {self.NAME}` lists the options.")
+
     def _cached_rows(self, path: str, cache: bool) -> list[Row]:
-        key = f"{self.get_cache_key(path)}_{self._digest()}"
+        deployments = self._deployments()
+        key = f"{self.get_cache_key(path)}_{_digest(deployments, self.get_option('master_names'))}"
         kept = self.get_option("cache")
         if kept and cache:
             try:
@@ -174,22 +208,13 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
                 return rows
             except KeyError:
                 pass  # the cache has no entry, or an old one
-        asked = self._rows()
+        asked = self._rows(deployments)
         if kept:
             self._cache[key] = asked
         return asked
 
-    def _digest(self) -> str:
-        """A short text that changes if the source asks for other servers. It is part of the key in the cache, and no secret goes into it."""
-        places = ("name", "sentinels", "address_map")
-        asked = [
-            [self.get_option(name) for name in ("sentinels", "master_names", "address_map")],
-            [[deployment.get(name) for name in places] for deployment in self.get_option("deployments")],
-        ]
-        return hashlib.sha256(json.dumps(asked, default=str).encode()).hexdigest()[:16]
-
-    def _rows(self) -> list[Row]:
-        rows = [row for name, options in self._deployments().items() for row in self._rows_of(name, options)]
+    def _rows(self, deployments: Mapping[str, Mapping[str, Any]]) -> list[Row]:
+        rows = [row for name, options in deployments.items() for row in self._rows_of(name, options)]
         watched = {name for row in rows for name in row["master_names"]}
         if missing := sorted(set(self.get_option("master_names")) - watched):
             raise AnsibleParserError(f"None of the named Sentinels watches {', '.join(missing)}")

@@ -160,6 +160,30 @@ def test_a_source_that_asks_for_something_else_is_not_answered_from_the_cache(
         listing(workspace, tmp_path, {**options, **edit}, REDIS_SENTINEL_PASSWORD="wrong")
 
 
+@pytest.mark.parametrize("nested", [False, True], ids=["beside the deployments", "in a deployment"])
+def test_the_cache_tells_apart_what_one_template_stands_for(
+    nested: bool, shared: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    template = {"sentinels": "{{ lookup('ansible.builtin.env', 'WHERE') }}"}
+    options = {**cached(shared, tmp_path), **({"deployments": [{"name": "shop", **template}]} if nested else template)}
+    first, second = shared.sentinel_addresses[:2]
+    listing(workspace, tmp_path, options, WHERE=first)
+    # Only an answer from the cache gets by with a wrong password.
+    assert listing(workspace, tmp_path, options, WHERE=first, REDIS_SENTINEL_PASSWORD="wrong").variables
+    with pytest.raises(LabError, match="refuses the login"):
+        listing(workspace, tmp_path, options, WHERE=second, REDIS_SENTINEL_PASSWORD="wrong")
+
+
+def test_a_misspelt_key_is_refused_though_the_environment_names_sentinels(
+    shared: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    options = {"sentinel": shared.sentinel_addresses, "Redis_Password": PASSWORD}
+    with pytest.raises(LabError, match=r"no option 'sentinel'; did you mean sentinels\?") as refused:
+        listing(workspace, tmp_path, options, REDIS_SENTINELS=shared.sentinel_addresses[0])
+    assert "no option 'Redis_Password'; did you mean redis_password?" in str(refused.value)
+    assert PASSWORD not in str(refused.value)
+
+
 def test_the_new_master_is_in_the_group_after_a_failover(
     shared: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
