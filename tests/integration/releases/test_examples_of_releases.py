@@ -1,0 +1,88 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The examples of every release run today, and their results have every key that they had."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from lab import Deployment
+from lab.modules import run_module
+from lab.pages import blocks, with_addresses
+from lab.playbooks import PlaybookRun, Workspace
+from lab.releases import HOSTS, RELEASES, examples, inventory, kept, result_keys, run_examples
+
+pytestmark = pytest.mark.timeout(900)
+OF_TODAY = {command for block in blocks() for command in block.commands}
+COMMANDS = sorted({command for release in RELEASES for command in examples(release)["commands"]} - OF_TODAY)
+"""The tests of the pages run those that the pages still show."""
+
+
+@pytest.fixture(scope="module")
+def deployment() -> Iterator[Deployment]:
+    with Deployment(host=HOSTS, down_after_ms=10_000, failover_timeout_ms=10_000) as started:
+        started.ask_every_second()
+        yield started
+
+
+@pytest.fixture(scope="module")
+def ran(deployment: Deployment, workspace: Workspace) -> PlaybookRun:
+    return run_examples(RELEASES, deployment, workspace)
+
+
+@pytest.mark.parametrize("release", RELEASES)
+def test_the_examples_of_modules_and_roles_run_and_return_what_they_did(release: str, ran: PlaybookRun) -> None:
+    assert ran.succeeded, ran.stdout[-4000:]
+    assert sorted(set(kept(release, "results.txt").splitlines()) - result_keys(ran)) == []
+
+
+def lead_back(deployment: Deployment) -> None:
+    """Make the first node the master, as the pages assume."""
+    asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+
+    def is_back() -> bool:
+        return not run_module("failover", **asked, target=deployment.nodes()[0].address).get("failed")
+
+    deployment.wait_for(is_back, 60, "the first node to be the master")
+    deployment.wait_ready()
+
+
+@pytest.mark.parametrize("command", COMMANDS)
+def test_a_command_that_the_pages_no_longer_show_runs(
+    command: str, deployment: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    lead_back(deployment)
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith("REDIS_")}
+    environment = {**inherited, **workspace.environment({"REDIS_SENTINELS": deployment.sentinel_addresses[0]})}
+    words = ["bash", "-c", with_addresses(deployment, command)]
+    done = subprocess.run(words, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout[-4000:] + done.stderr[-4000:]
+    moves = "sentinel.failover" in command and "--check" not in command and "target=192.0.2.21" not in command
+    if moves:
+        assert deployment.master() is not deployment.nodes()[0]
+
+
+def test_health_info_takes_the_defaults_of_its_group_and_runs_in_the_background(
+    deployment: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    lead_back(deployment)
+    play = {
+        "hosts": "localhost",
+        "gather_facts": False,
+        "vars": {"ansible_async_dir": str(tmp_path)},
+        "module_defaults": {"group/redis_ha.sentinel.all": {"sentinels": deployment.sentinel_addresses}},
+        "tasks": [
+            {"name": "Look", "redis_ha.sentinel.health_info": {"master_name": "mymaster"}, "async": 300, "poll": 1}
+        ],
+    }
+    (tmp_path / "look.yml").write_text(json.dumps([play]))
+    run = workspace.run("look.yml", {}, project=tmp_path, inventory=inventory(workspace))
+    assert run.succeeded, run.stdout
+    assert run.result("Look")["snapshot"]["master"] == deployment.master().address
