@@ -40,6 +40,8 @@ class Evidence:
         later: A second look at the replication of each node.
         write_rate_bytes_s: How fast the master's offset grew between the two looks.
         clocks_ahead_ms: For each replica: by how much its clock is at least ahead of the master's. It is negative for a clock that is behind.
+        coordination_refused: For each node and user of the Sentinels: the commands of a coordinated failover that it may not send.
+        full_sync_refused: For each node: the users of replicas that could not get a full synchronisation from it.
     """
 
     held: Mapping[Address, str | None] = field(default_factory=dict)
@@ -50,6 +52,8 @@ class Evidence:
     later: Mapping[Address, Replication] = field(default_factory=dict)
     write_rate_bytes_s: float | None = None
     clocks_ahead_ms: Mapping[Address, int | None] = field(default_factory=dict)
+    coordination_refused: Mapping[tuple[Address, str], tuple[str, ...]] = field(default_factory=dict)
+    full_sync_refused: Mapping[Address, tuple[str, ...]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
