@@ -15,10 +15,10 @@ export ANSIBLE_HOME := $(CURDIR)/.cache/ansible
 unexport PYTHONDONTWRITEBYTECODE
 ARGS ?=
 BENCH_ARGS ?=
+CHAOS_ARGS ?=
 CLIENTS_ARGS ?=
 DOCUMENTATION ?=
 ISSUES ?=
-KILLED_ARGS ?=
 REPOSITORY ?=
 ROLLING_ARGS ?=
 VERSION ?=
@@ -82,9 +82,9 @@ servers: setup  ## Test with further versions of Redis and Valkey, from conda-fo
 slow: setup  ## Run the commands of the pages that take minutes: build the image for AWX, upgrade real packages
 	@python tests/tools/check.py slow -- $(ARGS)
 
-.PHONY: killed
-killed: setup  ## Kill a run before and after each message that changes something; KILLED_ARGS goes to the program
-	@python -m bench.killed $(KILLED_ARGS)
+.PHONY: chaos
+chaos: setup  ## Fire the faults of 300 seeds into real switchovers; CHAOS_ARGS="--seeds 7" or CHAOS_ARGS=--help goes to the program
+	@python -m bench.chaos $(CHAOS_ARGS)
 
 .PHONY: clients
 clients: setup  ## Measure what client libraries see of a move, and write docs/clients.md; CLIENTS_ARGS goes to the program

@@ -20,6 +20,7 @@ import pytest
 from tools import check
 
 from bench.__main__ import _parser as bench_parser
+from bench.chaos.__main__ import _parser as chaos_parser
 from bench.clients import _parser as clients_parser
 from bench.ways import supports
 from lab.__main__ import _parser as lab_parser
@@ -102,6 +103,7 @@ UNDERSTOOD_BY: Mapping[tuple[str, ...], Callable[[list[str]], object]] = {
     ("tests/tools/check.py",): understood_by_check,
     ("-m", "nox"): understood_by_nox,
     ("-m", "bench"): understood_by_bench,
+    ("-m", "bench.chaos"): lambda words: chaos_parser().parse_args(words),
     ("-m", "bench.clients"): lambda words: clients_parser().parse_args(words),
     ("-m", "lab"): lambda words: lab_parser().parse_args(words),
 }
