@@ -15,6 +15,8 @@ from .._model.address import Address
 from .._model.snapshot import SentinelView, Snapshot
 from .result import CRITICAL, OK, Check
 
+IS_A_DATA_NODE = "this is a data node, not a Sentinel"
+
 _UNREACHABLE_REMEDIES = {
     "auth": "Set {user} and {password} to a user that this server accepts, or leave them out if it requires no login.",
     "tls": "Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel announces, or the one that "
@@ -49,6 +51,8 @@ def access_check(kind: str, address: Address, error: str, error_code: str) -> Ch
         error_code: ``auth``, ``tls``, ``not_permitted``, ``clients`` or ``unreachable``.
     """
     remedy = _UNREACHABLE_REMEDIES.get(error_code, _UNREACHABLE_REMEDIES["unreachable"])
+    if IS_A_DATA_NODE in error:
+        remedy = "Name a Sentinel in sentinels, not a data node. A Sentinel usually listens on port 26379."
     prefix = "sentinel" if kind == "sentinel" else "redis"
     noun = "Sentinel" if kind == "sentinel" else "node"
     code = error_code if error_code in _UNREACHABLE_REMEDIES else "unreachable"

@@ -24,7 +24,7 @@ from .sentinels import (
     check_tilt,
 )
 
-HardCheck = Callable[[Snapshot], "list[Check]"]
+HardCheck = Callable[[Snapshot], list[Check]]
 
 SENTINEL_CHECKS: tuple[HardCheck, ...] = (
     check_master_known,

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Callable
 
+from .._checks.access import IS_A_DATA_NODE
 from .._model.address import Address
 from .._model.errors import LinkError, ReplyError
 from .._model.identity import ID_DIGITS, foreign_nodes, one_server_once, unexplained_watchers
@@ -126,7 +127,7 @@ def sentinel_of(address: Address, info_reply: Any, my_id: Any) -> SentinelView:
         raise info_reply
     info = parse_info(info_reply)
     if "sentinel_masters" not in info:
-        raise LinkError(str(address), "this is a data node, not a Sentinel", sent=False)
+        raise LinkError(str(address), IS_A_DATA_NODE, sent=False)
     return SentinelView(
         address=address,
         version=parse_version(info.get("valkey_version") or info.get("redis_version", "")),
