@@ -156,6 +156,9 @@ snapshot:
   returned: success
   type: dict
   contains:
+    format:
+      description: Version of the form of this dictionary. A release refuses a O(baseline) with a newer one than it writes.
+      type: int
     master_name:
       description: Name of the master.
       type: str
@@ -173,7 +176,7 @@ snapshot:
       description: What each node says.
       type: list
       elements: dict
-  sample: {master_name: mymaster, taken_at: "2026-10-05T03:12:45Z", master: "192.0.2.21:6379", sentinels: [], nodes: []}
+  sample: {format: 2, master_name: mymaster, taken_at: "2026-10-05T03:12:45Z", master: "192.0.2.21:6379", sentinels: [], nodes: []}
 error:
   description: A code for what went wrong, see the list of errors in the documentation of the collection.
   returned: when the task fails
@@ -211,6 +214,7 @@ from ..module_utils._health.context import BEFORE, Baseline, Evidence, Situation
 from ..module_utils._health.probes import gather_evidence, save_role, save_sentinel_configs
 from ..module_utils._health.registry import examine, is_healthy, may_recover
 from ..module_utils._info.output import deployment_view, require_master
+from ..module_utils._model.formats import BASELINE_FORMAT
 from ..module_utils._model.no_log import is_masked
 from ..module_utils._model.snapshot import Snapshot
 from ..module_utils._plan.plan import MOVE, Plan
@@ -275,6 +279,7 @@ def _result(checks: list[Check], snapshot: Snapshot, clock: Clock) -> dict[str, 
         "healthy": is_healthy(checks),
         "checks": [check.as_result() for check in checks],
         "snapshot": {
+            "format": BASELINE_FORMAT,
             "master_name": snapshot.master_name,
             "taken_at": taken_at.strftime("%Y-%m-%dT%H:%M:%SZ"),
             **deployment_view(snapshot),
