@@ -10,7 +10,7 @@
     - vars/options.yml
     - vars/drill.yml
   vars:
-    redis_ha_playbook: true
+    redis_ha_playbook: drill
   tasks:
     - name: Stop the master, see Sentinel move it, give everything back
       ansible.builtin.import_role:

@@ -10,7 +10,7 @@
     - vars/options.yml
     - vars/failover.yml
   vars:
-    redis_ha_playbook: true
+    redis_ha_playbook: failover
     # A localhost of the inventory would use the system's Python, which may lack redis-py.
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:

@@ -7,20 +7,23 @@
   hosts: localhost
   gather_facts: false
   vars:
-    redis_ha_playbook: true
+    redis_ha_playbook: fleet_report
     __fleet_names: "{{ query('ansible.builtin.varnames', '^redis_ha_fleet_of_') }}"
   tasks:
     - name: Refuse unknown variables
       redis_ha.sentinel.guard:
-        playbook: true
+        role: fleet
+        playbook: fleet_report
+      register: __fleet_guard
 
     - name: Report on all of them
       ansible.builtin.import_role:
         name: redis_ha.sentinel.report
         tasks_from: fleet
       vars:
+        __report_instead: "{{ __fleet_guard.report }}"
         report_fleet_entries: "{{ query('ansible.builtin.vars', *__fleet_names) }}"
-        report_fleet_expected: "{{ groups[fleet_hosts | default('deployments')] | default([]) }}"
+        report_fleet_expected: "{{ groups[fleet_hosts | default('deployments', true)] | default([]) }}"
 
     - name: Fail, if something is left
       ansible.builtin.fail:

@@ -9,7 +9,7 @@
   vars_files:
     - vars/options.yml
   vars:
-    redis_ha_playbook: true
+    redis_ha_playbook: move_back
   tasks:
     - name: Move back what is elsewhere
       ansible.builtin.import_role:

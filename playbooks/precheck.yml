@@ -9,7 +9,7 @@
   vars_files:
     - vars/options.yml
   vars:
-    redis_ha_playbook: true
+    redis_ha_playbook: precheck
     # A localhost of the inventory would use the system's Python, which may lack redis-py.
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
@@ -23,7 +23,7 @@
           ansible.builtin.set_stats:
             data:
               redis_ha_precheck:
-                master_name: "{{ precheck_master_name }}"
+                master_name: "{{ __precheck_options.master_name }}"
                 healthy: "{{ __precheck_failed | length == 0 }}"
                 master: "{{ precheck_result.snapshot.master }}"
                 failed: "{{ __precheck_failed | map(attribute='name') | unique }}"

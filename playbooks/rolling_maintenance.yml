@@ -10,7 +10,7 @@
   vars_files:
     - vars/options.yml
   vars:
-    redis_ha_playbook: true
+    redis_ha_playbook: rolling_maintenance
   tasks:
     - name: Plan
       ansible.builtin.import_role:
@@ -23,10 +23,13 @@
   # Another strategy, which ansible.cfg may set, ignores run_once and max_fail_percentage.
   strategy: ansible.builtin.linear
   any_errors_fatal: true
+  vars_files:
+    - vars/options.yml
   tasks:
-    - name: Refuse unknown variables
+    - name: Check the variables
       redis_ha.sentinel.guard:
-        playbook: true
+        role: rolling
+        playbook: rolling_maintenance
 
 - name: Take one host after the other away
   hosts: redis_ha_rolling_now
@@ -37,6 +40,8 @@
   max_fail_percentage: 0
   vars_files:
     - vars/options.yml
+  vars:
+    redis_ha_playbook: rolling_maintenance
   tasks:
     - name: Drain, maintain, wait, check
       ansible.builtin.import_role:
@@ -52,7 +57,7 @@
   vars_files:
     - vars/options.yml
   vars:
-    redis_ha_playbook: true
+    redis_ha_playbook: rolling_maintenance
   tasks:
     - name: Give back, and say what came of it
       ansible.builtin.import_role:

@@ -10,7 +10,7 @@
   vars_files:
     - vars/options.yml
   vars:
-    redis_ha_playbook: true
+    redis_ha_playbook: status
     # A localhost of the inventory would use the system's Python, which may lack redis-py.
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   module_defaults:
@@ -32,7 +32,8 @@
   tasks:
     - name: Refuse unknown variables
       redis_ha.sentinel.guard:
-        playbook: true
+        playbook: status
+        connection: true
 
     - name: Ask every Sentinel and every node
       redis_ha.sentinel.topology_info:

@@ -3,7 +3,15 @@
 
 ---
 # As in failover.yml, for the options of a move that drain has, too.
-drain_promotion: "{{ promotion | default(hostvars[inventory_hostname].drain_promotion | default('auto')) }}"
-drain_accept_loss: "{{ accept_loss | default(hostvars[inventory_hostname].drain_accept_loss | default(false)) }}"
-drain_not_after: "{{ not_after | default(hostvars[inventory_hostname].drain_not_after | default('')) }}"
-drain_catch_up_timeout: "{{ catch_up_timeout | default(hostvars[inventory_hostname].drain_catch_up_timeout | default(1.0)) }}"
+drain_promotion: >-
+  {{ promotion | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drain_promotion | default('auto')) }}
+drain_accept_loss: >-
+  {{ accept_loss | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drain_accept_loss | default(false)) }}
+drain_not_after: >-
+  {{ not_after | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drain_not_after | default('')) }}
+drain_catch_up_timeout: >-
+  {{ catch_up_timeout | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drain_catch_up_timeout | default(1.0)) }}

@@ -3,6 +3,12 @@
 
 ---
 # As in options.yml, for variables of the role drill that the playbook takes by a shorter name.
-drill_allowed: "{{ drill | default(hostvars[inventory_hostname].drill_allowed | default(false)) }}"
-drill_expected_master: "{{ expected_master | default(hostvars[inventory_hostname].drill_expected_master | default('')) }}"
-drill_history_file: "{{ history_file | default(hostvars[inventory_hostname].drill_history_file | default('')) }}"
+drill_allowed: >-
+  {{ drill | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drill_allowed | default(false)) }}
+drill_expected_master: >-
+  {{ expected_master | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drill_expected_master | default('')) }}
+drill_history_file: >-
+  {{ history_file | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drill_history_file | default('')) }}

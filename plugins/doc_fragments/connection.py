@@ -14,10 +14,12 @@ options:
   sentinels:
     description:
       - Sentinels to begin with, each as C(host:port) or C(host); an IPv6 address is written C([address]:port).
+      - Commas, semicolons, blanks and line ends separate. C(host port), URLs such as C(redis+sentinel://one:26379,two:26379/mymaster), pairs, and
+        mappings with C(host) and C(port) are read, too. A URL with a password is refused.
       - One is enough, the others are discovered. All that are known must answer, whichever are named here.
       - If not set, the environment variable E(REDIS_SENTINELS) is used, a list separated by commas.
     type: list
-    elements: str
+    elements: raw
     default: ["127.0.0.1:26379"]
   sentinel_username:
     description:
@@ -89,7 +91,7 @@ options:
       - What the data nodes call commands that C(rename-command) renamed there, for example C(CONFIG) leading to C(ADMINCONFIG). One word leads to
         one word; what follows a command, as in C(CONFIG SET), stays.
       - Sentinel has to be told of the new names, too (C(sentinel rename-command)).
-      - Ansible hides the new names in all that a task prints and returns. So a very short one, such as C(x), is masked wherever it occurs, even within
+      - The new names are masked in all that a task prints, writes and returns. So a very short one, such as C(x), is masked wherever it occurs, even within
         other words.
     type: dict
     default: {}

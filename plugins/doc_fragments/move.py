@@ -45,8 +45,10 @@ options:
     default: false
   not_after:
     description:
-      - The latest moment at which writes may be stopped. A time in UTC such as C(2026-01-31T02:00:00Z), or a number of seconds from the start of the run.
-      - After that moment nothing is moved, and the task fails.
+      - The latest moment at which writes may be stopped. A time with its zone such as C(2026-01-31T02:00:00Z), or a duration from the start of
+        the run, such as C(10m), C(2h), or up to 86400 seconds.
+      - A larger number, and one with a leading zero, is refused. Quote the value in YAML, which makes the number 930 of an unquoted C(15:30).
+      - After that moment nothing is moved, and the task fails, also in check mode.
     type: str
   max_lag_bytes:
     description:

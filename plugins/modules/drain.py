@@ -261,46 +261,69 @@ remedy:
   sample: Do for each master under masters what its remedy says, and run again.
 """
 
+import functools
 import os
 import sys
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._ansible.argspec import DRAIN, address_of, check_ranges, invalid, move_request
+from ..module_utils._ansible.argspec import (
+    DRAIN,
+    FindServer,
+    check_ranges,
+    invalid,
+    mask_of,
+    move_request,
+    read,
+    target_of,
+)
 from ..module_utils._ansible.module import run_module, stop_on_signals
+from ..module_utils._ansible.short_forms import find_server, master_names
 from ..module_utils._client.pool import Fleet
 from ..module_utils._client.progress_file import ENTRIES_FILE, EntriesFile
 from ..module_utils._client.timeline import Clock
 from ..module_utils._drain.main import drain
 from ..module_utils._drain.placement import DrainRequest
 from ..module_utils._drain.result import drain_result, nothing_drained
+from ..module_utils._input.addresses import hosts as read_hosts
+from ..module_utils._input.lists import names, require_entries, trimmed
 
 SWITCH_INTERVAL_S = 0.0005
 """How long a thread may compute before another one gets its turn, in seconds. Python's default of 5 ms is half a write stop, and the thread
 that has stopped writes would wait that long at each answer. ``python -m bench.drain`` measured 24 ms instead of 32 ms."""
 
 
-def drain_request(params: Mapping[str, Any], now_s: float = 0.0) -> DrainRequest:
+def drain_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindServer | None = None) -> DrainRequest:
     """Read the options of the group DRAIN.
 
     Args:
         params: The parameters of the module.
         now_s: The wall clock, in seconds since 1970.
+        find: Finds the server of a target that has no port.
 
     Raises:
         RefusedError: A value cannot be used.
     """
     check_ranges(params)
-    hosts = tuple(host for host in params["hosts"] if host)
+    hosts = read("hosts", read_hosts, params["hosts"])
     if not hosts:
         raise invalid("hosts is empty: name the hosts to leave")
+    each = move_request(params, now_s)
+    wanted = names(params["master_names"])
+    read("master_names", require_entries, params["master_names"], wanted)
+    targets = {}
+    for name, text in params["targets"].items():
+        if (target := target_of("targets", text, trimmed(name), find)) is None:
+            raise invalid(f"targets is blank for {name}: write host:port, or leave this master out")
+        targets[trimmed(name)] = target
     return DrainRequest(
         hosts=hosts,
-        each=move_request(params, now_s),
-        master_names=tuple(dict.fromkeys(name for name in params["master_names"] if name.strip())),
-        targets={str(name): address_of("targets", str(text)) for name, text in params["targets"].items()},
+        each=each,
+        master_names=tuple(dict.fromkeys(wanted)),
+        targets=targets,
         max_parallel=params["max_parallel"],
         stop_on_failure=params["stop_on_failure"],
     )
@@ -310,8 +333,9 @@ def leave(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
     """Move every master away from the hosts."""
     sys.setswitchinterval(SWITCH_INTERVAL_S)
     clock = Clock()
-    request = drain_request(module.params, clock.wall_s())
-    with EntriesFile(os.environ.get(ENTRIES_FILE)) as entries:
+    request = drain_request(module.params, clock.wall_s(), functools.partial(find_server, fleet))
+    request = replace(request, master_names=master_names(fleet, request.master_names))
+    with EntriesFile(os.environ.get(ENTRIES_FILE), mask_of(module.params)) as entries:
         plan, results = drain(fleet, request, clock, module.check_mode, stop_on_signals(), entries.put)
     return drain_result(plan, request, results, module.check_mode)
 

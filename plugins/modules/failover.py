@@ -45,6 +45,11 @@ attributes:
       - With O(target) or O(avoid), a second run changes nothing. With O(expected_master), and without O(target), it is refused.
         With none of the three, every run moves the master.
 options:
+  align:
+    description:
+      - Has no effect. It is accepted so that tasks which set it keep working.
+    type: bool
+    default: true
   master_name:
     description:
       - Name of the master, as Sentinel knows it.
@@ -423,12 +428,14 @@ notes:
   sample: []
 """
 
+import functools
 import os
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._ansible.argspec import FAILOVER, failover_request
+from ..module_utils._ansible.argspec import FAILOVER, failover_request, mask_of
 from ..module_utils._ansible.module import run_module, stop_on_signals
+from ..module_utils._ansible.short_forms import find_server
 from ..module_utils._client.pool import Fleet
 from ..module_utils._client.progress_file import ENTRIES_FILE, EntriesFile
 from ..module_utils._client.timeline import Clock, Timeline
@@ -440,9 +447,9 @@ from ..module_utils._move.result import Record, nothing_done
 def move(module: AnsibleModule, fleet: Fleet) -> dict[str, object]:
     """Move one master."""
     clock = Clock()
-    request = failover_request(module.params, clock.wall_s())
+    request = failover_request(module.params, clock.wall_s(), functools.partial(find_server, fleet))
     asked = {name: module.params[name] for name in FAILOVER}
-    with EntriesFile(os.environ.get(ENTRIES_FILE)) as entries:
+    with EntriesFile(os.environ.get(ENTRIES_FILE), mask_of(module.params)) as entries:
         timeline = Timeline(clock, entries.put)
         run = Run(fleet, request, clock, timeline, stop_on_signals(), record=Record(asked=asked))
         result = fail_over(run, check_mode=module.check_mode)

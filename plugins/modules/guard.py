@@ -9,20 +9,30 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: guard
-short_description: '[INTERNAL] Refuse unknown variables and waivers'
+short_description: '[INTERNAL] Read the options of a role, and refuse what the run would not follow'
 version_added: 0.1.0
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 description:
-  - Serves the roles and playbooks of this collection. It looks at the names of variables, not at their values, and asks no server.
-  - Refuses a variable that has a prefix of this collection but belongs to no role, wherever it is set. It suggests the most similar valid name.
-    In the playbooks of this collection it also refuses misspelt options among the extra variables (command line, survey).
+  - Serves the roles and playbooks of this collection. It asks no server.
+  - Reads each option of a role once, with the reader that the modules use. A blank extra variable counts as not given.
+  - Refuses a variable that is set but undefined, a value that cannot be read, and a near miss of a valid name, for which it suggests that name.
+  - In a playbook of this collection that changes something, it refuses each extra variable that is an option of another playbook.
   - A variable of something else is not refused if the variable C(redis_ha_other_variables) lists its name.
   - Shows the request in one line.
   - Says whether the role runs in check mode, by the command line or by the keyword C(check_mode) of the task, its role, its block or its play.
 extends_documentation_fragment:
   - redis_ha.sentinel.internal
 options:
+  role:
+    description:
+      - The role whose options are read.
+    type: str
+  connection:
+    description:
+      - Whether to check the options of the connection although no role is named.
+    type: bool
+    default: false
   request:
     description:
       - The options of the move, by name. They are shown in one line.
@@ -33,8 +43,8 @@ options:
     type: raw
   playbook:
     description:
-      - Whether a playbook of this collection runs, which takes options by their own names.
-    type: bool
+      - The name of the playbook of this collection that runs, or whether one runs. Such a playbook takes options by their own names.
+    type: raw
     default: false
 attributes:
   check_mode:
@@ -54,6 +64,26 @@ check_mode:
   returned: when nothing is refused
   type: bool
   sample: false
+began_s:
+  description: The moment from which durations count, in seconds since 1970.
+  returned: when nothing is refused
+  type: float
+options:
+  description: The options of the role, by their names without its prefix.
+  returned: when a role is named
+  type: dict
+precheck:
+  description: The options of the pre-check.
+  returned: when the role runs it
+  type: dict
+postcheck:
+  description: The options of the post-check.
+  returned: when the role runs it
+  type: dict
+report:
+  description: The options of the report that a blank extra variable would hide.
+  returned: when a role is named
+  type: dict
 msg:
   description: The request in one line, or why it is refused.
   returned: when there is something to say

@@ -27,7 +27,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     WATCH,
 )
 from ansible_collections.redis_ha.sentinel.plugins.modules import failover as failover_module
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import CHECKS, HANDED_ON, ROLE_RESULTS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import CHECKS, HANDED_ON, ROLE_RESULTS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover import NOTHING
 from jinja2 import Undefined
 from jinja2.nativetypes import NativeEnvironment

@@ -8,20 +8,27 @@ The groups CONNECTION and MOVE are documented in ``plugins/doc_fragments``. This
 
 from __future__ import annotations
 
-import datetime
-import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
-from typing import Any
+from typing import Any, Callable, TypeVar
 
 from ansible.module_utils.basic import env_fallback
 
+from .._checks.names import CHECK_NAMES
 from .._client.connection import Access, ConnectionOptions, Tls
 from .._client.tls import unusable_file
-from .._model.address import DEFAULT_SENTINEL_PORT, Address, parse_address
+from .._input import addresses as read_addresses
+from .._input.lists import InputError, is_blank, is_sequence, require_entries, trimmed, words
+from .._input.secrets import Mask, shown
+from .._input.times import deadline_s, in_utc
+from .._model.address import Address
 from .._model.errors import RefusedError
 from .._model.hello import PROGRAM, SENTINEL
 from .._model.request import AUTO, COORDINATED, FENCED, PLAIN, Request
+
+Value = TypeVar("Value")
+FindServer = Callable[[str, str], Address]
+"""Takes the name of a master and a host."""
 
 
 def _from_environment(name: str, **spec: Any) -> dict[str, Any]:
@@ -29,7 +36,7 @@ def _from_environment(name: str, **spec: Any) -> dict[str, Any]:
 
 
 CONNECTION: dict[str, dict[str, Any]] = {
-    "sentinels": _from_environment("REDIS_SENTINELS", type="list", elements="str", default=["127.0.0.1:26379"]),
+    "sentinels": _from_environment("REDIS_SENTINELS", type="list", elements="raw", default=["127.0.0.1:26379"]),
     "sentinel_username": _from_environment("REDIS_SENTINEL_USERNAME", type="str"),
     "sentinel_password": _from_environment("REDIS_SENTINEL_PASSWORD", type="str", no_log=True),
     "redis_username": _from_environment("REDIS_USERNAME", type="str"),
@@ -68,6 +75,7 @@ FAILOVER: dict[str, dict[str, Any]] = {
     "target": {"type": "str"},
     "avoid": {"type": "list", "elements": "str", "default": []},
     "expected_master": {"type": "str"},
+    "align": {"type": "bool", "default": True},
     **MOVE,
 }
 """The options of ``failover`` alone."""
@@ -155,6 +163,16 @@ RANGES: dict[str, tuple[float, float]] = {
 """The smallest and the largest value of each option that has a range."""
 
 
+WAIVABLE = frozenset({*CHECK_NAMES, "marker", "master_settled", "replica_in_sync", "sentinel_agrees"})
+"""The names that a waiver may have: those of the checks, and of what the role postcheck waits for."""
+
+GUARDS = ("target", "avoid", "expected_master", "not_after", "master_names")
+"""Options that limit what a run may do. A blank one limits nothing, and often comes from a variable that is not set."""
+
+ADDRESS_OPTIONS = ("sentinels", "target", "avoid", "expected_master", "hosts", "targets", "excused", "address_map")
+"""Options into which somebody may paste a URL with a password."""
+
+
 def invalid(message: str) -> RefusedError:
     return RefusedError(
         "option_invalid",
@@ -176,20 +194,32 @@ def check_ranges(params: Mapping[str, Any]) -> None:
             raise invalid(f"{name}={value} is out of range: it must be from {least:g} to {most:g}")
 
 
-def address_of(option: str, text: str, default_port: int | None = None) -> Address:
-    """Read an option, or a part of one, that is a ``host:port``.
+def read(option: str, reader: Callable[..., Value], value: Any, *more: Any) -> Value:
+    """Read the value of an option with a function of the package ``_input``.
 
     Raises:
-        RefusedError: The text is not an address.
+        RefusedError: The value cannot be used.
     """
     try:
-        return parse_address(text, default_port)
-    except ValueError as error:
-        raise invalid(f"{option}: {error}") from error
+        return reader(value, *more)
+    except InputError as error:
+        raise invalid(f"{option}={shown(value)}: {error}") from None
 
 
-def _optional_address(option: str, text: str | None) -> Address | None:
-    return address_of(option, text) if text else None
+def blank_guards(params: Mapping[str, Any]) -> list[str]:
+    """A warning for each guard that was given, but is blank."""
+    given = {name: params[name] for name in GUARDS if params.get(name) not in (None, [])}
+    return [
+        f"{name} is blank, so it limits nothing. If it comes from a variable, see that the variable is set."
+        for name, value in given.items()
+        if (len(value) == 1 and is_blank(value[0]) if is_sequence(value) else is_blank(value))
+    ]
+
+
+def mask_of(params: Mapping[str, Any]) -> Mask:
+    """The mask for the secrets among the options of the group CONNECTION."""
+    passwords = [str(params.get(name) or "") for name in ("sentinel_password", "redis_password")]
+    return Mask(passwords, [trimmed(called) for called in (params.get("renamed_commands") or {}).values()])
 
 
 def connection_options(params: Mapping[str, Any]) -> ConnectionOptions:
@@ -199,9 +229,9 @@ def connection_options(params: Mapping[str, Any]) -> ConnectionOptions:
         RefusedError: A value cannot be used.
     """
     check_ranges(params)
-    sentinels = tuple(
-        dict.fromkeys(address_of("sentinels", text, DEFAULT_SENTINEL_PORT) for text in params["sentinels"])
-    )
+    sentinel_tls = params["tls"] if params["sentinel_tls"] is None else params["sentinel_tls"]
+    about = trimmed(params.get("master_name"))
+    sentinels = read("sentinels", read_addresses.sentinels, params["sentinels"], sentinel_tls, about)
     if not sentinels:
         raise invalid("sentinels is empty: name at least one Sentinel as host:port")
     tls = Tls(
@@ -210,11 +240,6 @@ def connection_options(params: Mapping[str, Any]) -> ConnectionOptions:
         client_cert_file=params["client_cert_file"],
         client_key_file=params["client_key_file"],
     )
-    sentinel_tls = params["tls"] if params["sentinel_tls"] is None else params["sentinel_tls"]
-    for announced, reached in params["address_map"].items():
-        # Both sides may be a host without a port. The port 1 only serves to check the form.
-        address_of("address_map", str(announced), 1)
-        address_of("address_map", str(reached), 1)
     return ConnectionOptions(
         sentinels=sentinels,
         sentinel_access=Access(
@@ -224,15 +249,25 @@ def connection_options(params: Mapping[str, Any]) -> ConnectionOptions:
             params["redis_username"] or None, params["redis_password"] or None, tls if params["tls"] else None
         ),
         connect_timeout_s=params["connect_timeout"],
-        address_map={_plain_host(announced): str(reached) for announced, reached in params["address_map"].items()},
+        address_map=_address_map(params["address_map"]),
         renamed_commands=_renamed_commands(params["renamed_commands"]),
     )
 
 
-def _plain_host(text: object) -> str:
-    """A host without a port as addresses have it: an IPv6 address without brackets. Anything else stays as it is."""
-    found = re.fullmatch(r"\[([^\]]+)\]", str(text))
-    return found[1] if found else str(text)
+def _address_map(pairs: Mapping[Any, Any]) -> dict[str, str]:
+    """Convert the option ``address_map``. Both sides may be a host without a port.
+
+    Raises:
+        RefusedError: A side is no address.
+    """
+    found = {}
+    for pair in pairs.items():
+        announced, reached = (read("address_map", read_addresses.one, side) for side in pair)
+        if announced is None or reached is None:
+            raise invalid(f"address_map has a blank side in {shown(pair)}: each side is host or host:port")
+        is_bare_ipv6 = reached.port is None and ":" in reached.host
+        found[str(announced)] = f"[{reached}]" if is_bare_ipv6 else str(reached)
+    return found
 
 
 def _renamed_commands(names: Mapping[str, Any]) -> dict[str, str]:
@@ -268,8 +303,8 @@ def master_name(params: Mapping[str, Any]) -> str:
     Raises:
         RefusedError: The name is empty.
     """
-    name = str(params["master_name"])
-    if not name.strip():
+    name = trimmed(params["master_name"])
+    if not name:
         raise invalid("master_name is empty: name the master as Sentinel does")
     return name
 
@@ -280,44 +315,57 @@ def addresses(option: str, texts: Iterable[str]) -> tuple[Address, ...]:
     Raises:
         RefusedError: One of them is not an address.
     """
-    return tuple(address_of(option, text) for text in texts if text)
+    return read(option, read_addresses.servers, [text for text in texts if not is_blank(text)])
 
 
-def _moment_s(option: str, text: str | None, now_s: float) -> float | None:
-    """Read an option that is a time in UTC or a number of seconds from now. Return it in seconds since 1970."""
-    if not text:
-        return None
-    if text.strip().isdigit():
-        return now_s + int(text)
-    try:
-        moment = datetime.datetime.fromisoformat(text.strip().replace("Z", "+00:00"))
-    except ValueError as error:
-        raise invalid(
-            f"{option}={text!r} is neither a time in UTC such as 2026-01-31T02:00:00Z nor a number of seconds"
-        ) from error
-    if moment.tzinfo is None:
-        raise invalid(f"{option}={text!r} has no time zone: write it in UTC, with Z at its end")
-    return moment.timestamp()
+def checks(value: Any) -> tuple[str, ...]:
+    """Read a list of the names of checks.
+
+    Raises:
+        InputError: It has no entry, although it is not blank.
+    """
+    found = words(value)
+    require_entries(value, found)
+    return found
 
 
-def failover_request(params: Mapping[str, Any], now_s: float = 0.0) -> Request:
+def failover_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindServer | None = None) -> Request:
     """Convert the options of the group FAILOVER.
 
     Args:
         params: The parameters of the module.
         now_s: The wall clock, in seconds since 1970.
+        find: As for :func:`target_of`. It is called only when every other option is right.
 
     Raises:
         RefusedError: A value cannot be used.
     """
     check_ranges(params)
-    return replace(
+    request = replace(
         move_request(params, now_s),
         master_name=master_name(params),
-        target=_optional_address("target", params["target"]),
-        avoid=tuple(host for host in params["avoid"] if host),
-        expected_master=_optional_address("expected_master", params["expected_master"]),
+        avoid=read("avoid", read_addresses.hosts, params["avoid"]),
+        expected_master=read("expected_master", read_addresses.server, params["expected_master"]),
     )
+    return replace(request, target=target_of("target", params["target"], request.master_name, find))
+
+
+def target_of(option: str, value: Any, name: str, find: FindServer | None) -> Address | None:
+    """Read the replica to promote; ``None`` if the value is blank.
+
+    Args:
+        option: The name of the option.
+        value: Its value.
+        name: The name of the master.
+        find: Finds the server on a host, if the value has no port. Without it, a port is required.
+
+    Raises:
+        RefusedError: The value is no address, or its host does not lead to one server.
+    """
+    entry = read(option, read_addresses.one, value)
+    if entry is not None and entry.port is None and find is not None:
+        return find(name, entry.host)
+    return read(option, read_addresses.server, value)
 
 
 def move_request(params: Mapping[str, Any], now_s: float) -> Request:
@@ -330,17 +378,22 @@ def move_request(params: Mapping[str, Any], now_s: float) -> Request:
     Raises:
         RefusedError: A value cannot be used.
     """
+    waivers = read("waivers", checks, params["waivers"])
+    if unknown := [name for name in waivers if name not in WAIVABLE]:
+        raise invalid(f"waivers: {shown(unknown)} is not the name of a check: write it as health_check does")
+    not_after_s = read("not_after", deadline_s, params["not_after"], now_s)
     return Request(
         master_name="",
         min_sentinels=params["min_sentinels"],
         strategy=params["strategy"],
         promotion=params["promotion"],
         accept_loss=params["accept_loss"],
-        not_after=params["not_after"] or "",
-        not_after_s=_moment_s("not_after", params["not_after"], now_s),
+        not_after="" if not_after_s is None else in_utc(not_after_s),
+        not_after_s=not_after_s,
+        is_late=not_after_s is not None and not_after_s <= now_s,
         max_lag_bytes=params["max_lag_bytes"],
         catch_up_timeout_s=params["catch_up_timeout"],
         timeout_s=params["timeout"],
-        waivers=tuple(params["waivers"]),
+        waivers=waivers,
         rewrite_config=params["rewrite_config"],
     )

@@ -16,8 +16,17 @@ from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
 from .._client.connection import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, redis_py_to_install, redis_py_version
 from .._client.pool import Fleet
+from .._input.secrets import MASK, has_credentials
 from .._model.errors import FailoverError, LinkError, ReplyError
-from .argspec import CONNECTION, CONNECTION_CONSTRAINTS, check_tls_files, connection_options
+from .argspec import (
+    ADDRESS_OPTIONS,
+    CONNECTION,
+    CONNECTION_CONSTRAINTS,
+    blank_guards,
+    check_tls_files,
+    connection_options,
+    mask_of,
+)
 
 Run = Callable[[AnsibleModule, Fleet], "dict[str, Any]"]
 
@@ -33,6 +42,7 @@ def run_module(own_options: dict[str, dict[str, Any]], run: Run, result_on_error
     module = AnsibleModule(
         argument_spec={**CONNECTION, **own_options}, supports_check_mode=True, **CONNECTION_CONSTRAINTS
     )
+    _hide_pasted_passwords(module)
     base: dict[str, Any] = {"changed": False, **(result_on_error or {})}
     wanted = redis_py_to_install()
     if REDIS_IMPORT_ERROR is not None:
@@ -54,6 +64,8 @@ def run_module(own_options: dict[str, dict[str, Any]], run: Run, result_on_error
                 "remedy": f"Install redis-py {wanted} or later for the Python that runs the module.",
             },
         )
+    for warning in blank_guards(module.params):
+        module.warn(warning)
     try:
         options = connection_options(module.params)
         check_tls_files(options)
@@ -79,9 +91,22 @@ def run_module(own_options: dict[str, dict[str, Any]], run: Run, result_on_error
             "error": "sentinel_" + getattr(error, "code", "not_permitted"),
             "remedy": "Look at this server and at the options that lead to it.",
         }
+    result = mask_of(module.params)(result)
     if result.get("failed"):
         module.fail_json(**result)
     module.exit_json(**result)
+
+
+def _hide_pasted_passwords(module: AnsibleModule) -> None:
+    """Take a password that stands in a URL out of the options, which Ansible returns as ``invocation``. What stays is still refused for it."""
+    for name in ADDRESS_OPTIONS:
+        value = module.params.get(name)
+        # The keys of targets are names of masters, which may have any character.
+        if has_credentials(list(value.values()) if name == "targets" and value else value):
+            hidden = f"{MASK}@"
+            module.params[name] = (
+                {hidden: hidden} if isinstance(value, dict) else [hidden] if isinstance(value, list) else hidden
+            )
 
 
 def stop_on_signals() -> Callable[[], bool]:

@@ -12,7 +12,7 @@ import json
 import os
 import queue
 import threading
-from typing import Any, Protocol
+from typing import Any, Callable, Protocol
 
 ENTRIES_FILE = "REDIS_HA_ENTRIES_FILE"
 """The environment variable that names the file. The reader creates the file; the module only appends to it."""
@@ -34,9 +34,11 @@ class EntriesFile:
 
     Args:
         path: The file, which must exist. ``None`` if nobody reads the entries.
+        mask: Takes the secrets out of an entry.
     """
 
-    def __init__(self, path: str | None) -> None:
+    def __init__(self, path: str | None, mask: Callable[[Any], Any] = lambda entry: entry) -> None:
+        self._mask = mask
         self.failure = ""
         self._path = path
         self._entries: queue.SimpleQueue[Entry] = queue.SimpleQueue()
@@ -75,7 +77,7 @@ class EntriesFile:
     def _write_all(self, file: int) -> None:
         lines = []
         while not self._entries.empty():
-            lines.append(json.dumps(self._entries.get().as_result()) + "\n")
+            lines.append(json.dumps(self._mask(self._entries.get().as_result())) + "\n")
         data = "".join(lines).encode()
         while data:
             data = data[os.write(file, data) :]

@@ -8,6 +8,8 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import base64
+import re
 import shlex
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -25,6 +27,7 @@ class Request:
     """What the caller asks for: the options of ``redis_ha.sentinel.failover``.
 
     ``is_proposal`` says that a drain has set ``target`` to spread the masters. Then another replica will do, too.
+    ``is_late`` says that ``not_after`` was over when the run began.
     """
 
     master_name: str
@@ -41,6 +44,7 @@ class Request:
     catch_up_timeout_s: float = 1.0
     timeout_s: float = 120.0
     is_proposal: bool = False
+    is_late: bool = False
     waivers: tuple[str, ...] = ()
     rewrite_config: bool = True
 
@@ -59,18 +63,32 @@ def understood(request: Request) -> str:
         words.append(f"at least {request.min_sentinels} Sentinels")
     if request.not_after:
         words.append(f"not after {request.not_after}")
+    if request.waivers:
+        words.append(f"waived {', '.join(request.waivers)}")
+    if not request.rewrite_config:
+        words.append("no file is rewritten")
     if request.accept_loss:
         words.append("loss accepted")
     return "; ".join(words)
+
+
+def _as_option(name: str) -> str:
+    """A name as the value of an option in ``-a``. Ansible would cut it at a blank, take its quotes and backslashes, and evaluate its braces."""
+    if re.fullmatch(r"[\w.:/@+-]+", name):
+        return name
+    encoded = base64.b64encode(name.encode(errors="surrogateescape")).decode()
+    return '{{ "' + encoded + '" | b64decode | string }}'
 
 
 def way_back(request: Request, sentinels: Sequence[Address], old_master: Address, new_master: Address) -> str:
     """The complete command that moves the master back."""
     words = {
         "sentinels": ",".join(map(str, sentinels)),
-        "master_name": request.master_name,
+        "master_name": _as_option(request.master_name),
         "target": old_master,
         "expected_master": new_master,
+        **({} if request.rewrite_config else {"rewrite_config": "false"}),
+        **({"waivers": ",".join(request.waivers)} if request.waivers else {}),
     }
     options = " ".join(f"{name}={value}" for name, value in words.items())
     return f"ansible localhost -m redis_ha.sentinel.failover -a {shlex.quote(options)}"

@@ -60,6 +60,10 @@ class ReportAction(ActionBase):
         """The first part of the file names. It is used if the option ``name`` is empty."""
         raise NotImplementedError
 
+    def wanted_name(self, given: dict[str, Any]) -> str:
+        """The name of the files that was asked for; empty if none was."""
+        return str(given["name"])
+
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Make the report and write its files."""
         result: dict[str, Any] = super().run(tmp, task_vars)
@@ -70,7 +74,7 @@ class ReportAction(ActionBase):
         wanted = {name: made[name] for name in given["formats"]}
         folder = Path(given["directory"]).resolve()
         try:
-            files = write(folder, file_name(given["name"], self.about(given, made), now), wanted)
+            files = write(folder, file_name(self.wanted_name(given), self.about(given, made), now), wanted)
         except OSError as error:
             raise AnsibleActionFail(
                 f"The report cannot be written to {error.filename or folder}: {error.strerror}. Correct report_directory, or its rights."

@@ -14,6 +14,8 @@ from typing import Any
 from ansible import constants
 from ansible.utils.display import Display
 
+from ...module_utils._input.secrets import printable
+
 FULL_VERBOSITY = 3
 """The number of -v from which the terminal shows the whole result."""
 
@@ -28,7 +30,7 @@ def quiet(result: dict[str, Any], verbosity: int) -> dict[str, Any]:
 
 def show(display: Display, line: str) -> None:
     """Print a line for the person who waits. If the standard output is JSON, as with ansible.posix.json, the line goes to the standard error."""
-    display.display(line, stderr="json" in str(constants.DEFAULT_STDOUT_CALLBACK))
+    display.display(printable(line), stderr="json" in str(constants.DEFAULT_STDOUT_CALLBACK))
 
 
 HOW_IT_ENDED = ("failed", "unreachable", "skipped", "diff")

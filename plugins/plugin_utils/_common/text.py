@@ -10,11 +10,15 @@ from __future__ import annotations
 
 from typing import Any
 
+from ...module_utils._input.lists import names
+
+HANDED_ON_BY_A_DEPLOYMENT = "redis_ha_fleet_of_"
+"""The prefix of the variable in which one deployment of a fleet hands on its result."""
+
 
 def listed(value: Any) -> tuple[str, ...]:
-    """The entries of a list, or of a text separated by commas as a survey gives it. Empty entries are left out."""
-    parts = value.split(",") if isinstance(value, str) else value or ()
-    return tuple(text for text in (str(part).strip() for part in parts) if text)
+    """The entries of a list, or of a text as a survey gives it. Empty entries are left out."""
+    return names(value or ())
 
 
 def address(node: Any) -> str:

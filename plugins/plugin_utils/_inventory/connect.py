@@ -15,7 +15,13 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ...module_utils._ansible.argspec import CONNECTION, CONNECTION_CONSTRAINTS, check_tls_files, connection_options
+from ...module_utils._ansible.argspec import (
+    CONNECTION,
+    CONNECTION_CONSTRAINTS,
+    check_tls_files,
+    connection_options,
+    mask_of,
+)
 from ...module_utils._client.connection import (
     MINIMUM_REDIS_PY,
     REDIS_IMPORT_ERROR,
@@ -44,15 +50,18 @@ def opened_fleet(values: Mapping[str, Any]) -> Iterator[Fleet]:
     checked = ArgumentSpecValidator(CONNECTION, **CONNECTION_CONSTRAINTS).validate(given)
     if checked.error_messages:
         raise AnsibleError(". ".join(checked.error_messages))
+    mask = mask_of(checked.validated_parameters)
     try:
         options = connection_options(checked.validated_parameters)
         check_tls_files(options)
         with contextlib.closing(Fleet(options)) as fleet:
             yield fleet
     except FailoverError as error:
-        raise AnsibleError(error.sentence) from error
+        raise AnsibleError(mask(error.sentence, is_prose=True)) from None
     except (LinkError, ReplyError) as error:
-        raise AnsibleError(f"{error}. Look at this server and at the options that lead to it.") from error
+        raise AnsibleError(
+            mask(f"{error}. Look at this server and at the options that lead to it.", is_prose=True)
+        ) from None
 
 
 def _require_library() -> None:

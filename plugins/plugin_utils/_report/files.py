@@ -8,6 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import hashlib
 import os
 import re
 import tempfile
@@ -19,8 +20,17 @@ ENDINGS = {"html": "html", "markdown": "md"}
 """Format of a file -> its extension."""
 
 LONGEST_NAME = 120
+LONGEST_PART = 48
 _MODE = 0o644
 _FOLDER_MODE = 0o755
+
+
+def distinct(name: str) -> str:
+    """The name of a master or a host as a part of a file's name. Two names never give the same part, so no report overwrites another."""
+    plain = re.sub(r"[^A-Za-z0-9._-]+", "_", name)
+    if plain == name and len(name) <= LONGEST_PART:
+        return name
+    return f"{plain[: LONGEST_PART - 9]}_{hashlib.sha256(name.encode(errors='replace')).hexdigest()[:8]}"
 
 
 def file_name(wanted: str, master_name: str, made_at: datetime) -> str:

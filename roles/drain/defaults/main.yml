@@ -15,6 +15,8 @@ drain_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
 drain_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
 drain_catch_up_timeout: 1.0
 drain_timeout: 120.0
+drain_waivers: []
+drain_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 drain_set_stats: true
 drain_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 drain_run_once: "{{ redis_ha_run_once | default(true) }}"

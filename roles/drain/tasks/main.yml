@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Refuse unknown variables
+- name: Check the variables, and show the request
   redis_ha.sentinel.guard:
+    role: drain
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __drain_guard
-  run_once: "{{ drain_run_once | bool }}"
+  run_once: "{{ drain_run_once | redis_ha.sentinel.switch }}"
 
 - name: Move every master away from some hosts
   module_defaults:
@@ -25,7 +26,7 @@
       connect_timeout: "{{ redis_ha_connect_timeout | default(omit) }}"
       address_map: "{{ redis_ha_address_map | default(omit, true) }}"
       renamed_commands: "{{ redis_ha_renamed_commands | default(omit, true) }}"
-  run_once: "{{ drain_run_once | bool }}"
+  run_once: "{{ drain_run_once | redis_ha.sentinel.switch }}"
   block:
     - name: Clear the results of an earlier run of this role
       ansible.builtin.set_fact:
@@ -63,11 +64,11 @@
         data:
           redis_ha_drain: "{{ __drain_course.summary }}"
         aggregate: false
-        per_host: "{{ not drain_run_once | bool }}"
-      when: drain_set_stats | bool
+        per_host: "{{ not drain_run_once | redis_ha.sentinel.switch }}"
+      when: __drain_options.set_stats
 
 - name: Fail if a master is left
   ansible.builtin.fail:
     msg: "{{ __drain_course.failure }}"
   when: __drain_course.failure | length > 0
-  run_once: "{{ drain_run_once | bool }}"
+  run_once: "{{ drain_run_once | redis_ha.sentinel.switch }}"

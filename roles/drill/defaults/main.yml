@@ -16,6 +16,8 @@ drill_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
 drill_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
 drill_history_file: ""
 drill_report: true
+drill_waivers: []
+drill_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 drill_set_stats: true
 drill_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 drill_run_once: "{{ redis_ha_run_once | default(true) }}"

@@ -16,10 +16,10 @@
   block:
     - name: Watch
       redis_ha.sentinel.watch_failover:
-        master_name: "{{ drill_master_name }}"
-        expected_master: "{{ drill_expected_master }}"
-        stop_timeout: "{{ drill_stop_timeout | float }}"
-        timeout: "{{ drill_timeout | float }}"
+        master_name: "{{ __drill_options.master_name }}"
+        expected_master: "{{ __drill_options.expected_master }}"
+        stop_timeout: "{{ __drill_options.stop_timeout }}"
+        timeout: "{{ __drill_options.timeout }}"
         ready_file: "{{ __drill_folder.path }}/told"
       delegate_to: "{{ drill_delegate_to }}"
       become: false
@@ -27,7 +27,7 @@
         ansible_python_interpreter: "{{ drill_python_interpreter }}"
         ansible_async_dir: "{{ __drill_folder.path }}"
       ignore_unreachable: true
-      async: "{{ (drill_stop_timeout | float + drill_timeout | float + 120) | int }}"
+      async: "{{ (__drill_options.stop_timeout + __drill_options.timeout + 120) | int }}"
       poll: 0
       register: __drill_job
 
@@ -44,11 +44,11 @@
       become: false
       register: __drill_ready
 
-    - name: Stop {{ drill_expected_master }}
+    - name: Stop {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
       ansible.builtin.command:
-        cmd: "{{ drill_stop_command }}"
+        cmd: "{{ __drill_options.stop_command }}"
       delegate_to: "{{ __drill_course.host }}"
-      become: "{{ drill_become | bool }}"
+      become: "{{ __drill_options.become }}"
       changed_when: true
       # Even if the host is lost with its master, the tasks that undo everything must run.
       ignore_unreachable: true
@@ -59,7 +59,7 @@
       ansible.builtin.wait_for:
         path: "{{ __drill_folder.path }}/told"
         search_regex: over
-        timeout: "{{ (drill_stop_timeout | float + drill_timeout | float + 30) | int }}"
+        timeout: "{{ (__drill_options.stop_timeout + __drill_options.timeout + 30) | int }}"
       delegate_to: "{{ drill_delegate_to }}"
       # If this host is lost, the master must be started again all the same.
       ignore_unreachable: true
@@ -70,11 +70,11 @@
     # The role runs once for all hosts. So Ansible ends the block if the host cannot be reached, although the task has ignore_unreachable.
     - name: Start the master again, and read the result of the watch even if that fails
       block:
-        - name: Start again {{ drill_expected_master }}
+        - name: Start again {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
           ansible.builtin.command:
-            cmd: "{{ drill_start_command }}"
+            cmd: "{{ __drill_options.start_command }}"
           delegate_to: "{{ __drill_course.host }}"
-          become: "{{ drill_become | bool }}"
+          become: "{{ __drill_options.become }}"
           changed_when: true
           ignore_unreachable: true
           vars:
@@ -114,7 +114,7 @@
     name: redis_ha.sentinel.postcheck
     tasks_from: wait
   vars:
-    postcheck_master_name: "{{ drill_master_name }}"
+    __postcheck_options: "{{ __drill_guard.postcheck }}"
     postcheck_delegate_to: "{{ drill_delegate_to }}"
     postcheck_run_once: "{{ drill_run_once }}"
     postcheck_python_interpreter: "{{ drill_python_interpreter }}"
@@ -124,21 +124,23 @@
     name: redis_ha.sentinel.postcheck
     tasks_from: verify
   vars:
-    postcheck_master_name: "{{ drill_master_name }}"
+    __postcheck_options: "{{ __drill_guard.postcheck }}"
     postcheck_delegate_to: "{{ drill_delegate_to }}"
     postcheck_run_once: "{{ drill_run_once }}"
     postcheck_python_interpreter: "{{ drill_python_interpreter }}"
 
-- name: Give the master back to {{ drill_expected_master }}
+- name: Give the master back to {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
   redis_ha.sentinel.failover:
-    master_name: "{{ drill_master_name }}"
-    target: "{{ drill_expected_master }}"
+    master_name: "{{ __drill_options.master_name }}"
+    target: "{{ __drill_options.expected_master }}"
     expected_master: "{{ __drill_course.new_master }}"
-    min_sentinels: "{{ drill_min_sentinels | int | default(omit, true) }}"
-    max_lag_bytes: "{{ drill_max_lag_bytes | int }}"
+    min_sentinels: "{{ __drill_options.min_sentinels | default(omit, true) }}"
+    max_lag_bytes: "{{ __drill_options.max_lag_bytes }}"
+    waivers: "{{ __drill_options.waivers }}"
+    rewrite_config: "{{ __drill_options.rewrite_config }}"
   delegate_to: "{{ drill_delegate_to }}"
   become: false
   vars:
     ansible_python_interpreter: "{{ drill_python_interpreter }}"
   register: __drill_back
-  when: drill_give_back | bool
+  when: __drill_options.give_back

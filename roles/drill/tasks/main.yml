@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Refuse unknown variables
+- name: Check the variables
   redis_ha.sentinel.guard:
-    waivers: "{{ precheck_waivers | default([]) }}"
+    role: drill
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __drill_guard
-  run_once: "{{ drill_run_once | bool }}"
+  run_once: "{{ drill_run_once | redis_ha.sentinel.switch }}"
 
 - name: Clear the results of earlier checks and reports
   ansible.builtin.import_tasks: ../../report/tasks/forget.yml
@@ -38,7 +38,7 @@
       connect_timeout: "{{ redis_ha_connect_timeout | default(omit) }}"
       address_map: "{{ redis_ha_address_map | default(omit, true) }}"
       renamed_commands: "{{ redis_ha_renamed_commands | default(omit, true) }}"
-  run_once: "{{ drill_run_once | bool }}"
+  run_once: "{{ drill_run_once | redis_ha.sentinel.switch }}"
   block:
     - name: Refuse to stop a master that must not be stopped
       ansible.builtin.import_tasks: refuse.yml
@@ -48,7 +48,7 @@
         name: redis_ha.sentinel.precheck
         tasks_from: check
       vars:
-        precheck_master_name: "{{ drill_master_name }}"
+        __precheck_options: "{{ __drill_guard.precheck }}"
         precheck_delegate_to: "{{ drill_delegate_to }}"
         precheck_run_once: "{{ drill_run_once }}"
         precheck_python_interpreter: "{{ drill_python_interpreter }}"
@@ -78,14 +78,15 @@
   always:
     - name: Write the report
       when:
-        - drill_report | bool
+        - __drill_options.report
         - drill_result.changed
       block:
         - name: Report
           ansible.builtin.import_role:
             name: redis_ha.sentinel.report
           vars:
-            report_master_name: "{{ drill_master_name }}"
+            report_master_name: "{{ __drill_options.master_name }}"
+            __report_instead: "{{ __drill_guard.report }}"
             report_drill: "{{ drill_result }}"
             report_result: "{{ __drill_back }}"
             report_before: "{{ __drill_course.seen_before }}"
@@ -101,9 +102,9 @@
         data:
           redis_ha_drill: "{{ drill_result | combine({'report_files': report_files}) }}"
         aggregate: false
-        per_host: "{{ not drill_run_once | bool }}"
+        per_host: "{{ not drill_run_once | redis_ha.sentinel.switch }}"
       when:
-        - drill_set_stats | bool
+        - __drill_options.set_stats
         - not __drill_guard.check_mode
 
     - name: Say what came of it

@@ -10,6 +10,7 @@ failover_strategy: "auto"
 failover_promotion: "auto"
 failover_accept_loss: false
 failover_not_after: ""
+failover_align: true
 failover_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
 failover_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
 failover_catch_up_timeout: 1.0
@@ -17,6 +18,8 @@ failover_timeout: 120.0
 failover_precheck: true
 failover_postcheck: true
 failover_report: true
+failover_waivers: []
+failover_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 failover_set_stats: true
 failover_confirm: false
 failover_before_tasks: ""

@@ -22,7 +22,7 @@ argument_specs:
         required: true
       failover_target:
         description:
-          - The replica to promote, as C(host:port). Empty to leave the choice to the module, which prefers a low priority and the master's own version.
+          - The replica to promote, as C(host:port), or as C(host) if one replica is there. Empty to leave the choice to the module.
         type: str
         default: ""
       failover_avoid:
@@ -59,10 +59,15 @@ argument_specs:
       failover_not_after:
         description:
           - >-
-            As O(redis_ha.sentinel.failover#module:not_after) of the module: a time in UTC, or seconds from the start, after which writes are not stopped
-            any more. Empty for no limit.
+            As O(redis_ha.sentinel.failover#module:not_after) of the module: a time, or a duration from the start of the role, after which writes are
+            not stopped any more. Empty for no limit.
         type: str
         default: ""
+      failover_align:
+        description:
+          - Has no effect. It is accepted so that plays which set it keep working.
+        type: bool
+        default: true
       failover_min_sentinels:
         description:
           - How many Sentinels must answer. V(0) stands for all that are known. If left out, the variable C(redis_ha_min_sentinels).
@@ -97,6 +102,18 @@ argument_specs:
       failover_report:
         description:
           - Whether to write a report with the role P(redis_ha.sentinel.report#role), whatever happens.
+        type: bool
+        default: true
+      failover_waivers:
+        description:
+          - Names of checks whose critical finding is accepted; a text separated by commas will do. Those of C(redis_ha_waivers) count, too.
+        type: list
+        elements: str
+        default: []
+      failover_rewrite_config:
+        description:
+          - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
+          - If left out, the variable C(redis_ha_rewrite_config).
         type: bool
         default: true
       failover_set_stats:
@@ -163,7 +180,7 @@ argument_specs:
           - Sentinels to begin with, each as C(host:port); a text separated by commas will do. One is enough, the others are discovered.
           - If left out or empty, the environment variable E(REDIS_SENTINELS), then C(127.0.0.1:26379).
         type: list
-        elements: str
+        elements: raw
       redis_ha_sentinel_username:
         description:
           - User name for the Sentinels. If left out or empty, the environment variable E(REDIS_SENTINEL_USERNAME).

@@ -5,7 +5,7 @@
 - name: Run the operator's own tasks after a success
   block:
     - name: Run the operator's own tasks after
-      ansible.builtin.include_tasks: "{{ failover_after_tasks }}"
+      ansible.builtin.include_tasks: "{{ __failover_options.after_tasks }}"
   rescue:
     - name: Work out the result after their failure
       redis_ha.sentinel.keep:

@@ -7,10 +7,8 @@
     name: redis_ha.sentinel.postcheck
     tasks_from: verify
   vars:
-    postcheck_master_name: "{{ failover_master_name }}"
-    postcheck_min_sentinels: "{{ failover_min_sentinels }}"
-    postcheck_max_lag_bytes: "{{ failover_max_lag_bytes }}"
-    postcheck_excused: "{{ __failover_course.excused }}"
+    __postcheck_options: "{{ __failover_guard.postcheck }}"
+    __postcheck_were_down: "{{ __failover_course.excused }}"
     postcheck_baseline: "{{ __failover_course.baseline }}"
     postcheck_delegate_to: "{{ failover_delegate_to }}"
     postcheck_run_once: "{{ failover_run_once }}"

@@ -16,7 +16,7 @@
 
 - name: See where the master is now
   redis_ha.sentinel.health_check:
-    master_name: "{{ failover_master_name }}"
+    master_name: "{{ __failover_options.master_name }}"
     phase: before
     patience: 0
   delegate_to: "{{ failover_delegate_to }}"
@@ -36,13 +36,15 @@
 # The second run was asked for the current master, so that it moves nothing. Only the module knows all names of a server and of a host.
 - name: See whether the master is where it should be
   redis_ha.sentinel.failover:
-    master_name: "{{ failover_master_name }}"
-    target: "{{ failover_target | default(omit, true) }}"
-    avoid: "{{ failover_avoid | default(omit, true) }}"
-    min_sentinels: "{{ failover_min_sentinels | int | default(omit, true) }}"
-    strategy: "{{ failover_strategy }}"
-    accept_loss: "{{ failover_accept_loss | bool }}"
-    timeout: "{{ failover_timeout | float }}"
+    master_name: "{{ __failover_options.master_name }}"
+    target: "{{ __failover_options.target | default(omit, true) }}"
+    avoid: "{{ __failover_options.avoid | default(omit, true) }}"
+    min_sentinels: "{{ __failover_options.min_sentinels | default(omit, true) }}"
+    strategy: "{{ __failover_options.strategy }}"
+    accept_loss: "{{ __failover_options.accept_loss }}"
+    timeout: "{{ __failover_options.timeout }}"
+    waivers: "{{ __failover_options.waivers }}"
+    rewrite_config: "{{ __failover_options.rewrite_config }}"
   check_mode: true
   delegate_to: "{{ failover_delegate_to }}"
   become: false

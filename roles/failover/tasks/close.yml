@@ -3,13 +3,14 @@
 
 ---
 - name: Write the report
-  when: failover_report | bool
+  when: __failover_options.report
   block:
     - name: Report
       ansible.builtin.import_role:
         name: redis_ha.sentinel.report
       vars:
-        report_master_name: "{{ failover_master_name }}"
+        report_master_name: "{{ __failover_options.master_name }}"
+        __report_instead: "{{ __failover_guard.report }}"
         report_result: "{{ failover_result }}"
         report_before: "{{ __failover_course.seen_before }}"
         report_after: "{{ __failover_course.seen_after }}"
@@ -31,14 +32,14 @@
 - name: Hand the result on
   ansible.builtin.set_stats:
     data:
-      redis_ha_failover: "{{ failover_result | redis_ha.sentinel.failover_summary(failover_master_name, report_files) }}"
+      redis_ha_failover: "{{ failover_result | redis_ha.sentinel.failover_summary(__failover_options.master_name, report_files) }}"
     # With aggregate, Ansible would join the results of two runs into one text.
     aggregate: false
-    per_host: "{{ not failover_run_once | bool }}"
-  when: failover_set_stats | bool
+    per_host: "{{ not failover_run_once | redis_ha.sentinel.switch }}"
+  when: __failover_options.set_stats
 
 - name: Say what came of it
   ansible.builtin.assert:
     that: __failover_told | length == 0
-    success_msg: "{{ failover_result | redis_ha.sentinel.failover_lines(failover_master_name, report_headline, report_files) }}"
+    success_msg: "{{ failover_result | redis_ha.sentinel.failover_lines(__failover_options.master_name, report_headline, report_files) }}"
     fail_msg: "{{ __failover_told }}"

@@ -13,7 +13,7 @@
 - name: Ask
   ansible.builtin.pause:
     prompt: |-
-      {{ failover_plan | redis_ha.sentinel.failover_lines(failover_master_name) | join('\n') }}
+      {{ failover_plan | redis_ha.sentinel.failover_lines(__failover_options.master_name) | join('\n') }}
 
       Type yes to go on; anything else leaves everything as it is
   register: __failover_answer

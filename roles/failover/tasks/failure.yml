@@ -5,7 +5,7 @@
 - name: Run the operator's own tasks after a failure
   block:
     - name: Run the operator's own tasks on failure
-      ansible.builtin.include_tasks: "{{ failover_failure_tasks }}"
+      ansible.builtin.include_tasks: "{{ __failover_options.failure_tasks }}"
   rescue:
     - name: Note that they have failed as well
       ansible.builtin.set_fact:

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Look first at {{ failover_master_name }}
+- name: Look first at {{ __failover_options.master_name | default('') | redis_ha.sentinel.printable }}
   redis_ha.sentinel.health_check:
-    master_name: "{{ failover_master_name }}"
+    master_name: "{{ __failover_options.master_name }}"
     phase: before
     patience: 0
   delegate_to: "{{ failover_delegate_to }}"

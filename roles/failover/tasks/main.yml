@@ -4,11 +4,10 @@
 ---
 - name: Check the variables, and show the request
   redis_ha.sentinel.guard:
-    request: "{{ __failover_request }}"
-    waivers: "{{ __failover_waivers }}"
+    role: failover
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __failover_guard
-  run_once: "{{ failover_run_once | bool }}"
+  run_once: "{{ failover_run_once | redis_ha.sentinel.switch }}"
 
 - name: Clear the results of earlier checks and reports
   ansible.builtin.import_tasks: ../../report/tasks/forget.yml
@@ -44,7 +43,7 @@
       connect_timeout: "{{ redis_ha_connect_timeout | default(omit) }}"
       address_map: "{{ redis_ha_address_map | default(omit, true) }}"
       renamed_commands: "{{ redis_ha_renamed_commands | default(omit, true) }}"
-  run_once: "{{ failover_run_once | bool }}"
+  run_once: "{{ failover_run_once | redis_ha.sentinel.switch }}"
   block:
     - name: Prepare
       ansible.builtin.include_tasks: "{{ __failover_stage }}.yml"
@@ -60,7 +59,7 @@
           # Ansible then drops the tasks before it looks at anything in them, unless they have the tag "always".
           tags: [never]
           when: false
-      loop: "{{ [failover_after_tasks, failover_failure_tasks] | select | unique }}"
+      loop: "{{ [__failover_options.after_tasks, __failover_options.failure_tasks] | select | unique }}"
 
     - name: Move
       ansible.builtin.import_tasks: module.yml

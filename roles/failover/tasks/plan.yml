@@ -25,11 +25,11 @@
 - name: Ask a person
   ansible.builtin.import_tasks: confirm.yml
   when:
-    - failover_confirm | bool
+    - __failover_options.confirm
     - failover_plan.outcome == 'planned'
 
 - name: Run the operator's own tasks before
-  ansible.builtin.include_tasks: "{{ failover_before_tasks }}"
+  ansible.builtin.include_tasks: "{{ __failover_options.before_tasks }}"
   when:
-    - failover_before_tasks | length > 0
+    - __failover_options.before_tasks | length > 0
     - failover_plan.outcome == 'planned'

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: See what has become of {{ failover_master_name }}
+- name: See what has become of {{ __failover_options.master_name | default('') | redis_ha.sentinel.printable }}
   redis_ha.sentinel.health_check:
-    master_name: "{{ failover_master_name }}"
+    master_name: "{{ __failover_options.master_name }}"
     phase: after
     baseline: "{{ __failover_course.seen_before.snapshot | default(omit) }}"
     patience: 0

@@ -7,9 +7,8 @@
     name: redis_ha.sentinel.postcheck
     tasks_from: wait
   vars:
-    postcheck_master_name: "{{ failover_master_name }}"
-    postcheck_max_lag_bytes: "{{ failover_max_lag_bytes }}"
-    postcheck_excused: "{{ __failover_course.excused }}"
+    __postcheck_options: "{{ __failover_guard.postcheck }}"
+    __postcheck_were_down: "{{ __failover_course.excused }}"
     postcheck_delegate_to: "{{ failover_delegate_to }}"
     postcheck_run_once: "{{ failover_run_once }}"
     postcheck_python_interpreter: "{{ failover_python_interpreter }}"
@@ -19,12 +18,13 @@
 # is still left.
 - name: Put back what is left
   redis_ha.sentinel.failover:
-    master_name: "{{ failover_master_name }}"
+    master_name: "{{ __failover_options.master_name }}"
     target: "{{ __failover_course.new_master }}"
     expected_master: "{{ __failover_course.new_master }}"
-    min_sentinels: "{{ failover_min_sentinels | int | default(omit, true) }}"
-    strategy: "{{ failover_strategy }}"
-    timeout: "{{ failover_timeout | float }}"
+    min_sentinels: "{{ __failover_options.min_sentinels | default(omit, true) }}"
+    strategy: "{{ __failover_options.strategy }}"
+    timeout: "{{ __failover_options.timeout }}"
+    rewrite_config: "{{ __failover_options.rewrite_config }}"
   delegate_to: "{{ failover_delegate_to }}"
   become: false
   vars:

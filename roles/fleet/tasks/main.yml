@@ -2,18 +2,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Refuse unknown variables
+- name: Check the variables
   redis_ha.sentinel.guard:
+    role: fleet
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __fleet_guard
   run_once: true # The role that runs for each deployment checks the names again.
 
-# Every batch uses this name, because one report covers all deployments.
+# Every batch uses these values, because one report and one deadline cover all deployments.
 - name: Name the report
   ansible.builtin.set_fact:
     __fleet_name: >-
       {{ hostvars[ansible_play_hosts_all[0]].__fleet_name
-         | default(report_name | default('', true) or 'fleet-' ~ now(utc=true, fmt='%Y%m%dT%H%M%SZ')) }}
+         | default(__fleet_guard.report.name | default(report_name | default('', true)) or 'fleet-' ~ now(utc=true, fmt='%Y%m%dT%H%M%SZ')) }}
+    __fleet_began_s: "{{ hostvars[ansible_play_hosts_all[0]].__fleet_began_s | default(__fleet_guard.began_s) }}"
   run_once: true
 
 - name: Clear the results of an earlier run of this role
@@ -26,7 +28,7 @@
     - name: Refuse a deployment that has no Sentinels of its own
       ansible.builtin.assert:
         that: redis_ha_sentinels | default([]) | length > 0
-        fail_msg: "{{ inventory_hostname }} has no Sentinels of its own. Give it the variable redis_ha_sentinels."
+        fail_msg: "{{ inventory_hostname }} has no Sentinels of its own. Give it the variable redis_ha_sentinels, with no undefined variable in it."
         quiet: true
 
     - name: Run the role for it
@@ -35,8 +37,8 @@
       vars:
         redis_ha_run_once: false
         report_run_once: false
-        # The name of the host is part of it, because several deployments may have masters of the same name.
-        __report_name: "{{ __fleet_name }}-{{ inventory_hostname }}"
+        __report_name: "{{ __fleet_name }}"
+        __redis_ha_began_s: "{{ __fleet_began_s }}"
   rescue:
     - name: Keep why it has failed
       redis_ha.sentinel.keep:
@@ -54,7 +56,7 @@
     aggregate: false
   # A later job would take a plan that was handed on for a move.
   when:
-    - fleet_set_stats | bool
+    - __fleet_options.set_stats
     - not __fleet_guard.check_mode
 
 - name: Report on all of them
@@ -64,8 +66,8 @@
   vars:
     report_fleet_entries: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='fleet_result', default={}) }}"
     report_fleet_expected: "{{ ansible_play_hosts_all }}"
-    report_name: "{{ __fleet_name }}"
-  when: fleet_report | bool
+    __report_instead: "{{ __fleet_guard.report | combine({'name': __fleet_name}) }}"
+  when: __fleet_options.report
 
 - name: Fail, if this deployment has failed
   ansible.builtin.fail:

@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# The options as the first task has read them.
+__fleet_options: "{{ __fleet_guard.options }}"
 # What was done with this deployment, and the results that the role has left. The filter makes of it what is handed on.
 __fleet_seen:
   deployment: "{{ inventory_hostname }}"
@@ -12,6 +14,6 @@ __fleet_seen:
   drain: "{{ drain_result | default({}) }}"
   drain_plan: "{{ drain_plan | default({}) }}"
   precheck: "{{ precheck_result | default({}) }}"
-  waivers: "{{ precheck_waivers | default([]) }}"
+  waivers: "{{ __precheck_guard.options.waivers | default([]) }}"
   report_files: "{{ report_files | default({}) }}"
 __fleet_told: "{{ __fleet_seen | redis_ha.sentinel.fleet_entry }}"

@@ -7,6 +7,8 @@ move_back_state_file: ""
 move_back_max_parallel: 4
 move_back_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
 move_back_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
+move_back_waivers: []
+move_back_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 move_back_set_stats: true
 move_back_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 # A localhost that stands in the inventory would use the system's Python, which may lack redis-py.

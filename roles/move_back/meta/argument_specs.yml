@@ -39,6 +39,18 @@ argument_specs:
           - How far behind the master a replica may be, in bytes. If left out, the variable C(redis_ha_max_lag_bytes).
         type: int
         default: 10485760
+      move_back_waivers:
+        description:
+          - Names of checks whose critical finding is accepted; a text separated by commas will do. Those of C(redis_ha_waivers) count, too.
+        type: list
+        elements: str
+        default: []
+      move_back_rewrite_config:
+        description:
+          - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
+          - If left out, the variable C(redis_ha_rewrite_config).
+        type: bool
+        default: true
       move_back_set_stats:
         description:
           - Whether to hand the result on as C(redis_ha_move_back) with M(ansible.builtin.set_stats), for the next node of a workflow.
@@ -68,7 +80,7 @@ argument_specs:
           - Sentinels to begin with, each as C(host:port); a text separated by commas will do. One is enough, the others are discovered.
           - If left out or empty, the environment variable E(REDIS_SENTINELS), then C(127.0.0.1:26379).
         type: list
-        elements: str
+        elements: raw
       redis_ha_sentinel_username:
         description:
           - User name for the Sentinels. If left out or empty, the environment variable E(REDIS_SENTINEL_USERNAME).

@@ -2,9 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Refuse unknown variables
+- name: Check the variables
   redis_ha.sentinel.guard:
+    role: move_back
     playbook: "{{ redis_ha_playbook | default(false) }}"
+  register: __move_back_guard
 
 - name: Begin with nothing that an earlier run of this role has left
   ansible.builtin.set_fact:
@@ -51,9 +53,11 @@
         hosts: ["{{ item.host }}"]
         master_names: "{{ item.targets.keys() | list }}"
         targets: "{{ item.targets }}"
-        max_parallel: "{{ move_back_max_parallel | int }}"
-        min_sentinels: "{{ move_back_min_sentinels | int | default(omit, true) }}"
-        max_lag_bytes: "{{ move_back_max_lag_bytes | int }}"
+        max_parallel: "{{ __move_back_options.max_parallel }}"
+        waivers: "{{ __move_back_options.waivers }}"
+        rewrite_config: "{{ __move_back_options.rewrite_config }}"
+        min_sentinels: "{{ __move_back_options.min_sentinels | default(omit, true) }}"
+        max_lag_bytes: "{{ __move_back_options.max_lag_bytes }}"
       delegate_to: "{{ move_back_delegate_to }}"
       become: false
       register: move_back_result
@@ -66,4 +70,4 @@
         data:
           redis_ha_move_back: "{{ move_back_result }}"
         aggregate: false
-      when: move_back_set_stats | bool
+      when: __move_back_options.set_stats

@@ -2,12 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-__move_back_path: "{{ move_back_state_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
+# The options as the first task has read them.
+__move_back_options: "{{ __move_back_guard.options }}"
+__move_back_path: "{{ __move_back_options.state_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
 __move_back_state: "{{ query('ansible.builtin.file', __move_back_path, errors='ignore') | first | default(__move_back_no_state) }}"
 __move_back_no_state: "{{ 'unreadable' if __move_back_path is ansible.builtin.exists else '' }}"
 __move_back_seen:
-  targets: "{{ move_back_targets }}"
-  state: "{{ __move_back_state if move_back_state_file else '' }}"
+  targets: "{{ __move_back_options.targets }}"
+  state: "{{ __move_back_state if __move_back_options.state_file else '' }}"
   masters: "{{ __move_back_look.masters }}"
 # This uses the places of the masters before the moves. From a later look it would follow that there is nothing to do.
 __move_back_way: "{{ __move_back_seen | redis_ha.sentinel.move_back_way }}"

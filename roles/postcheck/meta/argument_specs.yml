@@ -130,7 +130,7 @@ argument_specs:
           - Sentinels to begin with, each as C(host:port); a text separated by commas will do. One is enough, the others are discovered.
           - If left out or empty, the environment variable E(REDIS_SENTINELS), then C(127.0.0.1:26379).
         type: list
-        elements: str
+        elements: raw
       redis_ha_sentinel_username:
         description:
           - User name for the Sentinels. If left out or empty, the environment variable E(REDIS_SENTINEL_USERNAME).

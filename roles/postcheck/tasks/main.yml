@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Refuse unknown variables
+- name: Check the variables
   redis_ha.sentinel.guard:
-    waivers: "{{ postcheck_waivers }}"
+    role: postcheck
     playbook: "{{ redis_ha_playbook | default(false) }}"
-  run_once: "{{ postcheck_run_once | bool }}"
+  register: __postcheck_guard
+  run_once: "{{ postcheck_run_once | redis_ha.sentinel.switch }}"
 
 - name: Check the end state
   module_defaults:
@@ -25,7 +26,7 @@
       connect_timeout: "{{ redis_ha_connect_timeout | default(omit) }}"
       address_map: "{{ redis_ha_address_map | default(omit, true) }}"
       renamed_commands: "{{ redis_ha_renamed_commands | default(omit, true) }}"
-  run_once: "{{ postcheck_run_once | bool }}"
+  run_once: "{{ postcheck_run_once | redis_ha.sentinel.switch }}"
   block:
     - name: Wait
       ansible.builtin.import_tasks: wait.yml

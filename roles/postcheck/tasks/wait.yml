@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Wait until every replica follows the master of {{ postcheck_master_name }}
+- name: Wait until every replica follows the master of {{ __postcheck_options.master_name | default('') | redis_ha.sentinel.printable }}
   redis_ha.sentinel.wait_for_replicas:
-    master_name: "{{ postcheck_master_name }}"
-    max_lag_bytes: "{{ postcheck_max_lag_bytes | int }}"
+    master_name: "{{ __postcheck_options.master_name }}"
+    max_lag_bytes: "{{ __postcheck_options.max_lag_bytes }}"
     excused: "{{ __postcheck_excused }}"
-    timeout: "{{ postcheck_timeout | float }}"
-    stall_timeout: "{{ postcheck_stall_timeout | float }}"
-    poll_interval: "{{ postcheck_poll_interval | float }}"
+    timeout: "{{ __postcheck_options.timeout }}"
+    stall_timeout: "{{ __postcheck_options.stall_timeout }}"
+    poll_interval: "{{ __postcheck_options.poll_interval }}"
   delegate_to: "{{ postcheck_delegate_to }}"
   become: false
   vars:

@@ -2,8 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-__postcheck_waivers: "{{ postcheck_waivers | redis_ha.sentinel.name_list }}"
-__postcheck_excused: "{{ postcheck_excused | redis_ha.sentinel.name_list }}"
+# The options as the first task has read them.
+__postcheck_options: "{{ __postcheck_guard.options }}"
+__postcheck_waivers: "{{ __postcheck_options.waivers }}"
+__postcheck_excused: "{{ __postcheck_options.excused + __postcheck_were_down | default([]) }}"
 
 # If the wait was left out, it counts as successful.
 __postcheck_settled: "{{ postcheck_wait.settled | default(true) }}"

@@ -57,8 +57,7 @@ argument_specs:
       precheck_waivers:
         description:
           - Names of checks whose failure is accepted; a text separated by commas will do. They are shown as waived.
-          - >-
-            The module M(redis_ha.sentinel.failover) knows no waivers: what it needs, it still demands.
+          - Those of C(redis_ha_waivers) count, too. What a move cannot do without, M(redis_ha.sentinel.failover) still demands.
         type: list
         elements: str
         default: []
@@ -92,7 +91,7 @@ argument_specs:
           - Sentinels to begin with, each as C(host:port); a text separated by commas will do. One is enough, the others are discovered.
           - If left out or empty, the environment variable E(REDIS_SENTINELS), then C(127.0.0.1:26379).
         type: list
-        elements: str
+        elements: raw
       redis_ha_sentinel_username:
         description:
           - User name for the Sentinels. If left out or empty, the environment variable E(REDIS_SENTINEL_USERNAME).

@@ -2,17 +2,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Ask every Sentinel and every node of {{ precheck_master_name }}
+- name: Ask every Sentinel and every node of {{ __precheck_options.master_name | default('') | redis_ha.sentinel.printable }}
   redis_ha.sentinel.health_check:
-    master_name: "{{ precheck_master_name }}"
+    master_name: "{{ __precheck_options.master_name }}"
     phase: before
-    min_sentinels: "{{ precheck_min_sentinels | int | default(omit, true) }}"
-    min_fit_replicas: "{{ precheck_min_fit_replicas | int }}"
-    max_lag_bytes: "{{ precheck_max_lag_bytes | int }}"
-    max_info_age: "{{ precheck_max_info_age | float }}"
-    max_link_silence: "{{ precheck_max_link_silence | float }}"
-    patience: "{{ precheck_patience | float }}"
-    check_config_writable: "{{ precheck_check_config_writable | bool }}"
+    min_sentinels: "{{ __precheck_options.min_sentinels | default(omit, true) }}"
+    min_fit_replicas: "{{ __precheck_options.min_fit_replicas }}"
+    max_lag_bytes: "{{ __precheck_options.max_lag_bytes }}"
+    max_info_age: "{{ __precheck_options.max_info_age }}"
+    max_link_silence: "{{ __precheck_options.max_link_silence }}"
+    patience: "{{ __precheck_options.patience }}"
+    check_config_writable: "{{ __precheck_options.check_config_writable }}"
   delegate_to: "{{ precheck_delegate_to }}"
   become: false
   vars:
@@ -24,7 +24,7 @@
     that: __precheck_failed | length == 0
     success_msg: "{{ precheck_result.checks | redis_ha.sentinel.check_lines(__precheck_waivers) }}"
     fail_msg: |-
-      {{ precheck_master_name }} is not fit to be moved: {{ __precheck_failed | length }} of {{ precheck_result.checks | length }} checks failed.
+      {{ __precheck_options.master_name }} is not fit to be moved: {{ __precheck_failed | length }} of {{ precheck_result.checks | length }} checks failed.
       {% for line in __precheck_failed | redis_ha.sentinel.check_lines %}
       {{ line }}
       {% endfor %}

@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Refuse unknown variables
+- name: Check the variables
   redis_ha.sentinel.guard:
-    waivers: "{{ precheck_waivers }}"
+    role: precheck
     playbook: "{{ redis_ha_playbook | default(false) }}"
-  run_once: "{{ precheck_run_once | bool }}"
+  register: __precheck_guard
+  run_once: "{{ precheck_run_once | redis_ha.sentinel.switch }}"
 
 - name: Check the deployment
   module_defaults:
@@ -25,7 +26,7 @@
       connect_timeout: "{{ redis_ha_connect_timeout | default(omit) }}"
       address_map: "{{ redis_ha_address_map | default(omit, true) }}"
       renamed_commands: "{{ redis_ha_renamed_commands | default(omit, true) }}"
-  run_once: "{{ precheck_run_once | bool }}"
+  run_once: "{{ precheck_run_once | redis_ha.sentinel.switch }}"
   block:
     - name: Check
       ansible.builtin.import_tasks: check.yml

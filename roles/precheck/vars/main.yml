@@ -2,5 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-__precheck_waivers: "{{ precheck_waivers | redis_ha.sentinel.name_list }}"
+# The options as the first task has read them.
+__precheck_options: "{{ __precheck_guard.options }}"
+__precheck_waivers: "{{ __precheck_options.waivers }}"
 __precheck_failed: "{{ precheck_result.checks | selectattr('status', 'equalto', 'critical') | rejectattr('name', 'in', __precheck_waivers) | list }}"

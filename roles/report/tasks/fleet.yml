@@ -9,12 +9,12 @@
       redis_ha.sentinel.write_fleet_report:
         entries: "{{ report_fleet_entries }}"
         expected: "{{ report_fleet_expected }}"
-        title: "{{ report_title }}"
-        operator: "{{ report_operator or __report_user }}"
-        job: "{{ report_job or __report_awx_job }}"
-        directory: "{{ report_directory }}"
-        name: "{{ report_name }}"
-        formats: "{{ report_formats }}"
+        title: "{{ __report_instead.title | default(report_title) }}"
+        operator: "{{ __report_instead.operator | default(report_operator) or __report_user }}"
+        job: "{{ __report_instead.job | default(report_job) or __report_awx_job }}"
+        directory: "{{ __report_instead.directory | default(report_directory) }}"
+        name: "{{ __report_instead.name | default(report_name) }}"
+        formats: "{{ __report_instead.formats | default(report_formats) }}"
       register: __report_written
 
     - name: Tell where the files are

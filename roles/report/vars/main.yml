@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# The role that runs this one sets here the variables that a blank answer of a survey would hide.
+__report_instead: {}
 __report_user: "{{ awx_user_name | default(tower_user_name | default(lookup('ansible.builtin.env', 'USER'), true), true) }}"
 __report_awx_job: >-
   {{ [awx_job_id | default(tower_job_id | default('')), awx_job_template_name | default(tower_job_template_name | default(''))]

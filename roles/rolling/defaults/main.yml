@@ -22,6 +22,7 @@ rolling_stall_timeout: 300.0
 rolling_poll_interval: 2.0
 rolling_postcheck: true
 rolling_waivers: []
+rolling_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 rolling_set_stats: true
 rolling_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 # A localhost that stands in the inventory would use the system's Python, which may lack redis-py.

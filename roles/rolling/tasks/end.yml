@@ -3,9 +3,9 @@
 
 ---
 # Runs on localhost when every host is done.
-- name: See whether this is check mode
+- name: Check the variables
   redis_ha.sentinel.guard:
-    waivers: "{{ rolling_waivers }}"
+    role: rolling
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __rolling_guard
 
@@ -22,7 +22,7 @@
         data:
           redis_ha_rolling: "{{ rolling_result }}"
         aggregate: false
-      when: rolling_set_stats | bool
+      when: __rolling_options.set_stats
 
     - name: Fail if hosts are left
       ansible.builtin.fail:
@@ -37,14 +37,16 @@
       ansible.builtin.include_role:
         name: redis_ha.sentinel.move_back
       vars:
-        move_back_state_file: "{{ rolling_state_file }}"
-        move_back_max_parallel: "{{ rolling_max_parallel }}"
-        move_back_min_sentinels: "{{ rolling_min_sentinels }}"
-        move_back_max_lag_bytes: "{{ rolling_max_lag_bytes }}"
-        move_back_set_stats: "{{ rolling_set_stats }}"
+        move_back_state_file: "{{ __rolling_options.state_file }}"
+        move_back_max_parallel: "{{ __rolling_options.max_parallel }}"
+        move_back_min_sentinels: "{{ __rolling_options.min_sentinels }}"
+        move_back_max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
+        move_back_waivers: "{{ __rolling_options.waivers }}"
+        move_back_rewrite_config: "{{ __rolling_options.rewrite_config }}"
+        move_back_set_stats: "{{ __rolling_options.set_stats }}"
         move_back_delegate_to: "{{ rolling_delegate_to }}"
         move_back_python_interpreter: "{{ rolling_python_interpreter }}"
-      when: rolling_give_back | bool
+      when: __rolling_options.give_back
 
     # If the masters could not be given back, the next run with rolling_give_back does that, and maintains no host again.
     - name: Note that it has ended

@@ -4,6 +4,12 @@
 ---
 # Runs on the hosts that are taken away together. Tasks that run once for all of them never fail by themselves. Instead, every host fails in the next
 # stop.yml, with the same message.
+- name: Read the options for this host
+  redis_ha.sentinel.guard:
+    role: rolling
+    playbook: "{{ redis_ha_playbook | default(false) }}"
+  register: __rolling_guard
+
 - name: Clear the results of the hosts before these
   ansible.builtin.set_fact:
     __rolling_batch: "{{ ansible_play_batch }}"
@@ -52,9 +58,9 @@
     - name: Run the operator's own tasks before
       ansible.builtin.include_tasks: own.yml
       vars:
-        __rolling_file: "{{ rolling_before_tasks | redis_ha.sentinel.rolling_file }}"
+        __rolling_file: "{{ __rolling_options.before_tasks | redis_ha.sentinel.rolling_file }}"
         __rolling_stage: before
-      when: rolling_before_tasks | length > 0
+      when: __rolling_options.before_tasks | length > 0
 
     - name: Stop where they have failed
       ansible.builtin.import_tasks: stop.yml
@@ -65,9 +71,11 @@
         # Also the masters that are elsewhere: Sentinel may have moved one to these hosts since the look.
         master_names: "{{ __rolling_course.step.touched }}"
         targets: "{{ __rolling_course.step.targets }}"
-        max_parallel: "{{ rolling_max_parallel | int }}"
-        min_sentinels: "{{ rolling_min_sentinels | int | default(omit, true) }}"
-        max_lag_bytes: "{{ rolling_max_lag_bytes | int }}"
+        max_parallel: "{{ __rolling_options.max_parallel }}"
+        waivers: "{{ __rolling_options.waivers }}"
+        rewrite_config: "{{ __rolling_options.rewrite_config }}"
+        min_sentinels: "{{ __rolling_options.min_sentinels | default(omit, true) }}"
+        max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
       delegate_to: "{{ rolling_delegate_to }}"
       become: false
       run_once: true
@@ -83,7 +91,7 @@
     - name: Maintain it
       ansible.builtin.include_tasks: own.yml
       vars:
-        __rolling_file: "{{ rolling_maintenance_tasks | redis_ha.sentinel.rolling_file }}"
+        __rolling_file: "{{ __rolling_options.maintenance_tasks | redis_ha.sentinel.rolling_file }}"
         __rolling_stage: maintenance
 
     - name: Stop where it has failed
@@ -92,10 +100,10 @@
     - name: Wait until every server is back, in sync, and seen by every Sentinel
       redis_ha.sentinel.wait_for_servers:
         expected: "{{ __rolling_course.step.expected }}"
-        max_lag_bytes: "{{ rolling_max_lag_bytes | int }}"
-        timeout: "{{ rolling_timeout | float }}"
-        stall_timeout: "{{ rolling_stall_timeout | float }}"
-        poll_interval: "{{ rolling_poll_interval | float }}"
+        max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
+        timeout: "{{ __rolling_options.timeout }}"
+        stall_timeout: "{{ __rolling_options.stall_timeout }}"
+        poll_interval: "{{ __rolling_options.poll_interval }}"
       delegate_to: "{{ rolling_delegate_to }}"
       become: false
       run_once: true
@@ -111,8 +119,8 @@
       redis_ha.sentinel.health_check:
         master_name: "{{ item }}"
         phase: after
-        min_sentinels: "{{ rolling_min_sentinels | int | default(omit, true) }}"
-        max_lag_bytes: "{{ rolling_max_lag_bytes | int }}"
+        min_sentinels: "{{ __rolling_options.min_sentinels | default(omit, true) }}"
+        max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
       delegate_to: "{{ rolling_delegate_to }}"
       become: false
       run_once: true
@@ -121,7 +129,7 @@
       loop: "{{ __rolling_course.step.touched }}"
       register: __rolling_health
       failed_when: false
-      when: rolling_postcheck | bool
+      when: __rolling_options.postcheck
 
     - name: Stop where a master is not well
       ansible.builtin.import_tasks: stop.yml
@@ -129,9 +137,9 @@
     - name: Run the operator's own tasks after
       ansible.builtin.include_tasks: own.yml
       vars:
-        __rolling_file: "{{ rolling_after_tasks | redis_ha.sentinel.rolling_file }}"
+        __rolling_file: "{{ __rolling_options.after_tasks | redis_ha.sentinel.rolling_file }}"
         __rolling_stage: after
-      when: rolling_after_tasks | length > 0
+      when: __rolling_options.after_tasks | length > 0
 
     - name: Stop where these have failed
       ansible.builtin.import_tasks: stop.yml
@@ -150,9 +158,9 @@
     - name: Run the operator's own tasks after a failure
       ansible.builtin.include_tasks: own.yml
       vars:
-        __rolling_file: "{{ rolling_failure_tasks | redis_ha.sentinel.rolling_file }}"
+        __rolling_file: "{{ __rolling_options.failure_tasks | redis_ha.sentinel.rolling_file }}"
         __rolling_stage: failure
-      when: rolling_failure_tasks | length > 0
+      when: __rolling_options.failure_tasks | length > 0
 
     - name: Hand the result on
       ansible.builtin.set_stats:
@@ -160,7 +168,7 @@
           redis_ha_rolling: "{{ rolling_result }}"
         aggregate: false
       run_once: true
-      when: rolling_set_stats | bool
+      when: __rolling_options.set_stats
 
     - name: Say where it has stopped
       ansible.builtin.fail:

@@ -4,9 +4,9 @@
 ---
 # Runs on localhost: asks all servers, decides the order of the hosts, and hands it to the play on the hosts. That play runs tasks/host.yml. After it
 # comes tasks/end.yml.
-- name: Refuse unknown variables
+- name: Check the variables
   redis_ha.sentinel.guard:
-    waivers: "{{ rolling_waivers }}"
+    role: rolling
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __rolling_guard
 
@@ -40,8 +40,8 @@
       redis_ha.sentinel.health_check:
         master_name: "{{ item }}"
         phase: before
-        min_sentinels: "{{ rolling_min_sentinels | int | default(omit, true) }}"
-        max_lag_bytes: "{{ rolling_max_lag_bytes | int }}"
+        min_sentinels: "{{ __rolling_options.min_sentinels | default(omit, true) }}"
+        max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
       delegate_to: "{{ rolling_delegate_to }}"
       become: false
       loop: "{{ __rolling_look.masters.keys() }}"

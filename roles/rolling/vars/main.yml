@@ -2,29 +2,31 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# The options as the first task has read them.
+__rolling_options: "{{ __rolling_guard.options }}"
 # What earlier runs and this one have done so far. Only this file counts, whichever run has written it.
 __rolling_state: "{{ query('ansible.builtin.file', __rolling_path, errors='ignore') | first | default(__rolling_no_state) }}"
 __rolling_no_state: "{{ 'unreadable' if __rolling_path is ansible.builtin.exists else '' }}"
 # A relative path begins in the folder where Ansible was started. A task on the controller would begin in the folder of the playbook.
-__rolling_path: "{{ rolling_state_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
+__rolling_path: "{{ __rolling_options.state_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
 __rolling_now: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"
 
 # The operator's own files of tasks. Those of the role always exist, so nobody has to look for them.
 __rolling_files: >-
-  {{ [rolling_maintenance_tasks, rolling_before_tasks, rolling_after_tasks, rolling_failure_tasks]
+  {{ [__rolling_options.maintenance_tasks, __rolling_options.before_tasks, __rolling_options.after_tasks, __rolling_options.failure_tasks]
      | select | map('redis_ha.sentinel.rolling_file') | select('ansible.builtin.abs') }}
 
 # All that was asked for and seen before the first host. The filter decides what follows from it.
 __rolling_asked:
-  maintenance: "{{ rolling_maintenance_tasks }}"
+  maintenance: "{{ __rolling_options.maintenance_tasks }}"
   missing: "{{ __rolling_files | reject('ansible.builtin.file') | list }}"
-  wanted: "{{ rolling_hosts }}"
+  wanted: "{{ __rolling_options.hosts }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
   groups: "{{ groups }}"
-  serial: "{{ rolling_serial | int }}"
-  give_back: "{{ rolling_give_back | bool }}"
-  min_replicas: "{{ rolling_min_replicas | int }}"
-  waivers: "{{ rolling_waivers }}"
+  serial: "{{ __rolling_options.serial }}"
+  give_back: "{{ __rolling_options.give_back }}"
+  min_replicas: "{{ __rolling_options.min_replicas }}"
+  waivers: "{{ __rolling_options.waivers }}"
   state: "{{ __rolling_state }}"
   now: "{{ __rolling_now }}"
   masters: "{{ __rolling_look.masters }}"
@@ -35,9 +37,9 @@ __rolling_seen:
   batch: "{{ __rolling_batch }}"
   lost: "{{ __rolling_batch | difference(ansible_play_batch) }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
-  min_replicas: "{{ rolling_min_replicas | int }}"
-  min_sentinels: "{{ rolling_min_sentinels | int }}"
-  waivers: "{{ rolling_waivers }}"
+  min_replicas: "{{ __rolling_options.min_replicas }}"
+  min_sentinels: "{{ __rolling_options.min_sentinels }}"
+  waivers: "{{ __rolling_options.waivers }}"
   state: "{{ __rolling_state }}"
   now: "{{ __rolling_now }}"
   look: "{{ __rolling_look }}"

@@ -14,7 +14,7 @@ import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.action.guard import ROLES, SHARED
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.text import listed
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import (
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import (
     CHECKS,
     RESERVED_BY_ANSIBLE,
     ROLE_RESULTS,

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
-from typing import Any
 
-from .text import listed
+from ...module_utils._checks.names import CHECK_NAMES
+from .._common.text import HANDED_ON_BY_A_DEPLOYMENT
 
 PREFIXES = (
     "redis_ha_",
@@ -76,65 +76,17 @@ HANDED_ON = frozenset(
 NOT_SET_BY_HAND = INVENTORY_VARIABLES | HANDED_ON
 """Variables that are valid, but that nobody means who has misspelt another one."""
 
-HANDED_ON_BY_A_DEPLOYMENT = "redis_ha_fleet_of_"
-"""The prefix of the variable in which one deployment of a fleet hands on its result."""
-
 RESERVED_BY_ANSIBLE = {name: f"failover_{name}, or drain_{name} for a drain" for name in ("strategy", "timeout")}
 """Option -> the name to give it by. Ansible reserves the option's own name, and would ignore it."""
 
-UNNOTICED = frozenset({"validate_certs"})
-"""Options of the playbooks that an inventory may set for another program, and whose effect nobody would notice."""
+DRY_RUN = ("dry_run", "dryrun", "check", "noop")
+"""What other programs call check mode. Whoever gives one of these believes that nothing will be changed."""
 
-CHECKS = frozenset(
-    (
-        "baseline_read",
-        "clocks",
-        "config_file",
-        "fit_replicas",
-        "foreign_nodes",
-        "hidden_replicas",
-        "history_kept",
-        "known_replicas",
-        "known_sentinels",
-        "master_moved",
-        "master_role",
-        "master_seen",
-        "min_replicas",
-        "modules",
-        "move_possible",
-        "no_chain",
-        "no_failover",
-        "no_fence",
-        "no_pause",
-        "no_steering",
-        "no_tilt",
-        "node_config_writable",
-        "node_permissions",
-        "nodes_reachable",
-        "old_master",
-        "one_address",
-        "one_master",
-        "other_names",
-        "pause_budget",
-        "priorities_restored",
-        "quorum",
-        "replica",
-        "replica_follows",
-        "replication_login",
-        "resynchronised",
-        "sentinel_config_writable",
-        "sentinel_ids",
-        "sentinel_permissions",
-        "sentinel_settings",
-        "sentinel_user",
-        "sentinels_agree",
-        "sentinels_reachable",
-    )
-)
+CUT_OFF = "_raw_params"
+"""The extra variable into which Ansible puts what stands behind a blank in ``-e name=value``."""
+
+CHECKS = frozenset(CHECK_NAMES)
 """The names of all checks of health_check. A waiver names a check by the same name."""
-
-WAITED_FOR = frozenset({"marker", "master_settled", "replica_in_sync", "sentinel_agrees"})
-"""What the role postcheck waits for. It can be waived like a check."""
 
 SIMILAR = 0.85
 """How similar two names must be (0 to 1, difflib) for one to count as a misspelling of the other."""
@@ -148,11 +100,13 @@ class Known:
         roles: Variables of the roles. They may be set anywhere.
         plain: Options that the playbooks of this collection take by their short names; empty in any other play.
         others: Names that belong to something else, as the caller has declared.
+        words: The names of options without any prefix. Behind a prefix of this collection, such a name is meant for it.
     """
 
     roles: frozenset[str]
     plain: frozenset[str] = frozenset()
     others: frozenset[str] = frozenset()
+    words: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)
@@ -162,12 +116,10 @@ class Findings:
     Attributes:
         refused: The reasons to refuse the run, one sentence each.
         warnings: Names that may be misspelt or may belong to something else, one sentence each.
-        misplaced: Options that count although nobody gave them for this run, and whose effect nobody would notice.
     """
 
     refused: tuple[str, ...] = ()
     warnings: tuple[str, ...] = ()
-    misplaced: tuple[str, ...] = ()
 
 
 @dataclass
@@ -202,21 +154,19 @@ def nearest(typed: str, known: Iterable[str], similar: float = SIMILAR) -> str:
     return close[0] if close else ""
 
 
-def examine(names: Iterable[str], extra: Collection[str], known: Known, of_play: Collection[str] = ()) -> Findings:
+def examine(names: Iterable[str], extra: Collection[str], known: Known) -> Findings:
     """Compare the names of variables with the valid ones.
 
     Args:
         names: All variables of the host on which the play runs.
         extra: The variables from the command line or a survey.
         known: The valid names.
-        of_play: The variables that the play itself sets.
     """
     found = _Found()
     for name in sorted({*names, *extra}):
         if name not in known.others and not name.startswith(FOREIGN_PREFIXES):
             _examine_one(name, name in extra, known, found)
-    misplaced = (known.plain & UNNOTICED).intersection(names) - {*extra, *of_play}
-    return Findings(tuple(found.refused), tuple(found.warnings), tuple(sorted(misplaced)))
+    return Findings(tuple(found.refused), tuple(found.warnings))
 
 
 def _examine_one(name: str, is_extra: bool, known: Known, found: _Found) -> None:
@@ -243,7 +193,8 @@ def _examine_one(name: str, is_extra: bool, known: Known, found: _Found) -> None
 
 def _examine_prefixed(name: str, is_extra: bool, known: Known, found: _Found) -> None:
     """Judge an unknown name with a prefix of this collection. Other roles and tasks may have variables such as ``report_output``."""
-    if is_extra or name.startswith("redis_ha_") or nearest(name, known.roles):
+    has_our_word = any(name.removeprefix(prefix) in known.words for prefix in PREFIXES)
+    if nearest(name, known.roles) or (is_extra and has_our_word):
         found.refused.append(_unknown(name, nearest(name, known.roles, 0.6)))
     else:
         found.warnings.append(
@@ -286,12 +237,27 @@ def refusal(sentences: Iterable[str]) -> str:
     )
 
 
-def refusal_of_misplaced(names: Collection[str]) -> str:
-    """The message with which a playbook is refused if the inventory sets options whose effect nobody would notice."""
-    return (
-        f"Nothing was asked of any server: the inventory sets {', '.join(sorted(names))}, perhaps for another program, and it would count here, too. "
-        f"Say what is meant with {' '.join(f'-e {name}=true' for name in sorted(names))} or false, or rename the variable of the inventory."
+def not_followed(said: Iterable[str], followed: Collection[str], known: Known, playbook: str) -> tuple[str, ...]:
+    """One sentence for each option of the collection that a playbook would ignore.
+
+    Args:
+        said: The extra variables that ask for something.
+        followed: The names that the playbook follows.
+        known: The valid names.
+        playbook: The playbook, as the sentences name it.
+    """
+    options = (known.roles | known.plain | known.words) - known.others - RESERVED_BY_ANSIBLE.keys()
+    return tuple(
+        f"{name} is not an option of {playbook}{_instead(name, followed)}"
+        for name in sorted(said)
+        if name in options and name not in followed
     )
+
+
+def _instead(name: str, followed: Collection[str]) -> str:
+    word = next((name.removeprefix(prefix) for prefix in PREFIXES if name.startswith(prefix)), name)
+    meant = [other for other in (word, *(prefix + word for prefix in PREFIXES)) if other in followed]
+    return f", which has {' and '.join(meant)}" if meant else ""
 
 
 def refusal_of_module_defaults(options: Collection[str]) -> str:
@@ -300,32 +266,3 @@ def refusal_of_module_defaults(options: Collection[str]) -> str:
         f"Nothing was asked of any server: module_defaults of the play set {', '.join(sorted(options))}, which the roles do not use. "
         f"Set {', '.join(f'redis_ha_{name}' for name in sorted(options))}, too."
     )
-
-
-def understood(request: Mapping[str, Any], defaults: Mapping[str, Any]) -> str:
-    """One line that says what was understood of a request.
-
-    Args:
-        request: The options of the move as they were given.
-        defaults: The default of each option. An option with another value is named in the line, too.
-    """
-    said = [
-        f"target {request.get('target') or 'any'}",
-        f"away from {', '.join(listed(request.get('avoid'))) or 'no host'}",
-        f"expected {request.get('expected_master') or 'any'}",
-    ]
-    always = {"master_name", "target", "avoid", "expected_master"}
-    for name, value in request.items():
-        if name not in always and _text(value) != _text(defaults.get(name)):
-            said.append(f"{name} {_text(value)}")
-    return f"{request.get('master_name', '')}: {'; '.join(said)}"
-
-
-def _text(value: Any) -> str:
-    if isinstance(value, bool) or str(value).lower() in ("true", "false", "yes", "no"):
-        return "yes" if str(value).lower() in ("true", "yes") else "no"
-    if isinstance(value, (int, float)) or re.fullmatch(r"\d+(\.\d+)?", str(value)):
-        return f"{float(value):g}" if float(value) < 1e6 else str(int(float(value)))
-    if isinstance(value, Mapping):
-        return ", ".join(f"{key}={value[key]}" for key in value)
-    return ", ".join(listed(value)) if isinstance(value, (list, tuple)) else str(value or "")

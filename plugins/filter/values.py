@@ -1,0 +1,36 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Filters that read or show one value. Each has its documentation in the YAML file of its name."""
+
+from __future__ import annotations
+
+from typing import Any, Callable
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ..module_utils._input.lists import is_blank
+from ..module_utils._input.secrets import printable
+
+
+def switch(value: Any) -> bool:
+    """A value as Ansible's validation reads it. Ansible's own filter ``bool`` takes ``y`` and ``t`` for false."""
+    return bool(boolean(value, strict=False))
+
+
+def unless_blank(value: Any, otherwise: Any) -> Any:
+    """The value, or ``otherwise`` if it is blank. Unlike with ``default``, ``false`` and ``0`` are answers."""
+    return otherwise if is_blank(value) else value
+
+
+def as_text(value: Any) -> str:
+    """A value as text that cannot control a terminal."""
+    return printable(str(value))
+
+
+class FilterModule:
+    """The filters of this file."""
+
+    def filters(self) -> dict[str, Callable[..., object]]:
+        """The filters by their names."""
+        return {"switch": switch, "unless_blank": unless_blank, "printable": as_text}

@@ -1,0 +1,50 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads the forms of options that only the Sentinels can tell the meaning of. The usual forms cost no question.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._checks.result import critical, refuse
+from .._checks.sentinels import check_master_known, check_sentinels_reachable
+from .._client.pool import Fleet
+from .._client.snapshot_many import watched_masters
+from .._client.snapshot_one import take_snapshot
+from .._input.lists import words
+from .._model.address import Address
+from .argspec import invalid
+
+
+def find_server(fleet: Fleet, master_name: str, host: str) -> Address:
+    """The server that a target without a port means: the one replica on that host, or the master if no replica is there.
+
+    Raises:
+        RefusedError: No Sentinel knows the master, or the host has no node of it, or several replicas.
+    """
+    snapshot = take_snapshot(fleet, master_name, (), (), (host,))
+    if not snapshot.informed_sentinels:
+        raise refuse(critical([*check_sentinels_reachable(snapshot, None), *check_master_known(snapshot)]))
+    listed = {snapshot.identity(node.address): node.address for node in snapshot.nodes}
+    there = [address for address in listed.values() if snapshot.on_host(address, (host,))]
+    found = [address for address in there if not snapshot.same(address, snapshot.master_address)] or there
+    if len(found) == 1:
+        return found[0]
+    cause = f"{len(found)} replicas of {master_name} are there" if found else f"no node of {master_name} is there"
+    choices = ", ".join(map(str, sorted(found or listed.values())))
+    raise invalid(f"the target {host} has no port, and {cause}: write one of {choices}")
+
+
+def master_names(fleet: Fleet, given: tuple[str, ...]) -> tuple[str, ...]:
+    """The names of masters. An entry with blanks or semicolons is a list itself, unless a master has just this name.
+
+    Raises:
+        RefusedError: No Sentinel answers, or an entry has separators alone.
+    """
+    if all(words(name) == (name,) for name in given):
+        return given
+    watched = watched_masters(fleet)
+    found = (part for name in given for part in ((name,) if name in watched else words(name) or (name,)))
+    return tuple(dict.fromkeys(found))

@@ -1,0 +1,154 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decides whether a role or a playbook may begin, and with which options.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Any
+
+from ansible.module_utils.parsing.convert_bool import BOOLEANS_FALSE
+
+from ...module_utils._ansible.argspec import WAIVABLE
+from ...module_utils._input.lists import is_blank, trimmed
+from ...module_utils._input.secrets import shown
+from .._common.text import listed
+from . import catalog
+from .names import CUT_OFF, DRY_RUN, Known, examine, not_followed, refusal, unknown_waivers
+from .options import Given, OptionError, check_connection, has_connection, is_secret, read_roles
+from .variables import Variables
+
+
+class RefusalError(Exception):
+    """The run must not begin. ``code`` is one of docs/errors.md."""
+
+    def __init__(self, code: str, message: str) -> None:
+        super().__init__(message)
+        self.code = code
+
+
+@dataclass(frozen=True)
+class Asked:
+    """The options of the action plugin ``guard``.
+
+    Attributes:
+        playbook: The name of the playbook of this collection that runs; ``True`` if it gives none, ``False`` in any other play.
+        began_s: The moment from which durations count, in seconds since 1970.
+    """
+
+    role: str = ""
+    playbook: str | bool = False
+    connection: bool = False
+    waivers: tuple[str, ...] = ()
+    began_s: float = 0.0
+
+
+@dataclass(frozen=True)
+class Admitted:
+    """What the run begins with: the options of each role, and the warnings to show."""
+
+    roles: dict[str, dict[str, Any]] = field(default_factory=dict)
+    warnings: tuple[str, ...] = ()
+
+
+def admit(variables: Variables, asked: Asked) -> Admitted:
+    """Check the names and the values of the variables, and read the options.
+
+    Raises:
+        RefusalError: A word of the operator cannot be followed.
+    """
+    try:
+        return _admit(variables, asked)
+    except OptionError as error:
+        raise RefusalError("option_invalid", f"Nothing was asked of any server: {error}.") from None
+
+
+def _admit(variables: Variables, asked: Asked) -> Admitted:
+    short = frozenset(catalog.short_names().values())
+    others = frozenset(listed(variables.value("redis_ha_other_variables")))
+    known = Known(
+        catalog.role_variables(), short if asked.playbook else frozenset(), others, catalog.MODULE_OPTIONS | short
+    )
+    _refuse_cut_value(variables, known, bool(asked.playbook))
+    findings = examine(variables.all, variables.extra, known)
+    playbook = asked.playbook if isinstance(asked.playbook, str) else ""
+    given = Given(
+        variables.value,
+        variables.in_inventory,
+        variables.extra,
+        variables.blank,
+        catalog.short_names(playbook) if playbook else {},
+        asked.began_s,
+    )
+    try:
+        roles = read_roles(given, asked.role) if asked.role else {}
+    except OptionError:
+        # A misspelt name is the likelier cause of a value that is missing.
+        _refuse_names(findings.refused)
+        raise
+    waivers = dict.fromkeys([*asked.waivers, *(name for role in roles.values() for name in role.get("waivers", ()))])
+    _refuse_names((*findings.refused, *unknown_waivers(waivers, WAIVABLE)))
+    _refuse_ignored(variables, known, playbook)
+    warnings = findings.warnings
+    if asked.connection or (asked.role and has_connection(asked.role)):
+        check_connection(given, roles.get("options", {}).get("master_name", ""))
+        warnings += _unchecked_certificates(variables, given)
+    return Admitted(roles, warnings)
+
+
+def _refuse_names(sentences: tuple[str, ...]) -> None:
+    if sentences:
+        raise RefusalError("name_unknown", refusal(sentences))
+
+
+def _refuse_cut_value(variables: Variables, known: Known, is_our_playbook: bool) -> None:
+    """Refuse ``-e "avoid=one, two"``. Ansible cuts the value at the blank, and the run would follow half of it."""
+    if CUT_OFF not in variables.extra or CUT_OFF in known.others:
+        return
+    if is_our_playbook or variables.extra & known.roles:
+        rest = "a part" if any(map(is_secret, variables.extra)) else shown(variables.all.get(CUT_OFF))
+        raise OptionError(
+            f"Ansible has cut a value of -e at a blank, and {rest} belongs to no variable: "
+            "leave the blank out, or quote the value once more, as in -e \"avoid='one, two'\""
+        )
+
+
+def _asks_for_something(value: Any) -> bool:
+    """Whether a value asks for more than a playbook does that does not have the option."""
+    if is_blank(value) or value in ([], {}):
+        return False
+    return trimmed(value).lower() not in {*map(str, BOOLEANS_FALSE), "auto"}
+
+
+def _refuse_ignored(variables: Variables, known: Known, playbook: str) -> None:
+    """Refuse the extra variables that a playbook which changes something would ignore."""
+    fleet_role = trimmed(variables.value("fleet_role")) if playbook == "fleet" else ""
+    followed = catalog.followed(playbook, fleet_role)
+    if followed is None:
+        return
+    watched = (known.roles | known.words | set(DRY_RUN)) - followed - known.others
+    said = [name for name in variables.extra & watched if _asks_for_something(variables.value(name))]
+    sentences = [
+        f"{name} does not keep this playbook from changing anything; use --check" for name in DRY_RUN if name in said
+    ]
+    title = f"the playbook {playbook}" + (f" with fleet_role={fleet_role}" if fleet_role else "")
+    sentences += not_followed(said, followed, known, title)
+    if sentences:
+        raise RefusalError("option_unsupported", refusal(sentences))
+
+
+def _unchecked_certificates(variables: Variables, given: Given) -> tuple[str, ...]:
+    """A warning if the inventory has ``validate_certs: false``. It counts, but may be meant for another program."""
+    name = given.spelled("redis_ha_validate_certs")
+    if name != "validate_certs" or name in variables.extra or variables.is_set_by_the_play(name):
+        return ()
+    if _asks_for_something(variables.value(name)):
+        return ()
+    return (
+        "Certificates are not checked, because the inventory sets validate_certs to false. If that is meant for another program, "
+        "give -e validate_certs=true.",
+    )

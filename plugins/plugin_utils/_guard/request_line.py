@@ -1,0 +1,50 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The line that says what a role has understood, before any server is asked.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .._common.text import listed
+
+NOT_OF_THE_REQUEST = ("_tasks", "set_stats", "history_file", "align")
+"""The endings of options that do not change what is done to the servers."""
+
+
+def understood(request: Mapping[str, Any], defaults: Mapping[str, Any]) -> str:
+    """One line that says what was understood of a move or a drain.
+
+    Args:
+        request: The options that the run will use.
+        defaults: The default of each option. An option with another value is named in the line, too.
+    """
+    if "hosts" in request:
+        about, said = "drain", [f"away from {', '.join(listed(request['hosts'])) or 'no host'}"]
+    else:
+        about = str(request.get("master_name", ""))
+        said = [
+            f"target {request.get('target') or 'any'}",
+            f"away from {', '.join(listed(request.get('avoid'))) or 'no host'}",
+            f"expected {request.get('expected_master') or 'any'}",
+        ]
+    always = {"master_name", "target", "expected_master", "hosts" if "hosts" in request else "avoid"}
+    for name, value in request.items():
+        if name not in always and not name.endswith(NOT_OF_THE_REQUEST) and _text(value) != _text(defaults.get(name)):
+            said.append(f"{name} {_text(value)}")
+    return f"{about}: {'; '.join(said)}"
+
+
+def _text(value: Any) -> str:
+    if isinstance(value, bool):
+        return "yes" if value else "no"
+    if isinstance(value, (int, float)):
+        return f"{value:g}" if value < 1e6 else str(int(value))
+    if isinstance(value, Mapping):
+        return ", ".join(f"{key}={value[key]}" for key in value)
+    return ", ".join(listed(value)) if isinstance(value, (list, tuple)) else str(value or "")
