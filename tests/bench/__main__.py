@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`python -m bench` measures, `python -m bench report FILE...` renders what was measured (with PYTHONPATH=tests)."""
+"""`make bench`: measures the figures of docs/benchmark.md in one run."""
 
 from __future__ import annotations
 
@@ -11,119 +11,86 @@ import shlex
 import signal
 import sys
 from collections.abc import Sequence
+from dataclasses import asdict, replace
 from pathlib import Path
-from types import FrameType
 
-from bench.measure import CLIENTS, Case, SystematicFailureError, collections_folder, record, session
-from bench.report import load, page, table
-from bench.ways import STRATEGIES, supports
-from lab.recorder import Client
+from bench.busy import busy
+from bench.cases import BASELINE, CASES, schedule
+from bench.measure import Move, collections_folder, moves, session
+from bench.report import BEGIN, END, Record, aims, filled_in, tables
+from lab import LabError
+
+_NAMES = tuple(case.name for case in CASES)
 
 
 def main(words: Sequence[str]) -> int:
-    """Measure or report."""
-    if words[:1] == ["report"]:
-        return _report(words[1:])
-    options = _parser().parse_args(words)
-    if options.out.exists() and not options.resume:
-        print(f"bench: {options.out} exists; --resume goes on with it", file=sys.stderr)
+    """Measure, and print the tables. Return 0 unless a move has failed or the module has lost a write."""
+    parser = _parser()
+    options = parser.parse_args(words)
+    if options.page and not (options.page.is_file() and all(mark in options.page.read_text() for mark in (BEGIN, END))):
+        parser.error(f"--page needs a file with the lines {BEGIN} and {END}")
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        record = _measure(options, ["make", "bench", *[f"BENCH_ARGS={shlex.quote(shlex.join(words))}"] * bool(words)])
+    except LabError as error:
+        print(f"bench: {error}", file=sys.stderr)
         return 2
-    signal.signal(signal.SIGTERM, _interrupt)
-    cases = [
-        (Case(server, strategy, _client(strategy, options.client), load=options.load), _runs(strategy, options))
-        for server in options.servers
-        for strategy in options.strategies
-        if supports(server, strategy)
-    ]
-    cases += [
-        (Case(server, ad_hoc=True, load=options.load), options.adhoc) for server in options.servers if options.adhoc
-    ]
-    done = load([options.out]).counts() if options.out.exists() else {}
+    print("\n".join([tables(record), "", *aims(record)]))
+    if options.page:
+        options.page.write_text(filled_in(options.page.read_text(), record))
+    return int(any(move.failure or (move.lost and move.turn.case.strategy == "fenced") for move in record.moves))
+
+
+def _measure(options: argparse.Namespace, command: Sequence[str]) -> Record:
+    cases = [replace(case, runs=options.runs or case.runs) for case in CASES if case.name in options.cases]
+    turns = schedule(cases)
     options.out.parent.mkdir(parents=True, exist_ok=True)
-    ended = 0
-    with collections_folder(options.commit) as (collections, version), options.out.open("a") as out:
-        print(json.dumps(session(version, ["make", "bench", f"BENCH_ARGS={shlex.quote(shlex.join(words))}"])), file=out)
-        try:
-            record(cases, options.block, collections, out, done)
-        except SystematicFailureError as error:
-            print(f"bench: {error}", file=sys.stderr)
-            ended = 1
-        except KeyboardInterrupt:
-            print("bench: interrupted; --resume goes on", file=sys.stderr)
-            ended = 130
-    print("\n".join(table(load([options.out]))))
-    return ended
+    made: list[Move] = []
+    with (
+        collections_folder(options.commit) as (collections, version),
+        collections_folder(options.baseline or None) as (baseline, baseline_version),
+        options.out.open("w") as out,
+        busy(options.load),
+    ):
+        for move in moves(turns, collections, baseline):
+            made.append(move)
+            print(json.dumps(asdict(move)), file=out, flush=True)
+            what = move.turn.case.name + " (baseline)" * move.turn.baseline
+            said = move.failure or f"{1000 * (move.pause_s or 0):.1f} ms, {move.lost} lost"
+            print(f"[{len(made)}/{len(turns)}] {what}: {said}", file=sys.stderr, flush=True)
+    return Record(session(version, command), baseline_version, made)
 
 
-def _report(words: Sequence[str]) -> int:
-    parser = argparse.ArgumentParser(prog="bench report", description="Renders what was measured as Markdown.")
-    parser.add_argument("files", nargs="+", type=Path, help="what `bench --out` has written")
-    print(page(load(parser.parse_args(words).files)))
-    return 0
-
-
-def _client(strategy: str, client: Client) -> Client:
-    """Return the client to measure with. The strategies that are not ours are measured with redis-py alone."""
-    return client if strategy == "fenced" else "redis-py"
-
-
-def _runs(strategy: str, options: argparse.Namespace) -> int:
-    runs: int = options.runs if strategy == "fenced" or options.other_runs is None else options.other_runs
-    return runs
+def _cases(text: str) -> list[str]:
+    if unknown := set(text.split(",")) - set(_NAMES):
+        raise argparse.ArgumentTypeError(f"no case {', '.join(sorted(unknown))}; there are {', '.join(_NAMES)}")
+    return text.split(",")
 
 
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
-        prog="bench",
-        description="Moves masters under load and records what that did to the writers; `bench report FILE...` renders it.",
+        prog="bench", description="Moves masters under load, and measures the write pause."
     )
     parser.add_argument(
-        "--servers",
-        type=_names,
-        metavar="NAME,...",
-        default=["redis-7.0"],
-        help="as in `python -m lab servers` (redis-7.0)",
+        "--cases", type=_cases, default=_NAMES, metavar="NAME,...", help=f"of {', '.join(_NAMES)} (all)"
     )
     parser.add_argument(
-        "--strategies",
-        type=_strategies,
-        metavar="NAME,...",
-        default=["fenced"],
-        help=f"of {', '.join(STRATEGIES)}, or all; those that a server lacks are left out (fenced)",
-    )
-    parser.add_argument("--client", choices=CLIENTS, default="redis-py", help="what the writers use (%(default)s)")
-    parser.add_argument("--runs", type=int, default=20, help="of each server and strategy (%(default)s)")
-    parser.add_argument("--other-runs", type=int, help="runs of each other strategy (as many as --runs)")
-    parser.add_argument(
-        "--load", type=int, default=0, help="processes that keep the machine busy meanwhile (%(default)s)"
-    )
-    parser.add_argument(
-        "--adhoc",
+        "--runs",
         type=int,
-        default=0,
-        metavar="RUNS",
-        help="also the whole command `ansible localhost -m ...`",
+        choices=range(1, 1001),
+        metavar="1..1000",
+        help="moves of each case (each has its own number)",
     )
-    parser.add_argument("--block", type=int, default=20, help="runs on one deployment, cases in turn (%(default)s)")
-    parser.add_argument("--commit", help="measure the plugins of this commit (default: the working tree)")
-    parser.add_argument("--out", type=Path, default=Path(".cache/bench.jsonl"), help="JSON lines (%(default)s)")
-    parser.add_argument("--resume", action="store_true", help="go on with FILE: runs in it are not made again")
+    parser.add_argument("--load", type=int, default=0, help="processes that keep the machine busy meanwhile (0)")
+    parser.add_argument("--commit", help="measure the plugins of this commit (the working tree)")
+    parser.add_argument(
+        "--baseline", default=BASELINE, help="compare with this commit; if empty, with the working tree (%(default)s)"
+    )
+    parser.add_argument("--page", type=Path, help="write the tables into this page")
+    parser.add_argument(
+        "--out", type=Path, default=Path(".cache/bench.jsonl"), help="a line for each move (%(default)s)"
+    )
     return parser
-
-
-def _names(text: str) -> list[str]:
-    return text.split(",")
-
-
-def _strategies(text: str) -> list[str]:
-    names = list(STRATEGIES) if text == "all" else _names(text)
-    if unknown := set(names) - set(STRATEGIES):
-        raise argparse.ArgumentTypeError(f"no strategy {', '.join(sorted(unknown))}")
-    return names
-
-
-def _interrupt(_number: int, _frame: FrameType | None) -> None:
-    raise KeyboardInterrupt
 
 
 if __name__ == "__main__":

@@ -5,6 +5,9 @@
 
 from __future__ import annotations
 
+import json
+import subprocess
+import tempfile
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
@@ -14,12 +17,13 @@ from typing import Any
 
 import redis
 
+from bench.cases import Case
 from lab import Deployment, LabError
 from lab.adhoc import run_ad_hoc
 from lab.cluster import Cluster
-from lab.modules import run_module
+from lab.distance import Distance
+from lab.modules import MODULES, PYTHON, environment_of_modules
 from lab.process import Process
-from lab.servers import find_server
 
 MASTER = "mymaster"
 DOWN_AFTER_MS = 5000
@@ -46,11 +50,11 @@ class Stage:
         server_version: The name of the server, with its full version.
         nodes: ``host:port`` of the data nodes.
         sentinels: ``host:port`` of the Sentinels, if there are any.
-        client: The recorder's client, ``None`` for that of the case.
+        client: The recorder's client.
         key_prefix: The beginning of every key.
         wait_ready: Waits until a move may begin, for this number of seconds at most.
         master: Returns the address of the master now, or raises an error if there is not exactly one.
-        move: Moves the master, and returns the result.
+        move: Moves the master as a case says, with the collection in a folder, and returns the result.
         processes: The servers, for their logs.
         moves: How many moves the deployment serves; ``None`` for any number.
     """
@@ -58,31 +62,17 @@ class Stage:
     server_version: str
     nodes: Sequence[str]
     sentinels: Sequence[str]
-    client: str | None
+    client: str
     key_prefix: str
     wait_ready: Callable[[float], None]
     master: Callable[[], str]
-    move: Callable[[], Result]
+    move: Callable[[Case, Path], Result]
     processes: Sequence[Process]
     moves: int | None = None
 
 
-def supports(server: str, strategy: str) -> bool:
-    """Whether a server, named as in ``python -m lab servers``, has what a strategy needs.
-
-    Raises:
-        LabError: There is no such server.
-    """
-    if strategy not in ("coordinated", "failover_to"):
-        return True
-    found = find_server(server)
-    if strategy == "coordinated":
-        return found.family == "valkey" and found.version >= (9, 0, 0)
-    return found.family == "valkey" or found.version >= (6, 2, 0)
-
-
 @contextmanager
-def stage(server: str, strategy: str, ad_hoc: bool, collections: Path) -> Iterator[Stage]:
+def stage(server: str, strategy: str) -> Iterator[Stage]:
     """Start what a strategy needs. Everything ends with the ``with`` block."""
     if strategy == "cluster":
         with Cluster(server) as cluster:
@@ -95,17 +85,17 @@ def stage(server: str, strategy: str, ad_hoc: bool, collections: Path) -> Iterat
         sentinels=3 if with_sentinels else 0,
         down_after_ms=DOWN_AFTER_MS,
     ) as deployment:
-        moves: dict[str, Callable[[], Result]] = {
-            "fenced": lambda: _by_the_program(deployment, ad_hoc, collections),
-            "plain": lambda: _by_sentinel(deployment, "FAILOVER", MASTER),
-            "coordinated": lambda: _by_sentinel(deployment, "FAILOVER", MASTER, "COORDINATED"),
-            "failover_to": lambda: _by_failover_to(deployment),
+        moves: dict[str, Callable[[Case, Path], Result]] = {
+            "fenced": lambda case, collections: _by_the_module(deployment, case, collections),
+            "plain": lambda *_: _by_sentinel(deployment, "FAILOVER", MASTER),
+            "coordinated": lambda *_: _by_sentinel(deployment, "FAILOVER", MASTER, "COORDINATED"),
+            "failover_to": lambda *_: _by_failover_to(deployment),
         }
         yield Stage(
             server_version=deployment.server.name,
             nodes=[node.address for node in deployment.nodes()],
             sentinels=deployment.sentinel_addresses,
-            client=None if with_sentinels else "redis-py nodes",
+            client="redis-py" if with_sentinels else "redis-py nodes",
             key_prefix="recorder",
             wait_ready=lambda timeout_s: wait_ready(deployment, timeout_s),
             master=lambda: deployment.wait_for(deployment.master, _MOVE_TIMEOUT_S, "one master").address,
@@ -128,11 +118,37 @@ def _look_every(deployment: Deployment, milliseconds: int) -> None:
         sentinel.command("SENTINEL", "DEBUG", "INFO-PERIOD", str(milliseconds))
 
 
-def _by_the_program(deployment: Deployment, ad_hoc: bool, collections: Path) -> Result:
-    arguments = {"sentinels": deployment.sentinel_addresses, "master_name": MASTER, "strategy": "fenced"}
-    if ad_hoc:
-        return run_ad_hoc("failover", arguments, collections=collections, timeout_s=_RUN_TIMEOUT_S)
-    return run_module("failover", timeout_s=_RUN_TIMEOUT_S, collections=collections, **arguments)
+def _by_the_module(deployment: Deployment, case: Case, collections: Path) -> Result:
+    options: dict[str, Any] = {"sentinels": deployment.sentinel_addresses, "master_name": MASTER}
+    options |= {"strategy": "fenced", "promotion": case.promotion}
+    if case.ad_hoc:
+        began_s = time.monotonic()
+        result = run_ad_hoc("failover", options, collections=collections, timeout_s=_RUN_TIMEOUT_S)
+        return result | {"took_s": time.monotonic() - began_s}
+    if case.round_trip_ms is None:
+        return _measured_run(options, collections)
+    with Distance([process.address for process in deployment.processes], case.round_trip_ms) as proxy:
+        return _measured_run(options | {"address_map": proxy.address_map}, collections)
+
+
+def _measured_run(options: dict[str, Any], collections: Path) -> Result:
+    """Run the module as a new process. Return its result, with the time and the peak memory of that process."""
+    with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
+        json.dump({"ANSIBLE_MODULE_ARGS": options}, file)
+        file.flush()
+        done = subprocess.run(
+            [PYTHON, "-IS", str(Path(__file__).with_name("usage.py")), PYTHON, "-m", f"{MODULES}.failover", file.name],
+            env=environment_of_modules(collections),
+            capture_output=True,
+            text=True,
+            timeout=_RUN_TIMEOUT_S,
+            check=False,
+        )
+    try:
+        took_s, peak_mb = map(float, done.stderr.split()[-2:])
+        return {**json.loads(done.stdout), "took_s": took_s, "peak_mb": peak_mb}
+    except ValueError as error:
+        raise LabError(f"the module printed no result: {done.stderr[-2000:]}") from error
 
 
 def _by_sentinel(deployment: Deployment, *words: str) -> Result:
@@ -170,7 +186,7 @@ def _of_cluster(cluster: Cluster) -> Stage:
         key_prefix=f"{{{cluster.tag()}}}",
         wait_ready=cluster.wait_ready,
         master=lambda: _in_role(cluster, "master").address,
-        move=lambda: _by_cluster_failover(cluster),
+        move=lambda *_: _by_cluster_failover(cluster),
         processes=cluster.processes,
         moves=MOVES_OF_A_CLUSTER,
     )

@@ -9,6 +9,7 @@ check these arguments against the real programs: they must know the options, and
 
 from __future__ import annotations
 
+import argparse
 import functools
 import re
 import subprocess
@@ -22,12 +23,10 @@ from tools import check
 from bench.__main__ import _parser as bench_parser
 from bench.chaos.__main__ import _parser as chaos_parser
 from bench.clients import _parser as clients_parser
-from bench.ways import supports
 from lab.__main__ import _parser as lab_parser
 from lab.make import checkout_for_make, environment_of_make, recorded, recording
 from lab.modules import CHECKOUT
 from lab.pages import PAGES, blocks
-from lab.servers import known_specs
 
 IN_BLOCKS = [command for block in blocks() for command in block.commands if command.startswith("make ")]
 IN_SENTENCES = [
@@ -92,18 +91,15 @@ def understood_by_nox(words: list[str]) -> None:
     assert "* versions(" in listed.stdout
 
 
-def understood_by_bench(words: list[str]) -> None:
-    options = bench_parser().parse_args(words)
-    for server in options.servers:
-        assert server in known_specs()
-        assert all(supports(server, strategy) for strategy in options.strategies), f"{words} measures less than it says"
+def understood_by(parser: Callable[[], argparse.ArgumentParser]) -> Callable[[list[str]], object]:
+    return lambda words: parser().format_help() if words == ["--help"] else parser().parse_args(words)
 
 
 UNDERSTOOD_BY: Mapping[tuple[str, ...], Callable[[list[str]], object]] = {
     ("tests/tools/check.py",): understood_by_check,
     ("-m", "nox"): understood_by_nox,
-    ("-m", "bench"): understood_by_bench,
-    ("-m", "bench.chaos"): lambda words: chaos_parser().parse_args(words),
+    ("-m", "bench"): understood_by(bench_parser),
+    ("-m", "bench.chaos"): understood_by(chaos_parser),
     ("-m", "bench.clients"): lambda words: clients_parser().parse_args(words),
     ("-m", "lab"): lambda words: lab_parser().parse_args(words),
 }

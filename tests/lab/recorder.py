@@ -191,6 +191,7 @@ class Recorder:
         self._writing_pid = 0
         self._summary: dict[str, Any] | None = None
         self._durable_ns: list[int] = []
+        self._durable_ns_of: dict[int, array[int]] = {}
         self._resynchronisations_before: dict[str, SyncCounters] = {}
         self._configuration: Configuration = {
             "client": client,
@@ -318,6 +319,7 @@ class Recorder:
         if counted != sum(self._summary["attempts"]):
             raise RecorderError(f"the writers made {sum(self._summary['attempts'])} attempts and recorded {counted}")
         ended_ns = self._summary["ended_ns"]
+        self._durable_ns_of = tally.durable_ns_of
         self._durable_ns = sorted(itertools.chain(*tally.durable_ns_of.values()))
         began_ns = min(tally.first_acknowledged_ns or self._began_ns, ended_ns)
         duration_s = (ended_ns - began_ns) / 1e9
@@ -354,6 +356,13 @@ class Recorder:
         moments = self._durable_ns[first : bisect.bisect_left(self._durable_ns, to_s * 1e9) + 1]
         gap_ns, began_ns = longest_gap(moments, moments[0], moments[-1] + 1)
         return began_ns / 1e9, (began_ns + gap_ns) / 1e9
+
+    def longest_wait_s(self, since_s: float) -> float:
+        """Return the pause of the writer who waited longest, from a moment on. Call `finish` before."""
+        assert self._summary is not None
+        since_ns, ended_ns = int(since_s * 1e9), self._summary["ended_ns"]
+        of_each = ([ns for ns in moments if ns > since_ns] for moments in self._durable_ns_of.values())
+        return max(longest_gap(moments, since_ns, ended_ns)[0] for moments in of_each) / 1e9
 
     def stopped_s(self, result: Mapping[str, Any], until: str = "promoted") -> float:
         """Return how long writes stood still because of a run of the module `failover`. Call `finish` before.

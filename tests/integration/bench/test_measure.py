@@ -1,108 +1,75 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The benchmark measures a real run, goes on where it was interrupted, and leaves nothing running."""
+"""The benchmark measures real moves, writes its page, and leaves nothing behind."""
 
 from __future__ import annotations
 
-import io
 import json
-import os
-import re
+import shutil
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
-from bench import measure
-from bench.measure import NOT_MEASURED, Case, SystematicFailureError
-from bench.report import load
+from bench.cases import CASES, Turn
+from bench.measure import moves
 from lab import Deployment, LabError, find_server
 from lab.make import REAL, checkout_for_make, environment_of_make
+from lab.modules import CHECKOUT, COLLECTIONS
 from lab.pages import command_of_a_page
 
-TESTS = Path(__file__).resolve().parents[2]
+CASE = {case.name: case for case in CASES}
 
 
-def bench(*words: str, temporary: Path) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(
-        [sys.executable, "-m", "bench", *words],
-        env=os.environ | {"PYTHONPATH": str(TESTS), "TMPDIR": str(temporary)},
-        capture_output=True,
-        text=True,
-        timeout=280,
-        check=False,
-    )
-
-
-def test_a_run_is_measured_once_and_then_reported(tmp_path: Path) -> None:
-    server = find_server()
-    spec = server.argv[0] if len(server.argv) == 1 else server.name
-    out, temporary = tmp_path / "runs.jsonl", tmp_path / "temporary"
+def test_the_command_of_the_page_measures_and_writes_the_page(tmp_path: Path) -> None:
+    server = find_server("redis-7.0")
+    checkout, temporary = checkout_for_make(tmp_path, REAL), tmp_path / "temporary"
     temporary.mkdir()
-    words = ("--servers", spec, "--runs", "1", "--out", str(out))
+    page, out = tmp_path / "page.md", tmp_path / "moves.jsonl"
+    shutil.copy(CHECKOUT / "docs" / "benchmark.md", page)
+    command = command_of_a_page("make bench BENCH_ARGS='--page docs/benchmark.md'")
+    # The working tree stands in for the baseline, which a shallow clone lacks.
+    briefly = command.replace("docs/benchmark.md", f"{page} --cases proxy-1 --runs 1 --baseline= --out {out}")
 
-    first = bench(*words, temporary=temporary)
-    assert first.returncode == 0, first.stderr
-    (run,) = load([out]).runs
-    assert (run["outcome"], run["odd"]) == ("switched", []), run["message"]
-    assert run["recording"]["writes_acknowledged"] > 500
-    assert run["result"]["lossless"] is True
+    environment = {**environment_of_make(), "TMPDIR": str(temporary)}
+    subprocess.run(["bash", "-c", briefly], cwd=checkout, env=environment, check=True)
+
+    made = [json.loads(line) for line in out.read_text().splitlines()]
+    assert [(move["turn"]["baseline"], move["failure"], move["lost"]) for move in made] == [
+        (False, "", 0),
+        (True, "", 0),
+    ]
+    # Fence, demotion and promotion each need the answer to the one before.
+    assert all(move["pause_s"] > 0.002 and move["acknowledged"] and move["peak_mb"] > 20 for move in made)
+    assert f"| round trip 1 ms | {server.name} |" in page.read_text()
     assert list(temporary.iterdir()) == []
 
-    assert bench(*words, temporary=temporary).returncode == 2
-    assert bench(*words, "--resume", temporary=temporary).returncode == 0
-    assert len(load([out]).runs) == 1
 
-    page = bench("report", str(out), temporary=temporary).stdout
-    assert f"| {server.name} | fenced   | redis-py |" in page
-    assert "None of 1 fenced runs." in page
-
-
-def test_the_command_of_the_page_measures_the_whole_command(tmp_path: Path) -> None:
-    find_server("redis-7.0")
-    checkout = checkout_for_make(tmp_path, REAL)
-    command = command_of_a_page("make bench BENCH_ARGS='--servers redis-7.0 --load 0 --runs 0")
-    runs, out = re.findall(r"(--adhoc \d+) --out (\S+)'$", command)[0]
-    once = command.replace(runs, "--adhoc 1")
-    subprocess.run(["bash", "-c", once], cwd=checkout, env=environment_of_make(), check=True)
-    (measured,) = load([checkout / out]).runs
-    assert measured["outcome"] == "switched"
+@pytest.mark.parametrize("name", ["failover-to", "cluster", "ad-hoc", "idle"])
+def test_a_case_is_measured(name: str) -> None:
+    case = replace(CASE[name], server=find_server().name, idle_clients=min(CASE[name].idle_clients, 50))
+    (move,) = moves([Turn(case)], COLLECTIONS, COLLECTIONS)
+    assert (move.failure, move.lost) == ("", 0)
+    assert move.acknowledged
+    assert move.pause_s
 
 
-@pytest.mark.parametrize("strategy", ["failover_to", "cluster"])
-def test_a_way_of_the_servers_own_is_measured(tmp_path: Path, strategy: str) -> None:
-    server = find_server()
-    out = io.StringIO()
-    case = Case(server.argv[0] if len(server.argv) == 1 else server.name, strategy)
-    measure.record([(case, 1)], 1, tmp_path, out, {})
-    run = json.loads(out.getvalue())
-    assert run["outcome"] == "switched", run["message"]
-    assert run["recording"]["writes_acknowledged"] > 500
-    assert (run["recording"]["writes_lost"], run["recording"]["unknown"]) == (0, 0)
-
-
-def test_runs_that_fail_are_written_down_and_end_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    def never_ready(deployment: Deployment, _timeout_s: float) -> None:
-        raise LabError(f"{deployment.server.name} is not ready")
+def test_moves_that_fail_are_written_down_and_end_it(monkeypatch: pytest.MonkeyPatch) -> None:
+    def never_ready(_deployment: Deployment, _timeout_s: float) -> None:
+        raise LabError("not ready")
 
     monkeypatch.setattr(Deployment, "wait_ready", never_ready)
-    out = io.StringIO()
-    server = find_server()
-    case = Case(server.argv[0] if len(server.argv) == 1 else server.name)
-    with pytest.raises(SystematicFailureError, match="3 runs in a row"):
-        measure.record([(case, 10)], 5, tmp_path, out, {})
-    runs = [json.loads(line) for line in out.getvalue().splitlines()]
-    assert [run["outcome"] for run in runs] == [NOT_MEASURED] * 3
-    assert f"{server.name} is not ready" in runs[0]["message"]
-    assert set(runs[0]["logs"]) == {"mymaster-0", "mymaster-1", "mymaster-2", "sentinel-0", "sentinel-1", "sentinel-2"}
+    made = moves([Turn(replace(CASE["direct"], server=find_server().name))] * 10, COLLECTIONS, COLLECTIONS)
+    assert [next(made).failure for _move in range(3)] == ["not measured: not ready"] * 3
+    with pytest.raises(LabError, match="3 moves in a row"):
+        next(made)
 
 
-def test_a_deployment_that_does_not_start_is_written_down(tmp_path: Path) -> None:
-    out = io.StringIO()
-    with pytest.raises(SystematicFailureError, match="3 runs in a row"):
-        measure.record([(Case("redis-1.0"), 10)], 5, tmp_path, out, {})
-    runs = [json.loads(line) for line in out.getvalue().splitlines()]
-    assert [run["outcome"] for run in runs] == [NOT_MEASURED] * 3
-    assert "redis-1.0" in runs[0]["message"]
+def test_a_baseline_that_the_clone_lacks_is_named_with_the_remedy(tmp_path: Path) -> None:
+    words = ["-m", "bench", "--baseline", "0000000", "--out", str(tmp_path / "out")]
+    done = subprocess.run([sys.executable, *words], cwd=CHECKOUT / "tests", capture_output=True, text=True, check=False)
+    assert done.returncode == 2
+    assert "no commit 0000000; if it is shallow, run `git fetch --unshallow`" in done.stderr

@@ -1,0 +1,88 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the benchmark measures, and in which order. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+BASELINE = "1d81442"
+"""The commit against which the ratios are taken."""
+IDLE_CLIENTS = 5000
+
+
+@dataclass(frozen=True)
+class Case:
+    """One way to move a master, in one setting.
+
+    Attributes:
+        name: What `--cases` calls it.
+        title: What the page calls it.
+        runs: How many moves are made of it, with each version of the collection.
+        strategy: One of `ways.STRATEGIES`.
+        compared: Whether the baseline is measured, too.
+        round_trip_ms: The round trip of a proxy between the module and the servers; `None` for no proxy.
+        idle_clients: How many further clients are connected to the old master.
+        ad_hoc: Whether the module is run by the command `ansible`.
+        promotion: The module's option.
+    """
+
+    name: str
+    title: str
+    server: str
+    runs: int
+    strategy: str = "fenced"
+    compared: bool = False
+    round_trip_ms: float | None = None
+    idle_clients: int = 0
+    ad_hoc: bool = False
+    promotion: str = "auto"
+
+
+@dataclass(frozen=True)
+class Turn:
+    """One move: of a case, by the collection under test or by the baseline."""
+
+    case: Case
+    baseline: bool = False
+
+    @property
+    def stage(self) -> tuple[str, str]:
+        """Moves with the same server and strategy share their deployment."""
+        return self.case.server, self.case.strategy
+
+
+CASES = (
+    Case("proxy-0", "round trip 0 ms", "redis-7.0", 9, compared=True, round_trip_ms=0),
+    Case("direct", "no proxy", "valkey-9.1", 9, compared=True),
+    Case("proxy-10", "round trip 10 ms", "redis-7.0", 7, compared=True, round_trip_ms=10),
+    Case("cluster", "in a cluster: `CLUSTER FAILOVER`", "valkey-9.1", 8, "cluster"),
+    Case("proxy-1", "round trip 1 ms", "redis-7.0", 5, compared=True, round_trip_ms=1),
+    Case("idle", f"no proxy, {IDLE_CLIENTS:,} idle clients", "valkey-9.1", 5, compared=True, idle_clients=IDLE_CLIENTS),
+    Case("ad-hoc", "no proxy, ad-hoc command", "redis-7.0", 3, ad_hoc=True),
+    Case("redis-6.2", "no proxy", "redis-6.2", 3),
+    Case("redis-8.2", "no proxy", "redis-8.2", 3),
+    Case("sentinel", "no proxy, `promotion: sentinel`", "redis-8.2", 3, promotion="sentinel"),
+    Case("failover-to", "without Sentinel: `FAILOVER TO`", "valkey-9.1", 3, "failover_to"),
+    Case("coordinated", "`SENTINEL FAILOVER ... COORDINATED`", "valkey-9.1", 3, "coordinated"),
+    Case("plain", "`SENTINEL FAILOVER`", "valkey-9.1", 1, "plain"),
+)
+
+
+def schedule(cases: Sequence[Case]) -> list[Turn]:
+    """Return all moves in their order.
+
+    The cases of which ratios are taken come in turn, and the two versions take turns in coming first. So a machine whose speed drifts favours nobody.
+    """
+    in_turn = [case for case in cases if case.compared or case.strategy == "cluster"]
+    turns = [
+        Turn(case, baseline)
+        for number in range(max((case.runs for case in in_turn), default=0))
+        for first in (True, False)
+        for case in in_turn
+        if number < case.runs and (case.compared or first)
+        for baseline in [case.compared and first == bool(number % 2)]
+    ]
+    return turns + [Turn(case) for case in cases if case not in in_turn for _run in range(case.runs)]

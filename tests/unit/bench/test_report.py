@@ -1,0 +1,87 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The benchmark gives every case its turns, and its tables say what was measured."""
+
+from __future__ import annotations
+
+from collections import Counter
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from bench.cases import CASES, Turn, schedule
+from bench.measure import Move, session
+from bench.report import BEGIN, END, Record, aims, filled_in, tables
+from bench.tables import percentile
+
+CASE = {case.name: case for case in CASES}
+PAGE = Path(__file__).parents[3] / "docs" / "benchmark.md"
+
+
+def moves(name: str, *pauses_ms: float, baseline: bool = False, **more: Any) -> list[Move]:
+    return [Move(Turn(CASE[name], baseline), "server", pause_s=it / 1000, acknowledged=500, **more) for it in pauses_ms]
+
+
+def record(*made: Move) -> Record:
+    return Record(session("abc1234", ["make", "bench"]) | {"processor": "Z80"}, "1234abc", made)
+
+
+def row(text: str, title: str) -> list[str]:
+    rows = [[cell.strip() for cell in line.split("|")[1:-1]] for line in text.splitlines()]
+    (found,) = (cells[1:] for cells in rows if cells[:1] == [title])
+    return found
+
+
+@pytest.mark.parametrize(("count", "expected"), [(1, 1), (50, 50), (99, 99), (100, 99), (200, 198)], ids=str)
+def test_percentile_is_the_nearest_rank(count: int, expected: int) -> None:
+    assert percentile(list(range(count, 0, -1)), 99) == expected
+
+
+def test_every_case_gets_its_runs_with_each_version() -> None:
+    wanted = {Turn(case): case.runs for case in CASES} | {
+        Turn(case, True): case.runs for case in CASES if case.compared
+    }
+    assert Counter(schedule(CASES)) == wanted
+
+
+def test_cases_and_versions_take_turns() -> None:
+    turns = [(turn.case.name, turn.baseline) for turn in schedule([CASE["direct"], CASE["cluster"]])]
+    new, old, cluster = ("direct", False), ("direct", True), ("cluster", False)
+    assert turns[:6] == [new, cluster, old, old, cluster, new]
+
+
+def test_ratios_are_those_of_medians() -> None:
+    made = record(
+        *moves("direct", 10, 12, 90, took_s=0.6, peak_mb=44, errors=4),
+        *moves("direct", 20, 24, 25, baseline=True, took_s=0.5, peak_mb=44),
+        *moves("cluster", 40, 56),
+    )
+    text = tables(made)
+    assert row(text, "no proxy") == ["server", "3", "12.0 ms", "90.0 ms", "0 of 1,500", "4", "0", "24.0 ms", "0.50"]
+    assert row(text, CASE["cluster"].title)[-1] == "0.25"
+    assert row(text, "time of the module's process") == ["0.60 s", "0.50 s", "1.20"]
+    assert aims(made) == [
+        "pause against a cluster: 0.250, limit 0.4: reached",
+        "time of the module: 1.200, limit 1.1: MISSED",
+        "memory of the module: 1.000, limit 1.1: reached",
+    ]
+
+
+def test_a_failed_move_and_a_loss_are_shown_and_no_figure_is_made_up() -> None:
+    text = tables(
+        record(Move(Turn(CASE["proxy-1"]), "server", "not measured: not ready"), *moves("plain", 11_000, lost=450))
+    )
+    assert row(text, "round trip 1 ms")[1:4] == ["1", "", ""]
+    assert "- proxy-1: not measured: not ready" in text
+    assert row(text, "`SENTINEL FAILOVER`")[2:5] == ["11.00 s", "11.00 s", "450 of 500"]
+
+
+def test_only_the_tables_of_the_page_are_replaced() -> None:
+    page = PAGE.read_text()
+    first = filled_in(page, record(*moves("direct", 77.7)))
+    second = filled_in(first, record(*moves("direct", 88.8)))
+    assert "cores of Z80" in second
+    assert ("77.7 ms" in first, "77.7 ms" in second, "88.8 ms" in second) == (True, False, True)
+    assert (second.partition(BEGIN)[0], second.partition(END)[2]) == (page.partition(BEGIN)[0], page.partition(END)[2])
