@@ -25,8 +25,13 @@ from lab.deployment import Deployment
 from lab.ports import PortReservation
 from lab.servers import cache_folder, download_packages, locked, server_environment
 
-AS_IN_CHARTS = "check inter 1s"
-"""Connections that are open stay at a node that is no master any more. It takes three checks to mark a node down, and two to mark it up."""
+AS_IN_CHARTS = "check inter 1s fall 1 rise 1"
+"""Connections that are open stay at a node that is no master any more.
+
+A check of a replica waits in vain for `role:master` for one interval. So HAProxy needs up to two seconds to follow a move.
+"""
+WITH_DEFAULT_COUNTS = "check inter 1s"
+"""It takes two checks to mark a node up, which are up to three seconds, and three to mark it down."""
 AS_ADVISED = "check inter 100ms fall 1 rise 1 on-marked-down shutdown-sessions"
 
 _CONFIG = """\
@@ -158,6 +163,8 @@ class StayingClient:
     Attributes:
         succeeded_s: When each attempt without an error was answered, in monotonic seconds.
         refused: How many attempts were answered with an error.
+        refused_at_s: When that happened last.
+        closed_at_s: When its connection was last closed.
         connections: How often it has connected and got an answer.
     """
 
@@ -165,6 +172,7 @@ class StayingClient:
         self.key = f"staying-{os.getpid()}-{id(self)}"
         self.succeeded_s: list[float] = []
         self.refused = self.connections = 0
+        self.refused_at_s = self.closed_at_s = 0.0
         self._address = (host, port)
         self._commands = commands or (f"INCR {self.key}",)
         self._every_s = every_s
@@ -192,6 +200,8 @@ class StayingClient:
         while not self._stop.wait(self._every_s):
             with contextlib.suppress(OSError), socket.create_connection(self._address, timeout=20) as connection:
                 self._use(connection)
+            if not self._stop.is_set():
+                self.closed_at_s = time.monotonic()
 
     def _use(self, connection: socket.socket) -> None:
         is_new = True
@@ -203,7 +213,7 @@ class StayingClient:
                     return
                 self.connections, is_new = self.connections + is_new, False
                 if any(line.startswith(b"-") for line in lines):
-                    self.refused += 1
+                    self.refused, self.refused_at_s = self.refused + 1, time.monotonic()
                 else:
                     self.succeeded_s.append(time.monotonic())
                 self._stop.wait(self._every_s)

@@ -131,12 +131,14 @@ def _master(row: Row, result: Mapping[str, Any] | None, check_mode: bool) -> dic
     planned = row.plan.new_master if row.plan and row.is_to_do else None
     planned_master = str(planned) if planned else None
     if result is not None:
+        # A run that is refused before it has a plan names no new master.
+        stayed = result["outcome"] == "aborted" or (result["outcome"] == "refused" and not result.get("plan"))
         return {
             "name": row.name,
             "msg": None,
             **{name: result[name] for name in COPIED_KEYS if name in result},
             "old_master": _text(result["old_master"]),
-            "new_master": _text(result["new_master"]),
+            "new_master": _text(result["old_master" if stayed else "new_master"]),
             "planned_master": planned_master,
         }
     nothing: dict[str, Any] = {**dict.fromkeys(COPIED_KEYS), "changed": False, "repaired": [], "notes": []}

@@ -16,9 +16,13 @@ from .._checks.markers import plain_priority
 from .._checks.min_replicas import good_replicas, refuses_writes, wanted_replicas
 from .._checks.result import CRITICAL, OK, WARNING, Check
 from .._model.address import Address
+from .._model.refusals import MAY_WRITE, clients_in_words, parse_refusals, writers
 from .._model.replies import Replication
 from .._model.snapshot import NodeView, lag_bytes
 from .context import UNKNOWN, Situation, counted, listed
+
+STILL_THERE_S = 10
+"""A connection whose write was refused counts for so long after its last command."""
 
 
 def check_nodes_reachable(s: Situation) -> list[Check]:
@@ -304,6 +308,37 @@ def check_not_chained(s: Situation) -> list[Check]:
 
 def _is_listed(s: Situation, address: Address) -> bool:
     return any(s.snapshot.same(row.address, address) for view in s.snapshot.informed_sentinels for row in view.replicas)
+
+
+def check_refused_clients(s: Situation) -> list[Check]:
+    """``refused_clients``: no client still sends writes to a replica."""
+    replicas = [node for node in s.nodes if node.replication and not node.is_master and node.replication.read_only]
+    checks = [
+        Check(
+            "refused_clients",
+            WARNING,
+            f"the replica {node.address} refuses {refused}",
+            f"Lead these clients to the master. If they come through a proxy that has noticed the move by now, send CLIENT KILL TYPE normal to"
+            f" {node.address}. docs/clients.md has settings for libraries and for HAProxy.",
+        )
+        for node in replicas
+        if (refused := _refused_writes(s, node))
+    ]
+    unasked = [node.address for node in replicas if s.evidence.clients.get(node.address) is None]
+    fine = (
+        f"{UNKNOWN}{listed(unasked)} did not list their clients" if unasked else "no client sends writes to a replica"
+    )
+    return checks or [Check("refused_clients", OK, fine)]
+
+
+def _refused_writes(s: Situation, replica: NodeView) -> str:
+    """Whose writes a replica refuses. Empty if nothing shows that it refuses any."""
+    now = s.evidence.refusals.get(replica.address)
+    count = now.since(parse_refusals(replica.info)).writes if now is not None else None
+    rows = [row for row in s.evidence.clients.get(replica.address) or () if row.idle_s <= STILL_THERE_S]
+    if found := writers(rows, MAY_WRITE if count else ()):
+        return f"the writes of {clients_in_words(found)}"
+    return f"writes ({count} during this check) of clients that its list does not show" if count else ""
 
 
 def check_resyncs(s: Situation) -> list[Check]:

@@ -9,10 +9,11 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._checks.min_replicas import wanted_replicas
+from .._checks.stuck_leader import stuck_leader, stuck_leader_in
 from .._model.address import Address
 from .._model.replies import Replication
 from .context import Run
-from .queries import FAST_ANSWER_S, Look, applied, role
+from .queries import FAST_ANSWER_S, Look, applied
 from .result import Outage
 
 
@@ -42,25 +43,9 @@ def ask_if_writable(run: Run, master: Address) -> None:
             notice_refusal(run, master, answer)
 
 
-def stuck_leader(run: Run, poll: Look) -> Outage | None:
-    """The outage if a Sentinel waits for replicas to follow a promoted node that has died. ``None`` if none does.
-
-    That Sentinel still watches the old master, so it does not help to declare the new one down (``sentinelFailoverDetectEnd``).
-    """
-    for leader in poll.in_progress():
-        master = poll.said[leader].named
-        if poll.said[leader].entry.failover_state != "reconf_slaves" or master is None:
-            continue
-        others = [
-            address
-            for address, reply in poll.said.items()
-            if run.same_now(reply.entry.address, master) and "s_down" in reply.entry.flags
-        ]
-        if others and len(others) < poll.said[others[0]].entry.quorum and role(run, master) is None:
-            return Outage(
-                f"No node takes writes: the new master {master} is down, and Sentinel {leader} stays in the state reconf_slaves until it is back."
-                " Without this Sentinel the others have no quorum to replace it",
-                f"Waiting does not help. Start {master} again if it has its data. Otherwise send SENTINEL FAILOVER {run.request.master_name} to"
-                f" Sentinel {others[0]}: it promotes another replica, and writes that only {master} had are lost.",
-            )
-    return None
+def notice_stuck_leader(run: Run, poll: Look | None = None) -> bool:
+    """Record and return whether a Sentinel waits for a new master that has died. Without a poll, the snapshot counts."""
+    replies = {address: (it.entry, it.named) for address, it in poll.said.items()} if poll else None
+    check = stuck_leader_in(run.snapshot) if replies is None else stuck_leader(run.snapshot, replies)
+    run.record.stuck = Outage(check.detail, check.remedy) if check else None
+    return check is not None

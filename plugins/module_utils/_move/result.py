@@ -15,12 +15,10 @@ from typing import Any
 from .._model.address import Address
 from .._model.errors import FailoverError
 from .._model.former_keys import agree_ms, with_former_steps, with_what
-from .._plan.plan import Plan
+from .._plan.plan import FINISH, JOIN, Plan
 
 NAME_WHAT_IS_LEFT = ("left_to_do", "master_elsewhere")
 """Errors whose message names everything that is left to do. With any other error, the notes name it."""
-MASTER_IS_ELSEWHERE = ("master_changed",)
-"""Errors of a run that moved nothing, and found that the old master is not the master any more."""
 UNWRITABLE_REMEDY = (
     "Let these nodes write to their configuration files and folders, and send them CONFIG REWRITE. If the files are read-only on purpose or managed"
     " elsewhere, put the new roles there, and set rewrite_config to false."
@@ -206,9 +204,12 @@ def failed_result(record: Record, timeline: list[dict[str, Any]], error: Failove
     changed = record.moved or outcome in ("incomplete", "unknown") or bool(record.repaired) or record.altered
     if error.code not in NAME_WHAT_IS_LEFT:
         record.notes += record.left
-    if outcome in ("refused", "aborted") and not record.moved:
+    if outcome in ("refused", "aborted") and not record.moved and record.plan is not None:
         # Until here it was the planned master. The plan still names that one.
-        record.new_master = None if error.code in MASTER_IS_ELSEWHERE else record.old_master
+        is_master = outcome == "aborted" or (
+            record.plan.action not in (FINISH, JOIN) and error.code != "master_changed"
+        )
+        record.new_master = record.old_master if is_master else None
     error = _with_causes(record, error)
     return {
         **result_of(record, timeline, outcome, changed),
@@ -232,7 +233,7 @@ def _with_causes(record: Record, error: FailoverError) -> FailoverError:
     if outage := record.stuck or record.refusal:
         seen["outage"] = outage.message
         message = f"{outage.message}; {message}"
-        remedy = outage.remedy if is_general else f"{remedy} {outage.remedy}"
+        remedy = outage.remedy if is_general else f"{outage.remedy} {remedy}"
     return type(error)(error.code, message, remedy, error.phase, seen)
 
 

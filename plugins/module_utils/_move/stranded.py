@@ -34,8 +34,8 @@ COMES_BACK_S = 0.5
 QUIET_S = 1.5
 """For how long nobody must be refused once somebody has come back. Many clients wait for a second before they reconnect."""
 POLL_S = 0.1
-SLOW_POLL_AFTER_S, SLOW_POLL_S = 4.0, 0.5
-"""HAProxy's default checks need three seconds. A client that is still there after that may know no other address."""
+SLOW_POLL_AFTER_S, SLOW_POLL_S = 7.0, 0.5
+"""With its default counts, HAProxy needs up to six intervals to mark a node down. A client that is still there after that may know no other address."""
 ANSWER_S = 1.0
 ACTIVE_S = 1
 """A connection that was idle for no longer than this is in use."""
@@ -96,7 +96,7 @@ class Stranded:
         self._latest_s = self._began_s + min(longest_s, LONGEST_S)
         self._closed = self._unexplained = 0
         self._last: Sequence[ClientRow] = ()
-        self._is_refusing = self._has_ended = False
+        self._is_refusing = self._is_master = self._has_ended = False
 
     @property
     def is_pending(self) -> bool:
@@ -115,7 +115,7 @@ class Stranded:
         except (LinkError, ReplyError):
             # The run reports a node that does not answer. It refuses nobody meanwhile.
             self._is_refusing = False
-        self._has_ended = self._has_ended or now_s >= self._latest_s
+        self._has_ended = self._is_master or now_s >= self._latest_s
 
     def wait(self, client: Client, stop_requested: Callable[[], bool], meanwhile: Callable[[], None]) -> str:
         """Poll until nobody is refused any more, or the time is over. Return a note for the caller, or an empty text if nobody came back."""
@@ -129,7 +129,7 @@ class Stranded:
         now, is_master = read_refusals(client)
         new, self._refusals = now.since(self._refusals), now
         if is_master:
-            self._is_refusing = False
+            self._is_master = True
             return
         rows = [] if new.writes == 0 else self._refused(client, new)
         if rows:
@@ -154,6 +154,8 @@ class Stranded:
         return [row for row in rows if is_application(row) and row.idle_s <= ACTIVE_S]
 
     def _note(self) -> str:
+        if self._is_master:
+            return f"{self.address} was a master again while its clients were sent away"
         if not self._closed:
             return ""
         took_s = self._refused_at_s - self._began_s

@@ -1,0 +1,47 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Finds a Sentinel that waits for replicas to follow a promoted node that has died.
+
+Its failover does not end while that node is down (``sentinelFailoverDetectEnd``). Until then it watches the old master, so it does not help the other
+Sentinels to declare the new one down. Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from .._model.address import Address
+from .._model.replies import MasterEntry
+from .._model.snapshot import Snapshot
+from .result import CRITICAL, Check
+
+
+def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry, Address | None]]) -> Check | None:
+    """The failed check if such a Sentinel leaves the others without a quorum; otherwise ``None``.
+
+    Args:
+        snapshot: Tells which addresses are one server.
+        replies: For each Sentinel that answers: its entry of the master, and the master that it reports to clients.
+    """
+    for leader, (entry, master) in replies.items():
+        if entry.failover_state != "reconf_slaves":
+            continue
+        others = {it: row for it, (row, _master) in replies.items() if snapshot.same(row.address, master)}
+        rows = list(others.values())
+        if rows and len(rows) < rows[0].quorum and all("s_down" in row.flags for row in rows):
+            return Check(
+                "no_failover",
+                CRITICAL,
+                f"No node takes writes: the new master {master} is down, and Sentinel {leader} stays in the state reconf_slaves until it is back."
+                " Without this Sentinel the others have no quorum to replace it",
+                f"Waiting does not help. Start {master} again if it has its data. Otherwise send SENTINEL FAILOVER {entry.name} to"
+                f" Sentinel {next(iter(others))}: it promotes another replica, and writes that only {master} had are lost.",
+            )
+    return None
+
+
+def stuck_leader_in(snapshot: Snapshot) -> Check | None:
+    """As :func:`stuck_leader`, by what the Sentinels said in a snapshot."""
+    views = snapshot.informed_sentinels
+    return stuck_leader(snapshot, {view.address: (view.master, view.current) for view in views if view.master})
