@@ -49,6 +49,7 @@ CHECK_NAMES = (
     "pause_budget",
     "priorities_restored",
     "quorum",
+    "refused_clients",
     "replica",
     "replica_follows",
     "replication_login",

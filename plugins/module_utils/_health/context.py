@@ -17,7 +17,8 @@ from .._model.address import Address, parse_address
 from .._model.formats import BASELINE_FORMAT, FormatError, require_format
 from .._model.identity import own_nodes
 from .._model.no_log import MASKS, is_masked
-from .._model.replies import Replication
+from .._model.refusals import Refusals
+from .._model.replies import ClientRow, Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 
 BEFORE = "before"
@@ -37,6 +38,8 @@ class Evidence:
         sentinel_refused: For each node: the users as which Sentinels log in there, each with the commands that it may not send.
         config_saves: For each Sentinel: why it could not save its configuration; empty if it could.
         role_saves: For each node whose role may change or has changed: why CONFIG REWRITE failed; empty if it did not.
+        clients: For each node: its connections. Only after a move.
+        refusals: For each node: what it has refused by the end of the second look. Only after a move.
         later: A second look at the replication of each node.
         write_rate_bytes_s: How fast the master's offset grew between the two looks.
         clocks_ahead_ms: For each replica: by how much its clock is at least ahead of the master's. It is negative for a clock that is behind.
@@ -49,6 +52,8 @@ class Evidence:
     sentinel_refused: Mapping[Address, Mapping[str, tuple[str, ...]] | None] = field(default_factory=dict)
     config_saves: Mapping[Address, str] = field(default_factory=dict)
     role_saves: Mapping[Address, str] = field(default_factory=dict)
+    clients: Mapping[Address, tuple[ClientRow, ...] | None] = field(default_factory=dict)
+    refusals: Mapping[Address, Refusals] = field(default_factory=dict)
     later: Mapping[Address, Replication] = field(default_factory=dict)
     write_rate_bytes_s: float | None = None
     clocks_ahead_ms: Mapping[Address, int | None] = field(default_factory=dict)

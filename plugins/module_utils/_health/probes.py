@@ -17,6 +17,7 @@ from .._client.timeline import Clock
 from .._model.address import Address
 from .._model.errors import LinkError, ReplyError
 from .._model.identity import own_nodes
+from .._model.refusals import Refusals, parse_refusals
 from .._model.replies import ClientRow, Replication, parse_client_list, parse_info, parse_replication
 from .._model.snapshot import NodeView, Snapshot
 from .context import Evidence
@@ -75,7 +76,7 @@ def gather_evidence(
         write_rate_bytes_s=rate,
     )
     if not moving_soon:
-        return evidence
+        return replace(evidence, clients=known_rows, refusals=_refusals(fleet, known_rows))
     wants_abort = any(view.version == NEEDS_FAILOVER_ABORT for view in snapshot.reachable_sentinels)
     commands = {**SENTINEL_COMMANDS, **(FAILOVER_ABORT if wants_abort else {})}
     refused = fleet.gather(
@@ -120,6 +121,11 @@ def _node(snapshot: Snapshot, address: Address) -> NodeView:
 
 def _client_rows(fleet: Fleet, address: Address) -> tuple[ClientRow, ...]:
     return parse_client_list(fleet.node(address).ask("CLIENT", "LIST"))
+
+
+def _refusals(fleet: Fleet, nodes: Iterable[Address]) -> dict[Address, Refusals]:
+    answers = fleet.gather(nodes, lambda address: parse_refusals(parse_info(fleet.node(address).ask("INFO"))))
+    return {address: it for address, it in answers.items() if isinstance(it, Refusals)}
 
 
 def _held(fleet: Fleet, node: NodeView, rows: tuple[ClientRow, ...] | None) -> str | None:

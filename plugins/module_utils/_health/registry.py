@@ -25,6 +25,7 @@ from .after import (
     check_old_master,
     check_one_master,
     check_priorities,
+    check_refused_clients,
     check_resyncs,
 )
 from .before import (
@@ -126,6 +127,7 @@ AFTER_CHECKS: tuple[CheckFunction, ...] = (
     check_known_replicas,
     check_followers,
     check_not_chained,
+    check_refused_clients,
     check_resyncs,
     check_min_replicas_after,
     check_priorities,

@@ -23,6 +23,7 @@ from .._checks.sentinels import (
     check_sentinels_reachable,
     check_tilt,
 )
+from .._checks.stuck_leader import stuck_leader_in
 from .._model.address import Address
 from .._model.replies import ReplicaEntry
 from .._model.snapshot import Snapshot
@@ -168,6 +169,8 @@ def check_no_failover_after(s: Situation) -> list[Check]:
 def _failover_check(s: Situation, status: str, remedy: str) -> list[Check]:
     if not s.failover_leaders:
         return [Check("no_failover", OK, "no failover is in progress")]
+    if stuck := stuck_leader_in(s.snapshot):
+        return [stuck]
     said = "; ".join(
         f"Sentinel {view.address} leads a failover ({view.master.failover_state or 'in progress'})"
         for view in s.failover_leaders

@@ -88,6 +88,8 @@ class NodeScript:
         for start, answer in answers.items():
             if words[: len(start.split())] == start.split():
                 return answer(words)
+        if words == ["INFO"]:
+            return "total_error_replies:0\r\n"
         raise AssertionError(f"nobody asks {words}")
 
     def _replication(self) -> str:
