@@ -14,13 +14,15 @@ from collections.abc import Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
 
+from bench import clients_haproxy
 from bench.busy import busy
 from bench.cases import BASELINE, CASES, schedule
 from bench.measure import Move, collections_folder, moves, session
 from bench.report import BEGIN, END, Record, aims, filled_in, tables
 from lab import LabError
 
-_NAMES = tuple(case.name for case in CASES)
+_HAPROXY, _HAPROXY_MOVES = "haproxy", 20
+_NAMES = (*(case.name for case in CASES), _HAPROXY)
 
 
 def main(words: Sequence[str]) -> int:
@@ -29,6 +31,8 @@ def main(words: Sequence[str]) -> int:
     options = parser.parse_args(words)
     if options.page and not (options.page.is_file() and all(mark in options.page.read_text() for mark in (BEGIN, END))):
         parser.error(f"--page needs a file with the lines {BEGIN} and {END}")
+    if options.commit and _HAPROXY in options.cases:
+        parser.error("the case haproxy measures the working tree: with --commit, name the other --cases")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         record = _measure(options, ["make", "bench", *[f"BENCH_ARGS={shlex.quote(shlex.join(words))}"] * bool(words)])
@@ -38,7 +42,7 @@ def main(words: Sequence[str]) -> int:
     print("\n".join([tables(record), "", *aims(record)]))
     if options.page:
         options.page.write_text(filled_in(options.page.read_text(), record))
-    return int(any(move.failure or (move.lost and move.turn.case.strategy == "fenced") for move in record.moves))
+    return int(bool(record.failures) or any(move.lost for move in record.moves if move.turn.case.strategy == "fenced"))
 
 
 def _measure(options: argparse.Namespace, command: Sequence[str]) -> Record:
@@ -58,7 +62,16 @@ def _measure(options: argparse.Namespace, command: Sequence[str]) -> Record:
             what = move.turn.case.name + " (baseline)" * move.turn.baseline
             said = move.failure or f"{1000 * (move.pause_s or 0):.1f} ms, {move.lost} lost"
             print(f"[{len(made)}/{len(turns)}] {what}: {said}", file=sys.stderr, flush=True)
-    return Record(session(version, command), baseline_version, made)
+        record = Record(session(version, command), baseline_version, made)
+        return _with_haproxy(record, options.runs or _HAPROXY_MOVES) if _HAPROXY in options.cases else record
+
+
+def _with_haproxy(record: Record, count: int) -> Record:
+    print(f"{_HAPROXY}: {count} moves", file=sys.stderr, flush=True)
+    try:
+        return replace(record, haproxy_s=clients_haproxy.measure("redis-7.0", count))
+    except LabError as error:
+        return replace(record, haproxy_failure=str(error))
 
 
 def _cases(text: str) -> list[str]:

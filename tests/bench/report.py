@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import math
 import statistics
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from bench.cases import CASES
+from bench.clients_haproxy import LIMIT_S
 from bench.measure import Move
 from bench.tables import markdown, seconds
 
@@ -26,13 +28,23 @@ class Record:
     Attributes:
         session: The machine, the version and the command.
         baseline: The name of the version with which it is compared.
-        haproxy_s: The pause of an application behind HAProxy, for each move.
+        haproxy_s: The pause of an application behind HAProxy, for each move; infinite if it never wrote again.
+        haproxy_failure: Why that could not be measured.
     """
 
     session: Mapping[str, Any]
     baseline: str
     moves: Sequence[Move]
     haproxy_s: Sequence[float] = ()
+    haproxy_failure: str = ""
+
+    @property
+    def failures(self) -> list[str]:
+        """What went wrong, in which case."""
+        found = [
+            f"{it.turn.case.name}{' (baseline)' * it.turn.baseline}: {it.failure}" for it in self.moves if it.failure
+        ]
+        return found + [f"haproxy: {self.haproxy_failure}"] * bool(self.haproxy_failure)
 
     def of(self, name: str, baseline: bool = False) -> list[Move]:
         """The moves of a case."""
@@ -55,7 +67,7 @@ def tables(record: Record) -> str:
         *_section("The write pause", _pauses(record), _haproxy(record)),
         *_section("The servers' own commands", _others(record)),
         *_section("Time and memory", _costs(record)),
-        *_section("Moves that failed", [f"- {it.turn.case.name}: {it.failure}" for it in record.moves if it.failure]),
+        *_section("Moves that failed", [f"- {failure}" for failure in record.failures]),
     ]
     return "\n\n".join(parts)
 
@@ -115,8 +127,9 @@ def _haproxy(record: Record) -> list[str]:
     if not record.haproxy_s:
         return []
     median, longest = (_duration(of(record.haproxy_s)) for of in (statistics.median, max))
-    row = ["behind HAProxy, `check inter 1s`", str(len(record.haproxy_s)), median, longest]
-    return markdown(("setting", "moves", "pause", "longest"), [row], left=1)
+    in_time = f"{sum(pause_s <= LIMIT_S for pause_s in record.haproxy_s)} of {len(record.haproxy_s)}"
+    row = ["behind HAProxy", median, longest, in_time]
+    return markdown(("setting", "pause", "longest", f"moves with a pause within {LIMIT_S} s"), [row], left=1)
 
 
 def _others(record: Record) -> list[str]:
@@ -180,4 +193,6 @@ def _shown(value: float | None, form: Callable[[float], str] = "{:.2f}".format) 
 
 
 def _duration(value_s: float) -> str:
+    if value_s == math.inf:
+        return "no end"
     return f"{1000 * value_s:.1f} ms" if value_s < 1 else seconds(value_s)

@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -76,6 +78,11 @@ def test_a_failed_move_and_a_loss_are_shown_and_no_figure_is_made_up() -> None:
     assert row(text, "round trip 1 ms")[1:4] == ["1", "", ""]
     assert "- proxy-1: not measured: not ready" in text
     assert row(text, "`SENTINEL FAILOVER`")[2:5] == ["11.00 s", "11.00 s", "450 of 500"]
+
+
+def test_an_application_that_stays_behind_is_not_averaged_away() -> None:
+    text = tables(replace(record(), haproxy_s=[1.2, 1.4, math.inf]))
+    assert row(text, "behind HAProxy") == ["1.40 s", "no end", "2 of 3"]
 
 
 def test_only_the_tables_of_the_page_are_replaced() -> None:
