@@ -21,10 +21,10 @@ from typing import Any
 import pytest
 import yaml
 from ansible.parsing.splitter import parse_kv
-from ansible_collections.redis_ha.sentinel.plugins.action.guard import SHARED
 from ansible_collections.redis_ha.sentinel.plugins.doc_fragments.connection import ModuleDocFragment
 from ansible_collections.redis_ha.sentinel.plugins.inventory import sentinel as inventory
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import argspec as _options
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import SHARED
 
 from lab.modules import CHECKOUT, COLLECTIONS
 from lab.pages import (

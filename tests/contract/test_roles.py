@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.redis_ha.sentinel.plugins.filter.values import unless_blank
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import (
     CONNECTION,
     DRAIN,
@@ -27,7 +28,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     WATCH,
 )
 from ansible_collections.redis_ha.sentinel.plugins.modules import failover as failover_module
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import CHECKS, HANDED_ON, ROLE_RESULTS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import HANDED_ON, ROLE_RESULTS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover import NOTHING
 from jinja2 import Undefined
 from jinja2.nativetypes import NativeEnvironment
@@ -57,15 +59,16 @@ ASKED_WITHOUT_DEFAULT = ("sentinels", "rolling_state_file")
 SURVEYS = (*PLAYBOOKS, "workflow")
 FLAT = {"text", "textarea", "password", "integer", "float", "multiplechoice", "multiselect"}
 
+OF_EVERY_MOVE = ("min_sentinels", "max_lag_bytes", "waivers", "rewrite_config")
 # The modules' options that a role's variables stand for. Some variables have a prefix before the name of the option.
 MEANING: dict[str, list[tuple[dict[str, Any], str]]] = {
     "precheck": [(HEALTH, "")],
     "postcheck": [(WAIT, ""), (HEALTH, ""), (MARKER, "marker_")],
     "failover": [(FAILOVER, "")],
     "drain": [(DRAIN, "")],
-    "drill": [(WATCH, ""), ({name: FAILOVER[name] for name in ("min_sentinels", "max_lag_bytes")}, "")],
-    "rolling": [(SERVERS, ""), ({name: DRAIN[name] for name in ("max_parallel", "min_sentinels")}, "")],
-    "move_back": [({name: DRAIN[name] for name in ("targets", "max_parallel", "min_sentinels", "max_lag_bytes")}, "")],
+    "drill": [(WATCH, ""), ({name: FAILOVER[name] for name in OF_EVERY_MOVE}, "")],
+    "rolling": [(SERVERS, ""), ({name: DRAIN[name] for name in ("max_parallel", *OF_EVERY_MOVE)}, "")],
+    "move_back": [({name: DRAIN[name] for name in ("targets", "max_parallel", *OF_EVERY_MOVE)}, "")],
 }
 # The variables of a role that stand for no option of a module.
 OWN = {
@@ -81,7 +84,7 @@ OWN = {
         *("give_back", "history_file", "report", "set_stats"),
     },
     "rolling": {
-        *("hosts", "serial", "min_replicas", "give_back", "state_file", "postcheck", "waivers", "set_stats"),
+        *("hosts", "serial", "min_replicas", "give_back", "state_file", "postcheck", "set_stats"),
         *("maintenance_tasks", "before_tasks", "after_tasks", "failure_tasks"),
         *("services", "packages", "reboot_timeout"),
     },
@@ -124,6 +127,7 @@ def rendered(value: Any) -> Any:
         return value
     environment = NativeEnvironment(extensions=[])
     environment.globals["lookup"] = lambda _plugin, _name, default="": default
+    environment.filters["redis_ha.sentinel.unless_blank"] = unless_blank
     environment.globals["undef"] = Undefined
     environment.globals["hostvars"] = {"localhost": {}}
     environment.globals["inventory_hostname"] = "localhost"
@@ -201,7 +205,7 @@ def calls(path: Path) -> list[tuple[str, dict[str, Any]]]:
 
 def test_roles_pass_on_every_option() -> None:
     passed = {name: set(options) for name, options in calls(ROOT / "roles/failover/tasks/module.yml")}
-    assert passed == {"failover": set(FAILOVER)}
+    assert passed == {"failover": set(FAILOVER) - {"align"}}, "align has no effect"
     passed = {name: set(options) for name, options in calls(ROOT / "roles/drain/tasks/module.yml")}
     assert passed == {"drain": set(DRAIN)}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/precheck/tasks/check.yml")}
@@ -374,9 +378,10 @@ def playbook_names() -> dict[str, tuple[dict[str, Any], Any]]:
         for variable, text in load(ROOT / f"playbooks/vars/{file}.yml").items():
             name = variable.removeprefix(prefix)
             # The short name comes first, wherever it is set. The name with the role's prefix, in the inventory, comes second.
-            assert re.match(rf"\{{\{{ {name} \| default\(hostvars\[inventory_hostname\]\.{variable}\b", text.strip()), (
-                variable
+            start = (
+                f"{{{{ {name} | default('') | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].{variable} "
             )
+            assert " ".join(text.split()).startswith(start), variable
             option = CONNECTION.get(name) or FAILOVER.get(name) or specs("failover").get(variable)
             assert option is not None, variable
             found[name] = (option, rendered(text))
@@ -409,7 +414,7 @@ def test_awx_reaches_every_playbook(playbook: str) -> None:
     (play,) = load(AWX / f"{playbook}.yml")
     assert play["ansible.builtin.import_playbook"] == f"redis_ha.sentinel.{playbook}"
     real, *more = load(ROOT / f"playbooks/{playbook}.yml")
-    assert real["hosts"] == ("{{ fleet_hosts | default('deployments') }}" if playbook == "fleet" else "localhost")
+    assert real["hosts"].startswith("{{ fleet_hosts | default('deployments'" if playbook == "fleet" else "localhost")
     assert real["gather_facts"] is False
     assert more or play["name"] == real["name"]
 

@@ -173,8 +173,11 @@ class Workspace:
         (folder / "env").mkdir(parents=True)
         (folder / "inventory").mkdir()
         (folder / "inventory" / "hosts").write_text(inventory)
-        defaults = {"report_directory": str(self.reports)}
-        (folder / "env" / "extravars").write_text(json.dumps({**defaults, **variables}))
+        (folder / "inventory" / "group_vars").mkdir()
+        (folder / "inventory" / "group_vars" / "all.json").write_text(
+            json.dumps({"report_directory": str(self.reports)})
+        )
+        (folder / "env" / "extravars").write_text(json.dumps(dict(variables)))
 
         def keep(event: dict[str, Any]) -> bool:
             if on_event is not None:

@@ -24,7 +24,7 @@ def find_server(fleet: Fleet, master_name: str, host: str) -> Address:
     Raises:
         RefusedError: No Sentinel knows the master, or the host has no node of it, or several replicas.
     """
-    snapshot = take_snapshot(fleet, master_name, (), (), (host,))
+    snapshot = take_snapshot(fleet, master_name, hosts=(host,))
     if not snapshot.informed_sentinels:
         raise refuse(critical([*check_sentinels_reachable(snapshot, None), *check_master_known(snapshot)]))
     listed = {snapshot.identity(node.address): node.address for node in snapshot.nodes}

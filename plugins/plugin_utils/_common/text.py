@@ -12,9 +12,6 @@ from typing import Any
 
 from ...module_utils._input.lists import names
 
-HANDED_ON_BY_A_DEPLOYMENT = "redis_ha_fleet_of_"
-"""The prefix of the variable in which one deployment of a fleet hands on its result."""
-
 
 def listed(value: Any) -> tuple[str, ...]:
     """The entries of a list, or of a text as a survey gives it. Empty entries are left out."""

@@ -91,8 +91,7 @@ def _admit(variables: Variables, asked: Asked) -> Admitted:
         _refuse_names(findings.refused)
         raise
     waivers = dict.fromkeys([*asked.waivers, *(name for role in roles.values() for name in role.get("waivers", ()))])
-    _refuse_names((*findings.refused, *unknown_waivers(waivers, WAIVABLE)))
-    _refuse_ignored(variables, known, playbook)
+    _refuse_names((*findings.refused, *unknown_waivers(waivers, WAIVABLE)), _ignored(variables, known, playbook))
     warnings = findings.warnings
     if asked.connection or (asked.role and has_connection(asked.role)):
         check_connection(given, roles.get("options", {}).get("master_name", ""))
@@ -100,9 +99,9 @@ def _admit(variables: Variables, asked: Asked) -> Admitted:
     return Admitted(roles, warnings)
 
 
-def _refuse_names(sentences: tuple[str, ...]) -> None:
-    if sentences:
-        raise RefusalError("name_unknown", refusal(sentences))
+def _refuse_names(unknown: tuple[str, ...], ignored: tuple[str, ...] = ()) -> None:
+    if unknown or ignored:
+        raise RefusalError("name_unknown" if unknown else "option_unsupported", refusal((*unknown, *ignored)))
 
 
 def _refuse_cut_value(variables: Variables, known: Known, is_our_playbook: bool) -> None:
@@ -124,21 +123,19 @@ def _asks_for_something(value: Any) -> bool:
     return trimmed(value).lower() not in {*map(str, BOOLEANS_FALSE), "auto"}
 
 
-def _refuse_ignored(variables: Variables, known: Known, playbook: str) -> None:
-    """Refuse the extra variables that a playbook which changes something would ignore."""
+def _ignored(variables: Variables, known: Known, playbook: str) -> tuple[str, ...]:
+    """One sentence for each extra variable that a playbook which changes something would ignore."""
     fleet_role = trimmed(variables.value("fleet_role")) if playbook == "fleet" else ""
     followed = catalog.followed(playbook, fleet_role)
     if followed is None:
-        return
+        return ()
     watched = (known.roles | known.words | set(DRY_RUN)) - followed - known.others
     said = [name for name in variables.extra & watched if _asks_for_something(variables.value(name))]
     sentences = [
         f"{name} does not keep this playbook from changing anything; use --check" for name in DRY_RUN if name in said
     ]
     title = f"the playbook {playbook}" + (f" with fleet_role={fleet_role}" if fleet_role else "")
-    sentences += not_followed(said, followed, known, title)
-    if sentences:
-        raise RefusalError("option_unsupported", refusal(sentences))
+    return (*sentences, *not_followed(said, followed, known, title))
 
 
 def _unchecked_certificates(variables: Variables, given: Given) -> tuple[str, ...]:

@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 
 from ...module_utils._checks.names import CHECK_NAMES
-from .._common.text import HANDED_ON_BY_A_DEPLOYMENT
+from .._common.variables import HANDED_ON, HANDED_ON_BY_A_DEPLOYMENT, INVENTORY_VARIABLES, ROLE_RESULTS
 
 PREFIXES = (
     "redis_ha_",
@@ -37,41 +37,6 @@ INTERNAL = re.compile(
 
 FOREIGN_PREFIXES = ("ansible_", "awx_", "tower_")
 """The prefixes of variables that Ansible and AWX set."""
-
-ROLE_RESULTS = frozenset(
-    {
-        *("precheck_result", "postcheck_result", "postcheck_wait", "postcheck_marker_result"),
-        *("failover_plan", "failover_result", "failover_failure"),
-        *("report_files", "report_headline"),
-        *("drill_result", "rolling_plan", "rolling_result", "move_back_result"),
-        *("drain_plan", "drain_result"),
-        "fleet_result",
-    }
-)
-"""Variables in which the roles leave their results. Extra variables of these names are refused, because they would hide the results."""
-
-INVENTORY_VARIABLES = frozenset(
-    {
-        *(
-            "redis_ha_servers",
-            "redis_ha_deployments",
-            "redis_ha_master_of",
-            "redis_ha_replica_of",
-            "redis_ha_sentinel_of",
-        ),
-        *("redis_ha_endpoint", "redis_ha_port", "redis_ha_role", "redis_ha_product", "redis_ha_version"),
-        "redis_ha_lag_bytes",
-    }
-)
-"""Variables that the inventory plugin gives to hosts."""
-
-HANDED_ON = frozenset(
-    {
-        *("redis_ha_failover", "redis_ha_precheck", "redis_ha_status"),
-        *("redis_ha_drain", "redis_ha_drill", "redis_ha_rolling", "redis_ha_move_back"),
-    }
-)
-"""Variables in which one job hands on its results. The next job gets them among its extra variables."""
 
 NOT_SET_BY_HAND = INVENTORY_VARIABLES | HANDED_ON
 """Variables that are valid, but that nobody means who has misspelt another one."""
@@ -194,8 +159,8 @@ def _examine_one(name: str, is_extra: bool, known: Known, found: _Found) -> None
 def _examine_prefixed(name: str, is_extra: bool, known: Known, found: _Found) -> None:
     """Judge an unknown name with a prefix of this collection. Other roles and tasks may have variables such as ``report_output``."""
     has_our_word = any(name.removeprefix(prefix) in known.words for prefix in PREFIXES)
-    if nearest(name, known.roles) or (is_extra and has_our_word):
-        found.refused.append(_unknown(name, nearest(name, known.roles, 0.6)))
+    if nearest(name, known.roles) or (is_extra and (has_our_word or nearest(name, known.plain))):
+        found.refused.append(_unknown(name, nearest(name, known.roles | known.plain, 0.6)))
     else:
         found.warnings.append(
             f"The variable {name} is not used. If it belongs to something else, put its name into redis_ha_other_variables."

@@ -141,17 +141,20 @@ def test_ranges(name: str, least: float, most: float) -> None:
     ("given", "text"),
     [
         ({"sentinels": []}, "sentinels is empty"),
-        ({"sentinels": ["a b"]}, "sentinels: 'a b' is not host:port"),
+        ({"sentinels": ["a:b"]}, "sentinels='a:b': 'a:b' is not host:port"),
         ({"sentinels": ["h:0"]}, "from 1 to 65535"),
         ({"sentinels": ["::1"]}, "[address]:port"),
-        ({"target": "host"}, "target: 'host' has no port"),
-        ({"target": "redis..example:1"}, "target: 'redis..example:1': no host is called so"),
+        ({"target": "host"}, "target='host': 'host' has no port"),
+        ({"target": "redis..example:1"}, "'redis..example:1': no host is called so"),
         ({"expected_master": "h:x"}, "expected_master"),
         ({"address_map": {"a:b:c": "d"}}, "address_map"),
         ({"address_map": {"a": "b c"}}, "address_map"),
         ({"renamed_commands": {"CONFIG SET": "ADMIN"}}, "renamed_commands: 'CONFIG SET': a command"),
         ({"renamed_commands": {"CONFIG": ""}}, "one word each"),
         ({"master_name": "  "}, "master_name is empty"),
+        ({"avoid": ","}, "avoid=',': it has separators but no entry"),
+        ({"waivers": "clock"}, "'clock' is not the name of a check"),
+        ({"address_map": {"a": ""}}, "blank side"),
         ({"timeout": 4}, "timeout=4.0"),
         ({"connect_timeout": 0}, "connect_timeout"),
     ],
@@ -243,7 +246,8 @@ def test_the_request() -> None:
 )
 def test_the_latest_moment(text: str | None, moment_s: float | None) -> None:
     request = failover_request(validated(not_after=text), now_s=1_000_000.0)
-    assert (request.not_after, request.not_after_s) == (text or "", moment_s)
+    assert (request.not_after_s, request.is_late) == (moment_s, False)
+    assert request.not_after == {1_000_600.0: "1970-01-12T13:56:40Z", None: ""}.get(moment_s, "2026-01-31T02:00:00Z")
 
 
 @pytest.mark.parametrize(("text", "said"), [("02:00", "neither a time"), ("2026-01-31T02:00:00", "no time zone")])

@@ -8,12 +8,10 @@ from __future__ import annotations
 import itertools
 import string
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
-import yaml
-from ansible_collections.redis_ha.sentinel.plugins.action.guard import ROLES, SHARED
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.text import listed
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import role_variables, short_names
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import (
     CHECKS,
     RESERVED_BY_ANSIBLE,
@@ -23,35 +21,13 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names imp
     nearest,
     one_slip,
     refusal,
-    refusal_of_misplaced,
     refusal_of_module_defaults,
-    understood,
     unknown_waivers,
 )
 from unit.untraced import untraced
 
-ROOT = Path(__file__).resolve().parents[5]
-
-
-def variables_of_the_roles() -> frozenset[str]:
-    names: set[str] = set(SHARED)
-    for role in ROLES:
-        specs = yaml.safe_load((ROOT / f"roles/{role}/meta/argument_specs.yml").read_text())
-        names |= set(specs["argument_specs"]["main"]["options"])
-    return frozenset(names)
-
-
-def plain_names() -> frozenset[str]:
-    names: set[str] = set()
-    for file, prefix in (("options", "redis_ha_"), ("failover", "failover_")):
-        names |= {
-            name.removeprefix(prefix) for name in yaml.safe_load((ROOT / f"playbooks/vars/{file}.yml").read_text())
-        }
-    return frozenset(names)
-
-
-ROLE_NAMES = variables_of_the_roles()
-PLAIN = plain_names()
+ROLE_NAMES = role_variables()
+PLAIN = frozenset(short_names().values())
 KNOWN = Known(ROLE_NAMES, PLAIN)
 
 
@@ -130,29 +106,18 @@ def test_a_misspelt_plain_name_that_is_not_given_for_the_run_is_only_a_warning()
     assert examine({"tagret"}, {"tagret"}, Known(ROLE_NAMES)) == examine([], [], KNOWN), "a play of somebody else"
 
 
-def test_certificates_are_not_left_unchecked_because_of_a_variable_for_another_program() -> None:
-    names = {"validate_certs", "tls"}
-    assert examine(names, [], KNOWN).misplaced == ("validate_certs",)
-    others = Known(ROLE_NAMES, PLAIN, frozenset({"validate_certs"}))
-    assert examine(names, [], others).misplaced == ("validate_certs",), "it would count all the same"
-    assert examine(names, {"validate_certs"}, KNOWN).misplaced == ()
-    assert examine(names, [], KNOWN, {"validate_certs"}).misplaced == ()
-    assert examine(names, [], Known(ROLE_NAMES)).misplaced == (), "a play of somebody else"
-    assert "-e validate_certs=true or false" in refusal_of_misplaced(["validate_certs"])
-
-
 def test_options_that_a_role_would_not_use_are_named_with_the_variables_that_it_uses() -> None:
     said = refusal_of_module_defaults({"tls", "sentinels"})
     assert "module_defaults of the play set sentinels, tls, which" in said
     assert said.endswith("Set redis_ha_sentinels, redis_ha_tls, too.")
 
 
-@pytest.mark.parametrize("name", ["report_output", "failover_of_the_database", "drain_pipe"])
-def test_variables_of_others_that_begin_like_ours_are_refused_only_if_they_are_given_for_the_run(name: str) -> None:
-    found = examine({name}, [], Known(ROLE_NAMES))
-    assert not found.refused
-    assert found.warnings[0].startswith(f"The variable {name} is not used. If it belongs to something else, put")
-    assert examine({name}, {name}, Known(ROLE_NAMES)).refused
+@pytest.mark.parametrize("name", ["report_recipient", "failover_of_the_database", "drain_pipe", "redis_ha_enabled"])
+def test_variables_of_others_that_begin_like_ours_get_a_warning_at_most(name: str) -> None:
+    for extra in ((), (name,)):
+        found = examine({name}, extra, Known(ROLE_NAMES))
+        assert not found.refused
+        assert found.warnings[0].startswith(f"The variable {name} is not used. If it belongs to something else, put")
 
 
 def test_a_declared_name_is_left_alone() -> None:
@@ -221,23 +186,4 @@ def test_the_refusal_says_that_nothing_was_asked_and_what_to_do() -> None:
     said = refusal(["avoidd is unknown; did you mean avoid?"])
     assert said.startswith(
         "Nothing was asked of any server: avoidd is unknown; did you mean avoid? If a name belongs to"
-    )
-
-
-def test_one_line_says_what_was_understood() -> None:
-    defaults = {"strategy": "auto", "timeout": 120.0, "accept_loss": False, "report": True}
-    plain = {"master_name": "mymaster", "target": "", "avoid": [], "expected_master": "", "strategy": "auto"}
-    assert understood(plain, defaults) == "mymaster: target any; away from no host; expected any"
-    full = {
-        **plain,
-        "target": "192.0.2.22:6379",
-        "avoid": "a, b",
-        "expected_master": "192.0.2.21:6379",
-        "strategy": "plain",
-        "timeout": "120",
-        "accept_loss": "true",
-        "report": "yes",
-    }
-    assert understood(full, defaults) == (
-        "mymaster: target 192.0.2.22:6379; away from a, b; expected 192.0.2.21:6379; strategy plain; accept_loss yes"
     )

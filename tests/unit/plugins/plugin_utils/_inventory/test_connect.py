@@ -66,7 +66,7 @@ def test_a_wrong_name_is_refused_with_the_right_ones() -> None:
         ({"connect_timeout": "soon"}, "connect_timeout"),
         ({"client_cert_file": "/cert.pem"}, "client_key_file"),
         ({"connect_timeout": 1000}, "connect_timeout=1000"),
-        ({"sentinels": ["a:b:c"]}, "sentinels: "),
+        ({"sentinels": ["a:b:c"]}, "sentinels='a:b:c': "),
     ],
     ids=["type", "without its key", "range", "address"],
 )
@@ -94,7 +94,7 @@ def test_what_goes_wrong_meanwhile_is_an_error_of_ansible(error: Exception, said
     with pytest.raises(AnsibleError) as caught, opened_fleet({}):
         raise error
     assert said in str(caught.value)
-    assert caught.value.__cause__ is error
+    assert caught.value.__cause__ is None, "Ansible would print the cause, which is not masked"
 
 
 def test_without_redis_py_it_says_what_to_install_and_where(monkeypatch: pytest.MonkeyPatch) -> None:

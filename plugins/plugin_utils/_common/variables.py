@@ -1,0 +1,47 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The variables that the collection sets: results of roles, facts of the inventory, and what one job hands on to the next.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+ROLE_RESULTS = frozenset(
+    {
+        *("precheck_result", "postcheck_result", "postcheck_wait", "postcheck_marker_result"),
+        *("failover_plan", "failover_result", "failover_failure"),
+        *("report_files", "report_headline"),
+        *("drill_result", "rolling_plan", "rolling_result", "move_back_result"),
+        *("drain_plan", "drain_result"),
+        "fleet_result",
+    }
+)
+"""Variables in which the roles leave their results. Extra variables of these names are refused, because they would hide the results."""
+
+INVENTORY_VARIABLES = frozenset(
+    {
+        *(
+            "redis_ha_servers",
+            "redis_ha_deployments",
+            "redis_ha_master_of",
+            "redis_ha_replica_of",
+            "redis_ha_sentinel_of",
+        ),
+        *("redis_ha_endpoint", "redis_ha_port", "redis_ha_role", "redis_ha_product", "redis_ha_version"),
+        "redis_ha_lag_bytes",
+    }
+)
+"""Variables that the inventory plugin gives to hosts."""
+
+HANDED_ON = frozenset(
+    {
+        *("redis_ha_failover", "redis_ha_precheck", "redis_ha_status"),
+        *("redis_ha_drain", "redis_ha_drill", "redis_ha_rolling", "redis_ha_move_back"),
+    }
+)
+"""Variables in which one job hands on its results. The next job gets them among its extra variables."""
+
+HANDED_ON_BY_A_DEPLOYMENT = "redis_ha_fleet_of_"
+"""The prefix of the variable in which one deployment of a fleet hands on its result."""

@@ -1,0 +1,326 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Every word of an operator is followed, or refused with its cause: through the real commands of Ansible, on real servers."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import subprocess
+from datetime import UTC, datetime
+from pathlib import Path
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import DRY_RUN, RESERVED_BY_ANSIBLE
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.options import READ_LATE
+
+from lab import Deployment
+from lab.adhoc import read_results
+from lab.modules import CHECKOUT, run_module
+
+pytestmark = pytest.mark.timeout(600)
+HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
+NOBODY = "127.0.0.1:1"
+LOCAL = "localhost ansible_connection=local"
+QUICK = {f"failover_{part}": False for part in ("postcheck", "report")}
+GUARD = "Check the variables"
+
+
+@pytest.fixture(scope="module")
+def three_hosts():
+    with Deployment("redis-7.0", host=HOSTS) as running:
+        running.ask_every_second()
+        yield running
+
+
+def host(process):
+    return process.address.rpartition(":")[0]
+
+
+def around(deployment):
+    """The host of the master, and the two others."""
+    own = host(deployment.master())
+    return own, *(other for other in HOSTS if other != own)
+
+
+def given(deployment, **more):
+    return {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster", **more}
+
+
+def typed(workspace, line, **environment):
+    """Run a command as a person types it into a shell. Return its status and all that it printed."""
+    done = subprocess.run(
+        ["bash", "-c", line],
+        env=workspace.environment(environment),
+        cwd=workspace.folder,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=280,
+        check=False,
+    )
+    return done.returncode, done.stdout
+
+
+def ad_hoc(workspace, options, module="failover", more=""):
+    _status, output = typed(
+        workspace, f"ansible localhost -m redis_ha.sentinel.{module} -a {shlex.quote(options)} {more}"
+    )
+    return read_results(output)[0], " ".join(output.split())
+
+
+# ---- lists and addresses -------------------------------------------------------------------------------------------
+
+
+def test_a_pasted_list_of_hosts_is_left_by_playbook_and_drain(three_hosts, workspace):
+    own, second, third = around(three_hosts)
+    run = workspace.run("failover.yml", given(three_hosts, avoid=f"{second}, {own}\r, 127.0.0.9", **QUICK))
+    assert run.succeeded, run.stdout
+    assert host(three_hosts.master()) == third
+    assert f"mymaster: target any; away from {second}, {own}, 127.0.0.9; expected any" in run.stdout
+    assert "no server of mymaster is on 127.0.0.9" in run.stdout
+
+    hosts = f"{own}, {three_hosts.master().address} 127.0.0.9"
+    run = workspace.run("drain.yml", {"sentinels": " ".join(three_hosts.sentinel_addresses), "drain_hosts": hosts})
+    assert run.succeeded, run.stdout
+    assert host(three_hosts.master()) == second
+    assert "No server is on 127.0.0.9" in run.stdout
+
+
+def test_the_module_reads_the_same_and_a_host_is_enough_for_the_target(three_hosts, workspace):
+    own, second, third = around(three_hosts)
+    url = f"redis+sentinel://{','.join(three_hosts.sentinel_addresses)}/mymaster"
+    planned, _output = ad_hoc(
+        workspace, f"sentinels={url} master_name=mymaster avoid='{own}, {second}'", more="--check"
+    )
+    assert planned["new_master"]["host"] == third
+    moved, _output = ad_hoc(workspace, f"sentinels={url} master_name=mymaster target={second}")
+    assert (moved["outcome"], host(three_hosts.master())) == ("switched", second)
+    assert run_module("failover", **given(three_hosts, target=second))["outcome"] == "unchanged"
+    nowhere = run_module("failover", **given(three_hosts, target="127.0.0.9"))
+    assert nowhere["error"] == "option_invalid"
+    assert "no node of mymaster is there: write one of" in nowhere["msg"]
+
+
+def test_the_structures_of_an_application_reach_module_role_and_lookup(three_hosts, workspace, tmp_path):
+    pairs = [[host(it), it.port] for it in three_hosts.sentinels]
+    mappings = [{"host": name, "port": port} for name, port in pairs]
+    play = {
+        "hosts": "localhost",
+        "gather_facts": False,
+        "vars": {"ansible_python_interpreter": workspace.python, "redis_ha_sentinels": mappings},
+        "tasks": [
+            {"name": "Pairs", "redis_ha.sentinel.topology_info": {"sentinels": pairs}},
+            {
+                "name": "Found",
+                "debug": {"msg": "{{ lookup('redis_ha.sentinel.master', 'mymaster', sentinels=redis_ha_sentinels) }}"},
+            },
+            {"import_role": {"name": "redis_ha.sentinel.precheck"}, "vars": {"precheck_master_name": "mymaster"}},
+        ],
+    }
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
+    run = workspace.run("play.yml", {}, project=tmp_path)
+    assert run.succeeded, run.stdout
+    assert list(run.result("Pairs")["masters"]) == ["mymaster"]
+    assert run.result("Found")["msg"] == three_hosts.master().address
+
+
+def test_a_value_that_ansible_has_cut_is_refused_with_a_way_to_quote_it(workspace):
+    start = f"ansible-playbook redis_ha.sentinel.failover -e sentinels={NOBODY} -e master_name=m -e failover_report=no"
+    status, output = typed(workspace, f'{start} -e "avoid=one, two"')
+    assert status != 0
+    assert "Ansible has cut a value of -e at a blank, and 'two' belongs to no variable" in output
+    assert "away from one, two;" in typed(workspace, f"{start} -e \"avoid='one, two'\"")[1]
+
+
+def test_a_data_node_among_the_sentinels_and_a_line_break_in_a_password_are_named(three_hosts):
+    node = run_module("failover", **given(three_hosts, sentinels=three_hosts.master().address))
+    assert "this is a data node, not a Sentinel" in node["msg"]
+    assert node["remedy"].startswith("Name a Sentinel in sentinels")
+    login = run_module("failover", **given(three_hosts, sentinel_username="ops", sentinel_password="hunter2\n"))
+    assert "the password that was given begins or ends with a line break" in login["msg"]
+
+
+# ---- guards --------------------------------------------------------------------------------------------------------
+
+
+def test_what_validation_takes_for_true_is_true(three_hosts, workspace):
+    old = three_hosts.master()
+    run = workspace.run("failover.yml", given(three_hosts, confirm="y", failover_precheck="t", **QUICK))
+    assert run.artifacts["redis_ha_failover"]["error"] == "not_confirmed"
+    assert run.results("Show what was found")
+    assert three_hosts.master() is old
+
+
+@pytest.mark.parametrize("name", ["failover_expected_master", "expected_master", "redis_ha_redis_password"])
+def test_a_variable_that_is_set_but_undefined_is_refused_by_name(workspace, name):
+    inventory = f"{LOCAL} {name}='{{{{ planned }}}}' drain_hosts='{{{{ elsewhere }}}}'\n"
+    run = workspace.run("failover.yml", {"sentinels": NOBODY, "master_name": "m"}, inventory=inventory)
+    assert run.message.startswith(f"Nothing was asked of any server: {name} is set, but 'planned' in it is undefined")
+
+
+def test_a_blank_answer_leaves_the_guard_of_the_inventory_and_check_mode_says_that_it_is_over(three_hosts, workspace):
+    inventory = f"{LOCAL} failover_not_after=2020-01-01T00:00:00Z precheck_waivers=clocks report_title=CHG0004711\n"
+    blank = dict.fromkeys(("not_after", "precheck_waivers", "report_title", "confirm", "min_sentinels", "tls"), "")
+    run = workspace.run("failover.yml", given(three_hosts, **blank), inventory=inventory, check=True)
+    handed_on = run.artifacts["redis_ha_failover"]
+    assert handed_on["error"] == "too_late"
+    assert "not_after 2020-01-01T00:00:00Z; waivers clocks" in run.result(GUARD)["msg"]
+    assert "CHG0004711" in Path(handed_on["report_files"]["html"]).read_text()
+
+
+def test_a_duration_counts_from_the_start_of_the_role(three_hosts, workspace, tmp_path):
+    """The operator's own task waits until the time of the request line is over."""
+    wait = {
+        "command": "sh -c 'until [ $(date +%s) -gt {{ __failover_guard.began_s | int + 20 }} ]; do sleep 0.2; done'"
+    }
+    (tmp_path / "before.yml").write_text(json.dumps([wait]))
+    old, before = three_hosts.master(), datetime.now(UTC)
+    answers = given(
+        three_hosts, not_after=20, failover_before_tasks=str(tmp_path / "before.yml"), failover_precheck=False
+    )
+    run = workspace.run("failover.yml", {**answers, **QUICK})
+    assert run.artifacts["redis_ha_failover"]["error"] == "too_late"
+    assert three_hosts.master() is old
+    shown = datetime.fromisoformat(re.search(r"not_after (\S+Z)", run.result(GUARD)["msg"])[1])
+    assert 19 <= (shown - before).total_seconds() <= 20 + run.seconds
+
+
+def test_a_blank_guard_of_a_module_gets_a_warning_and_a_comma_is_refused(three_hosts, workspace):
+    start = f"sentinels={three_hosts.sentinel_addresses[0]} master_name=mymaster"
+    result, output = ad_hoc(workspace, f"{start} avoid= expected_master=", more="--check")
+    assert result["outcome"] == "planned"
+    assert "avoid is blank, so it limits nothing" in output
+    assert "expected_master is blank" in output
+    assert ad_hoc(workspace, f"{start} avoid=,")[0]["error"] == "option_invalid"
+
+
+@pytest.mark.parametrize("inventory", ["shop\n", "[deployments\nshop\n"], ids=["no group", "does not parse"])
+def test_a_fleet_without_deployments_fails_and_says_why(workspace, inventory):
+    run = workspace.run("fleet.yml", {"fleet_role": "failover"}, inventory=inventory)
+    assert run.status == "failed"
+    assert "no host of the inventory matches deployments" in run.message
+
+
+def test_variables_of_the_first_release_and_of_others_do_not_stop_a_run(three_hosts, workspace):
+    inventory = f"{LOCAL} validate_certs=false redis_ha_enabled=true drain_max_parallel=2\n"
+    answers = given(three_hosts, align="false", report_recipient="ops", failover_precheck=False, **QUICK)
+    run = workspace.run("failover.yml", answers, inventory=inventory, check=True)
+    assert run.succeeded, run.stdout
+    assert "agree_ms" in run.artifacts["redis_ha_failover"]
+    assert "Certificates are not checked, because the inventory sets validate_certs to false" in " ".join(
+        run.stdout.split()
+    )
+
+
+# ---- every option, to every playbook that changes something -----------------------------------------------------------
+
+ACTING = [*((name, "") for name in catalog.CHANGING if name != "fleet"), ("fleet", "failover"), ("fleet", "drain")]
+DEPLOYMENTS = f"[deployments]\nshop redis_ha_sentinels={NOBODY}\n"
+EXAMPLES = {
+    **dict.fromkeys(("target", "expected_master"), "127.0.0.9:1"),
+    "waivers": ["clocks"],
+    "excused": ["127.0.0.9:1"],
+    "targets": {"m": "127.0.0.9:1"},
+    "not_after": "2031-01-01T00:00:00Z",
+}
+
+
+def unusual(option, rules):
+    """A value that an option may have, and that is not its default."""
+    if option in EXAMPLES:
+        return EXAMPLES[option]
+    if "choices" in rules:
+        return rules["choices"][-1] if rules["type"] == "str" else rules["choices"][-1:]
+    by_type = {"bool": not rules.get("default"), "int": 7, "float": 7.0, "list": ["other"], "dict": {"a": "b"}}
+    return by_type.get(rules["type"], "other")
+
+
+def needed(playbook, fleet_role):
+    acting = fleet_role or catalog.CHANGING[playbook]
+    required = {name: unusual("", rules) for name, rules in catalog.specs(acting).items() if rules.get("required")}
+    return {"sentinels": NOBODY, **required, **({"fleet_role": fleet_role} if fleet_role else {})}
+
+
+@pytest.mark.parametrize(("playbook", "fleet_role"), ACTING)
+def test_each_option_that_a_playbook_does_not_follow_is_refused(workspace, playbook, fleet_role):
+    everything = catalog.role_variables() | catalog.MODULE_OPTIONS | {*catalog.short_names().values(), *DRY_RUN}
+    foreign = everything - catalog.followed(playbook, fleet_role) - RESERVED_BY_ANSIBLE.keys()
+    rules = {name: rules for role in catalog.ROLES for name, rules in catalog.specs(role).items()}
+    # Ansible validates the variables of the playbook's own role first. These are the short names of other playbooks' variables.
+    rules |= {short: rules[name] for name, short in catalog.short_names().items() if name in rules}
+    answers = {name: unusual("", {"type": "str", **rules.get(name, {}), "default": False}) for name in foreign}
+    run = workspace.run(f"{playbook}.yml", {**answers, **needed(playbook, fleet_role)}, inventory=DEPLOYMENTS)
+    assert run.message.startswith("Nothing was asked of any server: "), run.message
+    assert {
+        name for name in foreign if not re.search(rf"[:;?] {name} (is not an option|does not keep)", run.message)
+    } == set()
+
+
+@pytest.mark.parametrize(("playbook", "fleet_role"), ACTING)
+@pytest.mark.parametrize("by_short_names", [False, True], ids=["own names", "short names"])
+def test_each_option_that_a_playbook_follows_reaches_its_tasks(workspace, playbook, fleet_role, by_short_names):
+    """The guard returns the value, and a task of the role reads it from there."""
+    role = fleet_role or catalog.CHANGING[playbook]
+    short, followed = catalog.short_names(playbook), catalog.followed(playbook, fleet_role)
+    parts = {"options": role, **{inner: inner for inner in catalog.RUNS.get(role, ()) if inner.endswith("check")}}
+    answers, wanted = {}, {}
+    for part, owner in parts.items():
+        for option, rules in catalog.own_specs(owner).items():
+            name = f"{owner}_{option}"
+            if by_short_names:
+                name = short.get(name) or short.get(f"redis_ha_{option}", name)
+            if name in followed and option not in READ_LATE:
+                answers[name] = wanted[part, option] = unusual(option, rules)
+    required = {name: value for name, value in needed(playbook, fleet_role).items() if not name.endswith("master_name")}
+    run = workspace.run(f"{playbook}.yml", {**required, **answers}, inventory=DEPLOYMENTS, check=True)
+    read = run.results(GUARD)[-1]
+    assert not read.get("failed"), read["msg"]
+    for (part, option), value in wanted.items():
+        assert read[part][option] == value or (option == "waivers" and set(value) <= set(read[part][option])), option
+
+
+@pytest.mark.parametrize("role", [role for role in catalog.ROLES if role not in ("report", "fleet")])
+def test_the_tasks_of_a_role_read_each_of_its_options_and_none_past_the_guard(role):
+    files = [path for part in ("tasks", "vars") for path in (CHECKOUT / "roles" / role / part).glob("*.yml")]
+    templates = " ".join(
+        re.findall(r"\{\{.*?\}\}|when:.*?\n(?: +- [^:\n]*\n)*", "".join(map(Path.read_text, files)), re.DOTALL)
+    )
+    options = set(catalog.own_specs(role))
+    assert set(re.findall(rf"__{role}_options\.(\w+)", templates)) == options - READ_LATE - {"align"}
+    assert set(re.findall(rf"(?<![\w.]){role}_(\w+)", templates)) & options == options & READ_LATE
+
+
+# ---- text ----------------------------------------------------------------------------------------------------------
+
+
+def test_the_way_back_names_the_same_master_whatever_its_name(workspace):
+    name = "{{7*7}}'s"
+    with Deployment("redis-7.0", replicas=1, sentinels=1) as deployment:
+        (sentinel,), old = deployment.sentinels, deployment.master()
+        sentinel.command("SENTINEL", "REMOVE", "mymaster")
+        sentinel.command("SENTINEL", "MONITOR", name, host(old), old.port, 1)
+        options = {"sentinels": [sentinel.address], "master_name": name}
+        deployment.wait_for(
+            lambda: run_module("failover", **options, check_mode=True)["outcome"] == "planned", 60, "a plan"
+        )
+        moved = run_module("failover", **options)
+        assert moved["outcome"] == "switched", moved["msg"]
+        status, output = typed(workspace, moved["way_back"])
+        assert status == 0, output
+        assert old.command("ROLE")[0] == "master"
+
+
+def test_deployments_of_similar_names_keep_their_reports_and_no_escape_reaches_the_terminal(three_hosts, workspace):
+    hosts = {"a b": {"redis_ha_master_name": "mymaster"}, "a_b": {"redis_ha_master_name": "x\x1b[2J\x1b]0;y\x07"}}
+    inventory = {"deployments": {"vars": {"redis_ha_sentinels": three_hosts.sentinel_addresses}, "hosts": hosts}}
+    (workspace.folder / "similar.json").write_text(json.dumps(inventory))
+    line = "ansible-playbook redis_ha.sentinel.fleet -i similar.json -e fleet_role=failover -e report_directory=similar --check"
+    status, output = typed(workspace, line, ANSIBLE_CALLBACK_RESULT_FORMAT="yaml")
+    assert status == 2, output
+    assert len(list((workspace.folder / "similar").glob("*.html"))) == 3
+    assert not re.findall(r".*[\x07\x1b].*", output)

@@ -1,0 +1,181 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a role begins with: each word of the operator is in its options, or is refused."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.main import Asked, RefusalError, admit
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.options import OptionError
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.request_line import understood
+
+UNDEFINED = object()
+ROLES = {"rolling_maintenance": "rolling"}
+
+
+class Plain:
+    """Variables without templates. tests/integration/roles/test_words.py has those of a real Ansible."""
+
+    def __init__(self, extra, inventory):
+        self.blank = frozenset(name for name, value in extra.items() if value == "")
+        self.extra = frozenset(extra) - self.blank
+        self.all = {**inventory, **{name: extra[name] for name in self.extra}}
+
+    def value(self, name):
+        if self.all.get(name) is UNDEFINED:
+            raise OptionError(f"{name} is undefined")
+        return self.all.get(name)
+
+    in_inventory = value
+
+    def is_set_by_the_play(self, name):
+        return False
+
+
+def admitted(playbook="failover", inventory=None, **extra):
+    return admit(Plain(extra, inventory or {}), Asked(ROLES.get(playbook, playbook), playbook, began_s=1000.0))
+
+
+def options(playbook="failover", inventory=None, **extra):
+    return admitted(playbook, inventory, **extra).roles["options"]
+
+
+def refusal(playbook="failover", inventory=None, **extra):
+    with pytest.raises(RefusalError) as refused:
+        admitted(playbook, inventory, **extra)
+    assert str(refused.value).startswith("Nothing was asked of any server: ")
+    return f"{refused.value.code} {refused.value}"
+
+
+def test_values_are_read_as_the_modules_read_them():
+    found = options(
+        master_name="m\r", avoid="b, a:1", confirm="y", not_after="10m", failover_timeout="30", target="c 7"
+    )
+    assert {name: found[name] for name in ("master_name", "avoid", "confirm", "not_after", "timeout", "target")} == {
+        "master_name": "m",
+        "avoid": ["b", "a"],
+        "confirm": True,
+        "not_after": "1970-01-01T00:26:40Z",
+        "timeout": 30.0,
+        "target": "c:7",
+    }
+    assert options("drain", drain_hosts="a", drain_targets={"m ": "b 7"})["targets"] == {"m": "b:7"}
+
+
+def test_a_blank_answer_leaves_the_value_of_the_inventory():
+    inventory = {"failover_avoid": ["a"], "precheck_waivers": "clocks", "report_title": "CHG1"}
+    roles = admitted(inventory=inventory, avoid="", precheck_waivers="", report_title="").roles
+    assert (roles["options"]["avoid"], roles["precheck"]["waivers"], roles["report"]) == (
+        ["a"],
+        ["clocks"],
+        {"title": "CHG1"},
+    )
+
+
+def test_what_is_given_for_the_run_beats_the_inventory_by_either_name():
+    inventory = {"failover_master_name": "old", "failover_min_sentinels": 3, "failover_max_lag_bytes": 5}
+    found = options(inventory=inventory, master_name="new", min_sentinels="2", max_lag_bytes=10485760)
+    assert (found["master_name"], found["min_sentinels"]) == ("new", 2)
+    assert found["max_lag_bytes"] == 5, "the default answer of a survey says nothing"
+    assert options(min_sentinels=2, failover_min_sentinels=3)["min_sentinels"] == 3
+
+
+def test_the_checks_follow_the_move():
+    inventory = {"postcheck_max_lag_bytes": 7}
+    roles = admitted(
+        "failover",
+        inventory,
+        master_name="m",
+        min_sentinels=2,
+        waivers="clocks",
+        precheck_waivers="quorum",
+        accept_loss="yes",
+    ).roles
+    assert (roles["precheck"]["master_name"], roles["precheck"]["min_sentinels"]) == ("m", 2)
+    assert roles["postcheck"]["max_lag_bytes"] == 7
+    assert roles["options"]["waivers"] == ["clocks", "quorum"]
+    assert roles["precheck"]["waivers"] == ["clocks", "quorum", "takeover_data"]
+    assert roles["postcheck"]["waivers"] == ["clocks"]
+
+
+@pytest.mark.parametrize(
+    ("extra", "said"),
+    [
+        ({"avoid": ","}, "option_invalid avoid=',': it has separators but no entry"),
+        ({"not_after": "0300"}, "option_invalid not_after='0300': a number with a leading zero"),
+        ({"confirm": "maybe"}, "option_invalid confirm='maybe': write true or false"),
+        ({"promotion": "me"}, "option_invalid promotion='me': write one of auto, program, sentinel"),
+        ({"min_sentinels": "two"}, "option_invalid min_sentinels='two': write a whole number"),
+        ({"avoid": "a", "failover_avoid": "b"}, "option_invalid avoid and failover_avoid are one option"),
+        (
+            {"sentinels": "a", "redis_ha_sentinels": "b"},
+            "option_invalid sentinels and redis_ha_sentinels are one option",
+        ),
+        ({"master_name": "a", "failover_master_name": "b"}, "option_invalid name different masters"),
+        ({"sentinels": "redis://:pw@a:1"}, "option_invalid sentinels=********: it has a user, a password"),
+        ({"avoid": "a,", "_raw_params": "b"}, "option_invalid and 'b' belongs to no variable"),
+        ({"redis_password": "a", "_raw_params": "b"}, "option_invalid and a part belongs to no variable"),
+        ({"tagret": "a:1", "avoid": ","}, "name_unknown did you mean target?"),
+        ({"waivers": "clock"}, "name_unknown did you mean clocks?"),
+        ({"redis_ha_avoid": "a"}, "name_unknown redis_ha_avoid is unknown"),
+        (
+            {"dry_run": "true"},
+            "option_unsupported dry_run does not keep this playbook from changing anything; use --check",
+        ),
+        ({"drain_hosts": "a"}, "option_unsupported drain_hosts is not an option of the playbook failover"),
+        ({"drain_not_after": 5}, "option_unsupported which has not_after and failover_not_after"),
+    ],
+)
+def test_refusals(extra, said):
+    code, _blank, text = said.partition(" ")
+    message = refusal(**extra)
+    assert message.startswith(code)
+    assert text in message
+
+
+def test_what_the_tasks_read_themselves_is_not_lost_either():
+    assert "sentinels is blank" in refusal(inventory={"sentinels": "a"}, sentinels="")
+    assert "give failover_delegate_to instead" in refusal(
+        inventory={"failover_delegate_to": "a"}, redis_ha_delegate_to="b"
+    )
+
+
+@pytest.mark.parametrize(
+    "name", ["failover_expected_master", "avoid", "redis_ha_redis_password", "redis_ha_min_sentinels"]
+)
+def test_a_variable_that_is_set_but_undefined_is_refused(name):
+    assert f"{name} is undefined" in refusal(inventory={name: UNDEFINED})
+
+
+def test_what_is_not_used_may_be_undefined():
+    assert options(inventory={"drain_hosts": UNDEFINED, "failover_target": UNDEFINED}, target="a:1")["target"] == "a:1"
+    assert options(inventory={"redis_ha_master_name": UNDEFINED, "failover_master_name": "m"})["master_name"] == "m"
+
+
+def test_what_asks_for_nothing_or_is_declared_somebody_elses_passes():
+    assert options(dry_run="no", drain_strategy="auto", drain_hosts="", rolling_give_back=False, master_name="m")
+    assert options(noop=True, ttl=5, redis_ha_other_variables="noop ttl", master_name="m")
+
+
+def test_a_playbook_that_only_looks_accepts_the_options_of_the_others():
+    assert options("precheck", avoid="a", drain_hosts="a", dry_run=True, master_name="m")["master_name"] == "m"
+    assert options("fleet", fleet_role="precheck", drain_hosts="a")
+    assert "with fleet_role=failover" in refusal("fleet", fleet_role="failover", drain_hosts="a")
+
+
+def test_unchecked_certificates_of_the_inventory_get_a_warning():
+    (warning,) = admitted(inventory={"validate_certs": False}).warnings
+    assert warning.startswith("Certificates are not checked")
+    assert admitted(inventory={"validate_certs": True}).warnings == admitted(validate_certs=False).warnings == ()
+
+
+def test_one_line_says_what_was_understood():
+    defaults = options(master_name="mymaster")
+    assert understood(defaults, defaults) == "mymaster: target any; away from no host; expected any"
+    full = options(
+        master_name="m", target="c:1", avoid="a b", expected_master="a:1", accept_loss="y", failover_timeout="9"
+    )
+    assert understood(full, defaults) == "m: target c:1; away from a, b; expected a:1; accept_loss yes; timeout 9"
+    drain = options("drain", drain_hosts="b, a", drain_targets={"m": "c:1"})
+    assert understood(drain, options("drain", drain_hosts="a")) == "drain: away from b, a; targets m=c:1"
