@@ -144,6 +144,11 @@ checks:
     remedy:
       description: What to do about it. Empty if nothing is wrong.
       type: str
+    differences:
+      description: How a replica differs from the master. Each row has C(setting), C(master), C(replica) and C(consequence). Secrets are not shown.
+      returned: by the checks C(takeover_*), if they find a difference
+      type: list
+      elements: dict
   sample:
     - name: no_tilt
       status: ok

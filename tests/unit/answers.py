@@ -54,7 +54,8 @@ class NodeAnswers:
         "CLIENT PAUSE": lambda it, words: it._pause(words),
         "CLIENT UNPAUSE": lambda it, _words: it._unpause(),
         "CLIENT KILL": lambda it, _words: it._kill(),
-        "CONFIG GET": lambda it, words: [words[2], it._node.settings[words[2]]],
+        "CONFIG GET": lambda it, words: it._get(words[2]),
+        "ACL LIST": lambda _it, _words: ["user default on nopass ~* &* +@all"],
         "CONFIG SET": lambda it, words: it._set(words),
         "CONFIG REWRITE": lambda it, _words: it._rewrite(),
         "REPLICAOF": lambda it, words: it._replicaof(words),
@@ -91,6 +92,10 @@ class NodeAnswers:
     def _kill(self) -> int:
         self._world.kill_clients(self._node, spare=self._connection)
         return 1
+
+    def _get(self, name: str) -> list[str]:
+        settings = self._node.settings
+        return row(**settings) if name == "*" else [name, settings[name]]
 
     def _set(self, words: list[str]) -> str:
         self._node.settings[words[2]] = words[3]

@@ -8,7 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from .._model.address import Address
 from .._model.snapshot import NodeView, Snapshot
@@ -71,11 +71,30 @@ def refusals(node: NodeView, commands: Sequence[str]) -> dict[str, str]:
     return {name: text for name, text in node.refused.items() if name in wanted}
 
 
+def is_out_of_memory(refusals: Iterable[str]) -> bool:
+    """Whether a node refuses commands because it is above ``maxmemory``. Up to Redis 7.2 it then refuses whatever is queued in MULTI."""
+    return any("used memory > 'maxmemory'" in text for text in refusals)
+
+
+def out_of_memory(node: NodeView, part: str) -> Check:
+    """The failed check for a node that refuses transactions for lack of memory."""
+    used = node.info.get("used_memory", "")
+    enough = f"{int(used) * 5 // 4}" if used.isdecimal() else "<more than it uses>"
+    return Check(
+        "node_out_of_memory",
+        "critical",
+        f"{node.address} ({part}) is above its maxmemory and evicts nothing, so it refuses the transactions of a move",
+        f"Delete keys, or give it room: CONFIG SET maxmemory {enough}. The replica to promote needs as much.",
+    )
+
+
 def command_checks(node: NodeView, commands: Sequence[str], part: str) -> list[Check]:
     """The failed check for a node that refuses some of these commands; no check if it refuses none."""
     refused = refusals(node, commands)
     if not refused:
         return []
+    if is_out_of_memory(refused.values()):
+        return [out_of_memory(node, part)]
     said = "; ".join(f"{name}: {text}" for name, text in refused.items())
     permission = any("NOPERM" in text for text in refused.values())
     return [

@@ -12,12 +12,14 @@ from dataclasses import dataclass
 
 from .._model.address import Address
 from .._model.identity import foreign_nodes, unlisted_replicas
-from .._model.replies import NEVER_MS, ReplicaEntry, Replication
+from .._model.replies import NEVER_MS, MasterEntry, ReplicaEntry, Replication
 from .._model.snapshot import NodeView, Snapshot, lag_bytes
 from .markers import plain_priority
 
 SENTINEL_INFO_MAX_AGE_MS = 30_000
 """Sentinel promotes no replica whose last INFO is older than this: three periods of 10 s (``sentinelSelectSlave``)."""
+SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS = 5_000
+"""The same limit while that Sentinel sees the master down."""
 
 REFUSES_WRITES = "target_refuses_writes"
 """The code of a replica that has every write and should not be promoted, because as a master it would take no more."""
@@ -121,6 +123,9 @@ def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Fitness
     by_sentinel: dict[str, str] = {}
     for code, text in (objection for of_one in objections for objection in of_one):
         by_sentinel.setdefault(code, text)
+    if all(_is_stale_while_down(view.master, entry) for view, entry in entries):
+        text = f"while the Sentinels see the master down they want an INFO of the last {SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS} ms, and get one every 10 s"
+        by_sentinel.setdefault("target_stale", text)
     own, lag_bytes = _own_objections(snapshot, node, max_lag_bytes)
     priority = node.replication.priority if node and node.replication and node.replication.priority >= 0 else None
     return Fitness(
@@ -132,6 +137,13 @@ def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Fitness
         own_objections=tuple((code, text) for code, text in own if code not in by_sentinel),
         electable=not all(objections),
     )
+
+
+def _is_stale_while_down(master: MasterEntry | None, entry: ReplicaEntry) -> bool:
+    """Whether a Sentinel would answer NOGOODSLAVE. Once a quorum calls the master down, it asks the replicas every second, so that passes at once."""
+    if master is None or "s_down" not in master.flags or master.objectively_down:
+        return False
+    return entry.info_age_ms > SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS
 
 
 def sentinel_objections(sentinel: Address, entry: ReplicaEntry, link_down_limit_ms: int) -> list[tuple[str, str]]:
@@ -239,7 +251,7 @@ def _link_objections(replication: Replication, master: NodeView | None) -> list[
 REPLICA_REMEDIES = {
     "target_down": "Start it, or mend its network, and wait until Sentinel sees it again.",
     "target_never_promoted": "Set its replica-priority to more than 0, or name another target.",
-    "target_stale": "Mend the network between Sentinel and this replica.",
+    "target_stale": "Mend the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
     "target_link_down": "Mend its replication: look at masterauth, the network and its log.",
     "target_is_master": "Look at the deployment with topology_info: two nodes say that they are masters.",
     "target_chained": "Let it follow the master directly (Sentinel does so after failover-timeout), or name another target.",

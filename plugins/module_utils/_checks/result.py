@@ -8,8 +8,9 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
 
 from .._model.errors import RefusedError
 
@@ -27,15 +28,18 @@ class Check:
         status: ``ok``, ``warning`` or ``critical``.
         detail: What was found, and where.
         remedy: What to do about it; empty if nothing is wrong.
+        differences: The rows of a table: setting, master, replica, consequence. Only checks that compare have some.
     """
 
     name: str
     status: str
     detail: str
     remedy: str = ""
+    differences: tuple[Mapping[str, str], ...] = field(default=(), hash=False)
 
-    def as_result(self) -> dict[str, str]:
-        return {"name": self.name, "status": self.status, "detail": self.detail, "remedy": self.remedy}
+    def as_result(self) -> dict[str, Any]:
+        table = {"differences": [dict(row) for row in self.differences]} if self.differences else {}
+        return {"name": self.name, "status": self.status, "detail": self.detail, "remedy": self.remedy, **table}
 
 
 def critical(checks: Iterable[Check]) -> list[Check]:

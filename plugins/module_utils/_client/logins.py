@@ -9,8 +9,10 @@ Nothing here changes a role, a setting or a key. This module is private to the c
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from functools import partial
 from typing import Any
 
+from .._checks.commands import is_asked
 from .._model.address import Address
 from .._model.errors import AuthError, LinkError, ReplyError
 from .._model.identity import own_nodes
@@ -23,6 +25,13 @@ REPLICATION_COMMANDS: dict[str, tuple[object, ...]] = {
     "REPLCONF": ("REPLCONF", "ack", "0"),
 }
 """The commands that a replica sends to its master after the login."""
+
+COORDINATED_COMMANDS: dict[str, tuple[object, ...]] = {
+    "FAILOVER": ("FAILOVER", "ABORT"),
+    "CLIENT PAUSE": ("CLIENT", "PAUSE", "1", "WRITE"),
+    "CLIENT UNPAUSE": ("CLIENT", "UNPAUSE"),
+}
+"""The further commands that Sentinel sends to the nodes in a ``COORDINATED`` failover."""
 
 
 def possible_links(snapshot: Snapshot, promoted: Address | None) -> tuple[list[Address], list[Address]]:
@@ -101,6 +110,31 @@ def _may_replicate(fleet: Fleet, leader: Address, access: Access) -> str:
     except LinkError:
         return ""
     return f"user {user} may not send {', '.join(refused)} there" if refused else ""
+
+
+def coordination_refused(
+    fleet: Fleet, snapshot: Snapshot, nodes: Iterable[Address]
+) -> dict[tuple[Address, str], tuple[str, ...]]:
+    """For each node and each user of the Sentinels: the commands of a ``COORDINATED`` failover that it may not send, as far as the node tells."""
+    master = snapshot.node(snapshot.master_address)
+    clients = master.profile.clients if master is not None and master.profile is not None else None
+    asked = [address for address in nodes if is_asked(snapshot, address)]
+    refused = {}
+    for user in sorted(clients.of_sentinels) if clients else ():
+        answers = fleet.gather(asked, partial(dry_run, fleet, user=user, commands=COORDINATED_COMMANDS))
+        refused.update({(address, user): it for address, it in answers.items() if it and isinstance(it, tuple)})
+    return refused
+
+
+def full_sync_refused(fleet: Fleet, snapshot: Snapshot, leaders: Iterable[Address]) -> dict[Address, tuple[str, ...]]:
+    """For each of these nodes: the users of replicas that may not send SYNC. Valkey's second channel needs it for a full synchronisation."""
+    dual = [node for node in own_nodes(snapshot) if node.setting("dual-channel-replication-enabled") == "yes"]
+    users = sorted({node.setting("masteruser") or "default" for node in dual})
+    answers = fleet.gather(
+        [address for address in leaders if any(snapshot.same(address, node.address) for node in dual)],
+        lambda address: tuple(user for user in users if dry_run(fleet, address, user, {"SYNC": ("SYNC",)})),
+    )
+    return {address: it for address, it in answers.items() if it and isinstance(it, tuple)}
 
 
 def dry_run(

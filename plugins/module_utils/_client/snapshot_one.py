@@ -34,6 +34,7 @@ from .._model.replies import (
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .connection import Client
 from .pool import Fleet
+from .profile import profile_of, profile_questions
 
 QUESTIONS = ("MASTER", "GET-MASTER-ADDR-BY-NAME", "REPLICAS", "SENTINELS", "CKQUORUM")
 """The subcommands of SENTINEL that are asked about each master."""
@@ -203,7 +204,8 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
     Args:
         client: The node's client.
         view: What the node has said so far.
-        probe: Commands to try in MULTI without running them, by the name under which a refusal is reported.
+        probe: Commands to try in MULTI without running them, by the name under which a refusal is reported. If given, a move may follow, so the
+            profile of the node is read, too.
 
     Raises:
         LinkError: The node cannot be asked.
@@ -219,9 +221,8 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
         ("CONFIG", "GET", "requirepass"),
     ]
     questions += [("CONFIG", "GET", name) for name in CONFIG_READ]
-    client_help, modules, subscribers, master_auth, own_password, *settings = client.ask_many(
-        questions, keep_errors=True
-    )
+    replies = client.ask_many(questions + (profile_questions(view.is_master) if probe else []), keep_errors=True)
+    client_help, modules, subscribers, master_auth, own_password, *settings = replies[: len(questions)]
     return replace(
         view,
         config={
@@ -235,6 +236,7 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
         refused=_refused(client, probe) if probe else {},
         write_pause=_has_write_pause(client_help, view.compatible_version),
         watchers=None if isinstance(subscribers, ReplyError) else parse_watchers(subscribers),
+        profile=profile_of(replies[len(questions) :], modules) if probe else None,
     )
 
 

@@ -11,17 +11,25 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from .._checks.access import access_check, failed_logins
-from .._checks.commands import OLD_MASTER_COMMANDS, PAUSE_COMMANDS, RENAMED_REMEDY, SETTING_COMMANDS
+from .._checks.access import FOR_COORDINATED, access_check, by_certificate, failed_logins, sentinel_user_check
+from .._checks.commands import (
+    OLD_MASTER_COMMANDS,
+    PAUSE_COMMANDS,
+    RENAMED_REMEDY,
+    SETTING_COMMANDS,
+    is_out_of_memory,
+    out_of_memory,
+)
 from .._checks.fitness import REPLICA_REMEDIES, Fitness, assess_replicas, evicts_less, skipped_writes
 from .._checks.master import check_last_copies, check_master_node
 from .._checks.min_replicas import good_replicas, refuses_writes, too_few_after, wanted_replicas, would_refuse_writes
+from .._checks.names import TAKEOVER_CHECKS
 from .._checks.replicas import check_hidden_replicas, check_replicas_exist
 from .._checks.result import CRITICAL, OK, WARNING, Check
 from .._model.address import Address
 from .._model.errors import RefusedError
 from .._model.replies import NEVER_MS
-from .._model.request import Request
+from .._model.request import COORDINATED, Request
 from .._model.snapshot import NodeView
 from .._plan.decide import decide
 from .._plan.plan import MOVE, Plan
@@ -40,7 +48,10 @@ RECONNECT_S = 2.0
 HARMLESS_MODULES = frozenset(
     {"vectorset", "lua", "rejson", "json", "bf", "search", "searchlight", "timeseries", "ldap"}
 )
-"""Modules, in lower case, that write only when a client's command tells them to."""
+"""Modules, in lower case, that do not write while writes are paused. ``vectorset`` does after ``VADD``, and then another fence is used."""
+
+SEARCH_MODULES = frozenset({"search", "searchlight"})
+"""RediSearch drops an index that is ``TEMPORARY`` from a timer (``IndexSpec_TimedOutProc``). Valkey's module of the same name has no such index."""
 
 
 def check_master_role(s: Situation) -> list[Check]:
@@ -52,6 +63,7 @@ EXPLAINED_BY = {
     "masterauth_missing": "replication_login",
     "node_not_permitted": "node_permissions",
     "command_unavailable": "node_permissions",
+    "node_out_of_memory": "node_permissions",
     "min_replicas": "min_replicas",
     "no_suitable_replica": "fit_replicas",
     "no_replica": "fit_replicas",
@@ -92,6 +104,9 @@ def check_move(s: Situation, others: Iterable[Check]) -> list[Check]:
         "reasons"
     ]
     failed = {check.name for check in others if check.status == CRITICAL}
+    if failed & set(TAKEOVER_CHECKS):
+        # These checks have told of every replica why it is not promoted.
+        reasons = [reason for reason in reasons if reason["name"] not in (*TAKEOVER_CHECKS, "no_suitable_replica")]
     new = [
         reason
         for reason in reasons
@@ -316,11 +331,27 @@ def check_logins(s: Situation) -> list[Check]:
     logins = s.evidence.logins
     if failed := failed_logins(s.snapshot, logins):
         return failed
+    if refused := s.evidence.full_sync_refused:
+        return [_full_sync_check(address, users) for address, users in refused.items()]
+    certified = sorted({pair[0] for pair in logins if by_certificate(*map(s.snapshot.node, pair))})
+    if certified:
+        return [
+            Check("replication_login", OK, f"{UNKNOWN}the login of {listed(certified)} by certificate cannot be tried")
+        ]
     unknown = sorted({follower for (follower, _leader), text in logins.items() if text is None})
     if unknown or not logins:
         reason = f"masterauth of {listed(unknown)} cannot be read or tried" if unknown else "no replica could be asked"
         return [Check("replication_login", OK, UNKNOWN + reason)]
     return [Check("replication_login", OK, "every node can log in, as a replica, to each replica that may be promoted")]
+
+
+def _full_sync_check(address: Address, users: Sequence[str]) -> Check:
+    return Check(
+        "replication_login",
+        WARNING,
+        f"on {address} the user {listed(users)} may not send SYNC: with dual-channel-replication-enabled, a full synchronisation with it would fail",
+        f"On every node: {'; '.join(f'ACL SETUSER {user} +sync' for user in users)}, and save it.",
+    )
 
 
 def check_min_replicas_before(s: Situation) -> list[Check]:
@@ -347,10 +378,13 @@ def check_node_permissions(s: Situation) -> list[Check]:
     checks = []
     for node in s.nodes:
         is_master = s.snapshot.same(node.address, s.snapshot.master_address)
-        fence = PAUSE_COMMANDS if node.write_pause else SETTING_COMMANDS
+        fence = PAUSE_COMMANDS if node.may_be_paused else SETTING_COMMANDS
         needed = (*OLD_MASTER_COMMANDS, *fence) if is_master else SETTING_COMMANDS
         refused = {name: text for name, text in node.refused.items() if name in needed or name == "MULTI"}
-        if refused:
+        if is_out_of_memory(refused.values()):
+            full = out_of_memory(node, "the master" if is_master else "a replica")
+            checks.append(replace(full, name="node_permissions", status=CRITICAL if is_master else WARNING))
+        elif refused:
             denied = any(text.startswith("NOPERM") for text in refused.values())
             why = "; ".join(f"{name}: {text}" for name, text in refused.items())
             checks.append(
@@ -370,18 +404,11 @@ def check_sentinel_user(s: Situation) -> list[Check]:
     """``sentinel_user``: the user as which Sentinel logs in to the nodes may change their roles."""
     found = s.evidence.sentinel_refused
     checks = [
-        Check(
-            "sentinel_user",
-            CRITICAL,
-            f"on {address} the user {user} of the Sentinels may not send {listed(refused)}",
-            f"ACL SETUSER {user} "
-            + " ".join(f"+{command.lower().replace(' ', '|')}" for command in refused)
-            + " on every node, and save it. Sentinel itself does not show what it was refused.",
-        )
+        sentinel_user_check(address, user, refused)
         for address, users in found.items()
         for user, refused in (users or {}).items()
         if refused
-    ]
+    ] or _coordination_checks(s)
     if checks:
         return checks
     unseen = sorted(address for address, users in found.items() if not users)
@@ -397,13 +424,31 @@ def check_sentinel_user(s: Situation) -> list[Check]:
     return [Check("sentinel_user", OK, f"Sentinel's user ({listed(users)}) may change the role of every node")]
 
 
+def _coordination_checks(s: Situation) -> list[Check]:
+    """What Sentinel's user lacks for the strategy ``coordinated``. It is critical only if the module would take that strategy by itself."""
+    refused = s.evidence.coordination_refused
+    plan = planned(s) if refused else None
+    status = CRITICAL if isinstance(plan, Plan) and plan.strategy == COORDINATED else WARNING
+    return [
+        replace(sentinel_user_check(*where, commands, FOR_COORDINATED), status=status)
+        for where, commands in refused.items()
+    ]
+
+
+def _writes_by_itself(s: Situation, node: NodeView, module: str) -> bool:
+    if module.lower() in SEARCH_MODULES and node.product == "redis":
+        profile = s.master.profile if s.master else None
+        return profile is not None and any(command.startswith("ft.") for command in profile.commands)
+    return module.lower() not in HARMLESS_MODULES
+
+
 def check_modules(s: Situation) -> list[Check]:
     """``modules``: no node has loaded a module that may write by itself while writes stand still."""
     unknown = [node.address for node in s.nodes if node.modules is None]
     doubtful = {
         node.address: strange
         for node in s.nodes
-        if (strange := [name for name in node.modules or () if name.lower() not in HARMLESS_MODULES])
+        if (strange := [name for name in node.modules or () if _writes_by_itself(s, node, name)])
     }
     if doubtful:
         said = "; ".join(f"{listed(names)} on {address}" for address, names in doubtful.items())
@@ -416,6 +461,8 @@ def check_modules(s: Situation) -> list[Check]:
                 "while writes are paused.",
             )
         ]
+    if s.master is not None and s.master.pause_may_crash:
+        return [Check("modules", OK, "the master has run VADD, so a move refuses writes and does not pause them")]
     if unknown:
         return [Check("modules", OK, f"{UNKNOWN}MODULE LIST is not permitted on {listed(unknown)}")]
     return [Check("modules", OK, "no module that may write by itself is loaded")]

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from .._client.logins import dry_run, possible_links, try_logins
+from .._client.logins import coordination_refused, dry_run, full_sync_refused, possible_links, try_logins
 from .._client.pool import Fleet
 from .._client.timeline import Clock
 from .._model.address import Address
@@ -83,10 +83,14 @@ def gather_evidence(
         (node.address for node in reachable),
         lambda address: _sentinel_refused(fleet, address, known_rows[address], commands),
     )
+    addresses = [node.address for node in reachable]
+    coordinates = any(view.coordinated for view in snapshot.reachable_sentinels)
     return replace(
         evidence,
+        coordination_refused=coordination_refused(fleet, snapshot, addresses) if coordinates else {},
+        full_sync_refused=full_sync_refused(fleet, snapshot, addresses),
         logins=try_logins(fleet, *possible_links(snapshot, promoted)),
-        clocks_ahead_ms=_clocks_ahead_ms(fleet, snapshot, [node.address for node in reachable]),
+        clocks_ahead_ms=_clocks_ahead_ms(fleet, snapshot, addresses),
         sentinel_refused={
             address: None if isinstance(answer, Exception) else answer for address, answer in refused.items()
         },

@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
+from .._checks.names import TAKEOVER_CHECKS
 from .._checks.result import CRITICAL, OK, WARNING, Check
 from .after import (
     check_baseline,
@@ -70,6 +71,7 @@ from .sentinels import (
     check_settings,
     check_votes,
 )
+from .takeover import check_takeover
 
 BEFORE_CHECKS: tuple[CheckFunction, ...] = (
     check_reachable,
@@ -89,6 +91,7 @@ BEFORE_CHECKS: tuple[CheckFunction, ...] = (
     check_master_role,
     check_known_replicas,
     check_replicas,
+    check_takeover,
     check_hidden,
     check_logins,
     check_min_replicas_before,
@@ -150,6 +153,7 @@ DISTURBED = frozenset(
         "other_names",
         "foreign_nodes",
         "one_address",
+        *TAKEOVER_CHECKS,
     }
 )
 """Checks that may fail only because a failover is in progress."""

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from .address import Address
+from .profile import Profile
 from .replies import Hello, MasterEntry, PeerEntry, ReplicaEntry, Replication, Role
 
 
@@ -65,7 +66,7 @@ class NodeView:
 
     ``watchers`` counts the subscriptions of each Sentinel on this node, by the first eight digits of its run id. A Sentinel has one for each
     name under which it watches the node. ``None`` means that the node does not tell. A node of another deployment is asked only for INFO and
-    ROLE; its other fields keep their defaults.
+    ROLE; its other fields keep their defaults. ``profile`` is asked for only before a move.
     """
 
     address: Address
@@ -85,6 +86,7 @@ class NodeView:
     refused: Mapping[str, str] = field(default_factory=dict)
     write_pause: bool = False
     watchers: Mapping[str, int] | None = None
+    profile: Profile | None = None
 
     @property
     def reachable(self) -> bool:
@@ -93,6 +95,20 @@ class NodeView:
     @property
     def is_master(self) -> bool:
         return self.role is not None and self.role.is_master
+
+    @property
+    def pause_may_crash(self) -> bool:
+        """Whether it has run ``VADD``. With ``CAS`` that command writes when a thread has ended, and Redis 8 aborts if writes are paused by then."""
+        return self.profile is not None and "vadd" in self.profile.commands
+
+    @property
+    def may_be_paused(self) -> bool:
+        """Whether a pause of writes is the fence for this node."""
+        return self.write_pause and not self.pause_may_crash
+
+    def setting(self, name: str) -> str:
+        """A setting of its profile; empty if it is not known."""
+        return (self.profile.settings or {}).get(name, "") if self.profile else ""
 
     @property
     def uptime_s(self) -> int | None:
@@ -231,6 +247,11 @@ class Snapshot:
         """The address that every Sentinel names, spelled as the first of them spells it; ``None`` if they disagree."""
         named = [view.current for view in self.informed_sentinels if view.current is not None]
         return named[0] if named and all(self.same(named[0], other) for other in named[1:]) else None
+
+    @property
+    def master_is_down(self) -> bool:
+        """Whether every Sentinel says that the master is down by quorum (``o_down``)."""
+        return all(view.master is not None and view.master.objectively_down for view in self.informed_sentinels)
 
     def node(self, address: Address | None) -> NodeView | None:
         return next((node for node in self.nodes if self.same(node.address, address)), None)

@@ -8,15 +8,17 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
 from .._checks.access import check_failover_permitted
 from .._checks.commands import is_asked
+from .._checks.difference import Weight, described
 from .._checks.fitness import REPLICA_REMEDIES, Fitness, assess_replicas, skipped_writes
 from .._checks.min_replicas import too_few_after
 from .._checks.replicas import hidden_check
 from .._checks.result import Check, critical, refuse
+from .._checks.takeover import Comparison, compare
 from .._model.address import Address
 from .._model.hello import SENTINEL, Promoter
 from .._model.identity import known_replicas
@@ -35,12 +37,14 @@ class Move:
         request: What the caller asks for.
         old_master: The master now.
         target: The replica to promote.
-        wanted: Whether it must be this replica: the caller names it or hosts to leave, or it is preferred for its version.
+        wanted: Whether it must be this replica: the caller names it or hosts to leave, or it is preferred for its version or its likeness.
         others: All other replicas that should follow the new master afterwards.
         electable: The other replicas that a Sentinel could choose.
         leaders: Sentinels that could lead, and that permit SENTINEL FAILOVER.
         promoter: Who promotes if the master is fenced.
         notes: What the caller should know.
+        unsuited: The replicas that cannot take over. They are treated like those that lag.
+        known_losses: The replicas that are known to lack data, each with what shows it.
     """
 
     snapshot: Snapshot
@@ -53,6 +57,8 @@ class Move:
     leaders: tuple[SentinelView, ...]
     promoter: Promoter
     notes: tuple[str, ...]
+    unsuited: tuple[Address, ...] = ()
+    known_losses: tuple[tuple[Address, str], ...] = ()
 
     @property
     def chosen_by_caller(self) -> bool:
@@ -62,7 +68,8 @@ class Move:
     @property
     def waited(self) -> tuple[Fitness, ...]:
         """The electable replicas that are in step and answer. A replica that does not answer cannot be waited for."""
-        return tuple(it for it in self.electable if it.in_step and is_asked(self.snapshot, it.address))
+        suited = (it for it in self.electable if it.address not in self.unsuited)
+        return tuple(it for it in suited if it.in_step and is_asked(self.snapshot, it.address))
 
     @property
     def lagging(self) -> tuple[Address, ...]:
@@ -87,7 +94,8 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, deaf:
         RefusedError: No replica may be promoted, or no Sentinel may be told to fail over.
     """
     fitness = assess_replicas(snapshot, request.max_lag_bytes)
-    target, preference = _choose(snapshot, request, fitness)
+    compared = {it.address: compare(snapshot, it.address) for it in fitness}
+    target, preference = _choose(snapshot, request, fitness, compared)
     leaders = fit_leaders(snapshot, target.address)
     permitted = critical(check_failover_permitted(snapshot, leaders))
     if permitted:
@@ -103,7 +111,14 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, deaf:
         electable=tuple(it for it in fitness if it.electable and it.address != target.address),
         leaders=tuple(leaders),
         promoter=find_promoter(snapshot, request, target.address, leaders, deaf),
-        notes=(*preference, *_warning_of(snapshot, target.address)),
+        notes=(*preference, *_warning_of(snapshot, target.address), *_notes_on(compared[target.address])),
+        # The priority of a hidden replica cannot be raised, so it has to be waited for.
+        unsuited=tuple(
+            it.address
+            for it in fitness
+            if not it.hidden and _is_unsuited(request, compared[it.address], compared[target.address])
+        ),
+        known_losses=tuple((address, it.loss) for address, it in compared.items() if it.loss),
     )
     unwanted = _unwanted_hidden(move)
     if unwanted and move.promoter.by == SENTINEL:
@@ -117,10 +132,31 @@ def _warning_of(snapshot: Snapshot, target: Address) -> tuple[str, ...]:
     return (f"{target} may lack writes: {skipped}",) if skipped else ()
 
 
-def _choose(snapshot: Snapshot, request: Request, fitness: list[Fitness]) -> tuple[Fitness, tuple[str, ...]]:
+def _notes_on(target: Comparison) -> list[str]:
+    """How the replica to promote differs from the master, and what could not be compared."""
+    differs = [f"{target.address} differs in {described(target.differences)}"] if target.differences else []
+    return differs + [why for _check, why in target.unread]
+
+
+def _obstacles(request: Request, comparison: Comparison) -> list[Check]:
+    return comparison.obstacles(request.waivers, request.accept_loss)
+
+
+def _is_unsuited(request: Request, other: Comparison, target: Comparison) -> bool:
+    """Whether Sentinel must not choose a replica: it could not take over, or only the replica to promote needs no waiver."""
+    needs_waiver = bool(other.at_least(Weight.CRITICAL)) and not target.at_least(Weight.CRITICAL)
+    return needs_waiver or bool(_obstacles(request, other))
+
+
+def _choose(
+    snapshot: Snapshot, request: Request, fitness: list[Fitness], compared: Mapping[Address, Comparison]
+) -> tuple[Fitness, tuple[str, ...]]:
     """Return the replica to promote, and a note if it is neither the caller's choice nor Sentinel's own."""
     if request.target is not None:
-        return _named(snapshot, request, request.target, fitness), ()
+        named = _named(snapshot, request, request.target, fitness)
+        if obstacles := _obstacles(request, compared[named.address]):
+            raise refuse(obstacles)
+        return named, ()
     allowed = [it for it in fitness if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
     if request.avoid and not allowed:
         raise refuse(
@@ -135,38 +171,83 @@ def _choose(snapshot: Snapshot, request: Request, fitness: list[Fitness]) -> tup
         )
     if not allowed:
         raise refuse([hidden_check(fitness, "is shown by no Sentinel, so none can be told to promote it")])
-    suited, notes = _suited(snapshot, allowed)
+    suited, notes = _suited(snapshot, request, allowed, compared)
     if not suited:
-        raise refuse(
-            [
-                Check(
-                    "no_suitable_replica",
-                    "critical",
-                    f"{it.address} cannot be promoted: {it.why_not}",
-                    REPLICA_REMEDIES.get(it.objections[0][0], ""),
-                )
-                for it in allowed
-            ]
-        )
+        raise refuse(_why_nobody(request, allowed, compared))
     return suited[0], notes
 
 
+def _why_nobody(request: Request, allowed: list[Fitness], compared: Mapping[Address, Comparison]) -> list[Check]:
+    """Why none of these replicas is promoted. The one that lacks the least comes first."""
+    differing = sorted((compared[it.address] for it in allowed if it.fit), key=lambda it: it.harm)
+    return [check for it in differing for check in _obstacles(request, it)] + [
+        Check(
+            "no_suitable_replica",
+            "critical",
+            f"{it.address} cannot be promoted: {it.why_not}",
+            REPLICA_REMEDIES.get(it.objections[0][0], ""),
+        )
+        for it in allowed
+        if not it.fit
+    ]
+
+
 def equally_suited(snapshot: Snapshot, request: Request) -> tuple[Address, ...]:
-    """The replica that would be promoted, and after it all that are as good: they have the same priority, and their version suits as well."""
+    """The replica that would be promoted, and after it all that are as good: by their differences from the master, priority and version."""
     fitness = assess_replicas(snapshot, request.max_lag_bytes)
     allowed = [it for it in fitness if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
-    return tuple(it.address for it in _suited(snapshot, allowed)[0])
+    compared = {it.address: compare(snapshot, it.address) for it in allowed}
+    return tuple(it.address for it in _suited(snapshot, request, allowed, compared)[0])
 
 
-def _suited(snapshot: Snapshot, allowed: list[Fitness]) -> tuple[list[Fitness], tuple[str, ...]]:
-    """Return the fit replicas that suit best and equally well, and a note if the first one is not Sentinel's own choice."""
+def _suited(
+    snapshot: Snapshot, request: Request, allowed: list[Fitness], compared: Mapping[Address, Comparison]
+) -> tuple[list[Fitness], tuple[str, ...]]:
+    """Return the replicas that suit best and equally well, and notes on those that Sentinel might have chosen instead."""
     fit = [it for it in allowed if it.fit]
-    if not fit:
+    able = [it for it in fit if not _obstacles(request, compared[it.address])]
+    if not able:
         return [], ()
-    takes_writes = [it for it in fit if not too_few_after(snapshot, it.address)] or fit
-    complete = [it for it in takes_writes if not skipped_writes(snapshot.node(it.address))]
-    suited, notes = _suited_by_version(snapshot, complete or takes_writes)
-    passed_over = takes_writes[0]
+    takes_writes = [it for it in able if not too_few_after(snapshot, it.address)] or able
+    suited, notes = _suited_by_data(snapshot, takes_writes, compared)
+    first = compared[suited[0].address]
+    # Slight differences decide only between equals. A replica that cannot be asked has none that are known, which is no merit.
+    chosen = min(
+        suited, key=lambda it: (compared[it.address].made != first.made, len(compared[it.address].differences))
+    )
+    best = compared[chosen.address]
+    passed_over = [
+        compared[it.address]
+        for it in fit
+        if it not in able or compared[it.address].harm > best.harm or (it is suited[0] and it is not chosen)
+    ]
+    return [chosen, *(it for it in suited if it is not chosen)], (
+        *notes,
+        *(
+            f"{best.address} is preferred to {it.address}, which differs in {described(it.differences)}"
+            for it in passed_over
+        ),
+    )
+
+
+def _least_harmful(replicas: list[Fitness], compared: Mapping[Address, Comparison]) -> list[Fitness]:
+    """The replicas with which applications would be best off. One that could not be compared does not win by that."""
+    if not compared[replicas[0].address].made:
+        return replicas
+    least = min(compared[it.address].harm for it in replicas if compared[it.address].made)
+    if not any(compared[it.address].harm > least for it in replicas):
+        return replicas
+    return [it for it in replicas if compared[it.address].made and compared[it.address].harm == least]
+
+
+def _suited_by_data(
+    snapshot: Snapshot, replicas: list[Fitness], compared: Mapping[Address, Comparison]
+) -> tuple[list[Fitness], tuple[str, ...]]:
+    """Return the best of these replicas. What is known to hurt counts first, then skipped commands, then what may hurt, then priority and version."""
+    sound = [it for it in replicas if not compared[it.address].at_least(Weight.CRITICAL)] or replicas
+    complete = [it for it in sound if not skipped_writes(snapshot.node(it.address))]
+    suited, notes = _suited_by_version(snapshot, _least_harmful(complete or sound, compared))
+    passed_over = sound[0]
     if complete and passed_over not in complete:
         why = skipped_writes(snapshot.node(passed_over.address))
         notes = (f"{suited[0].address} is preferred to {passed_over.address}, which may lack writes: {why}", *notes)

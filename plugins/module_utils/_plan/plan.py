@@ -91,6 +91,7 @@ class Plan:
         heals_ms: When Sentinel promotes a replica by itself if nobody goes on after the demotion. ``None`` if it may never do so.
         repairs: What to repair after an interrupted run.
         notes: What the caller should know.
+        known_losses: The replicas that are known to lack data, each with what shows it. A move to one of them is never lossless.
     """
 
     action: str
@@ -117,6 +118,11 @@ class Plan:
     repairs: tuple[Repair, ...] = ()
     notes: tuple[str, ...] = ()
     master_reachable: bool = True
+    known_losses: tuple[tuple[Address, str], ...] = ()
+
+    def known_loss(self, new_master: Address | None) -> str:
+        """Why this node is known to have lacked data before it was promoted; empty if it is not."""
+        return next((text for address, text in self.known_losses if address == new_master), "")
 
     @property
     def replica_to_promote(self) -> Address:

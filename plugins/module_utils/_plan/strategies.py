@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Callable
 
-from .._checks.access import access_check
+from .._checks.access import access_check, by_certificate
 from .._checks.commands import (
     NEW_MASTER_COMMANDS,
     OLD_MASTER_COMMANDS,
@@ -55,7 +55,7 @@ DEAD_AFTER_MS = 3_000
 
 def is_down(snapshot: Snapshot) -> bool:
     """Whether every Sentinel says that the master is down by quorum (``o_down``)."""
-    return all(view.master is not None and view.master.objectively_down for view in snapshot.informed_sentinels)
+    return snapshot.master_is_down
 
 
 def plan_move(move: Move, repairs: tuple[Repair, ...]) -> Plan:
@@ -72,7 +72,7 @@ def plan_move(move: Move, repairs: tuple[Repair, ...]) -> Plan:
     if asked != FENCED:
         _require_way_without_fence(move, asked, blockers)
     plan = WAYS[asked](move, blockers)
-    return replace(plan, repairs=repairs, notes=(*move.notes, *plan.notes))
+    return replace(plan, repairs=repairs, notes=(*move.notes, *plan.notes), known_losses=move.known_losses)
 
 
 def _automatic(move: Move) -> str:
@@ -181,7 +181,7 @@ def _unasked(address: Address, node: NodeView | None) -> list[Check]:
 def _master_blockers(master: NodeView | None) -> list[Check]:
     if master is None or not master.reachable or not master.is_master:
         return []
-    fence_commands = PAUSE_COMMANDS if master.write_pause else SETTING_COMMANDS
+    fence_commands = PAUSE_COMMANDS if master.may_be_paused else SETTING_COMMANDS
     checks = command_checks(master, (*OLD_MASTER_COMMANDS, *fence_commands), "the old master")
     return checks + check_connections(master, "the old master")
 
@@ -200,7 +200,7 @@ def _candidate_blockers(move: Move, master: NodeView | None, candidate: NodeView
 
 
 def _follow_checks(master: NodeView, candidate: NodeView) -> list[Check]:
-    if candidate.password_set and master.master_auth_set is False:
+    if candidate.password_set and master.master_auth_set is False and not by_certificate(master, candidate):
         return [
             Check(
                 "masterauth_missing",
@@ -215,6 +215,11 @@ def _follow_checks(master: NodeView, candidate: NodeView) -> list[Check]:
 def _fenced(move: Move, _blockers: list[Check]) -> Plan:
     snapshot, target, promoter = move.snapshot, move.target, move.promoter
     node = _known(snapshot.node(move.old_master))
+    not_waited = (
+        f"Sentinel could choose {it.address}, and the run does not wait for it: {it.why_not}"
+        for it in move.electable
+        if not it.in_step
+    )
     return Plan(
         MOVE,
         move.old_master,
@@ -229,18 +234,20 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         leaders=promoter.leaders,
         promotion=promoter.by,
         promotion_reason=promoter.reason,
-        fence=PAUSE_FENCE if node.write_pause else MIN_REPLICAS_FENCE,
+        fence=PAUSE_FENCE if node.may_be_paused else MIN_REPLICAS_FENCE,
         lease_ms=min(LONGEST_LEASE_MS, snapshot.down_after_ms // 4),
         fence_budget_ms=min(int(move.request.catch_up_timeout_s * 1000), snapshot.down_after_ms // 2),
         down_after_ms=snapshot.down_after_ms,
         heals_ms=heals_after_ms(node, snapshot.down_after_ms),
         write_stop_ms=_write_stop_ms(snapshot, target.address, promoter.by),
-        notes=tuple(
-            f"Sentinel could choose {it.address}, and the run does not wait for it: {it.why_not}"
-            for it in move.electable
-            if not it.in_step
-        ),
+        notes=(*_fence_notes(node), *not_waited),
     )
+
+
+def _fence_notes(master: NodeView) -> list[str]:
+    if not (master.write_pause and master.pause_may_crash):
+        return []
+    return [f"writes on {master.address} are refused, not paused: it has run VADD, with which a pause can crash it"]
 
 
 def _write_stop_ms(snapshot: Snapshot, candidate: Address, promotion: str) -> int:

@@ -346,6 +346,6 @@ def test_the_tables_say_nothing_that_is_not_so(sent: Steps) -> None:
 def test_everything_is_tried_before(sent: Steps) -> None:
     tried = {command: servers for (_kind, command, phase), servers in sent.items() if phase == TRIED}
     said = {command for kind, command, _phase in documented(certain=True) if kind == "node"}
-    done_without = {"CLIENT HELP", "MODULE LIST", "ACL DRYRUN"}
+    done_without = {"CLIENT HELP", "MODULE LIST", "ACL LIST", "ACL DRYRUN"}
     assert tried.keys() | {"MULTI", "EXEC", "DISCARD"} == said - done_without
     assert set(tried.values()) == {ALL_NODES}

@@ -10,16 +10,16 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..._checks.access import failed_logins
+from ..._checks.access import FOR_COORDINATED, failed_logins, sentinel_user_check
 from ..._checks.commands import PROBED_COMMANDS
 from ..._checks.result import refuse
-from ..._client.logins import try_logins
+from ..._client.logins import coordination_refused, try_logins
 from ..._client.snapshot_one import take_snapshot
 from ..._model.address import Address
 from ..._model.errors import LinkError, RefusedError, failure
 from ..._model.hello import LOOK_IS_GOOD_MS, PROGRAM, SENTINEL
 from ..._model.replies import Replication
-from ..._model.request import AUTO, PLAIN, understood
+from ..._model.request import AUTO, COORDINATED, PLAIN, understood
 from ..._model.snapshot import Snapshot
 from ..._model.steps import DISCOVER, EVENTS_LOST, PLAN
 from ..._plan.decide import decide
@@ -192,3 +192,9 @@ def check_logins(run: Run, plan: Plan) -> None:
     logins = try_logins(run.fleet, (plan.old_master, *plan.siblings), [plan.replica_to_promote])
     if failed := failed_logins(run.snapshot, logins):
         raise refuse(failed)
+    if plan.strategy == COORDINATED:
+        refused = coordination_refused(run.fleet, run.snapshot, (plan.old_master, plan.replica_to_promote))
+        if refused:
+            raise refuse(
+                [sentinel_user_check(*where, commands, FOR_COORDINATED) for where, commands in refused.items()]
+            )

@@ -1,0 +1,101 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Compares the data of a replica with those of the master, as far as ``INFO`` shows them. Equal offsets do not mean equal data.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from .._model.profile import keys_by_database
+from .difference import Difference, Pair, Weight, counter
+from .fitness import skipped_writes
+from .names import DATA
+
+LEAST_BYTES_OF_A_KEY = 7
+"""What the shortest key adds to the replication stream."""
+
+COPY_AGAIN = "let it copy everything: stop it, remove its data files, start it as a replica"
+
+
+def compare_data(pair: Pair) -> Iterator[Difference]:
+    """What the replica lacks of the master's data, and what it has of its own."""
+    yield from list(_databases(pair)) or _keys(pair)
+    yield from _scripts(pair)
+
+
+def _databases(pair: Pair) -> Iterator[Difference]:
+    master, replica = pair.values("databases")
+    beyond = {
+        number: keys
+        for number, keys in keys_by_database(pair.master.info).items()
+        if replica.isdecimal() and master.isdecimal() and number >= int(replica)
+    }
+    if beyond:
+        yield Difference(
+            DATA,
+            Weight.LOSS,
+            "databases",
+            master,
+            replica,
+            f"it has no database {max(beyond)}, and {sum(beyond.values())} of the master's keys would be lost",
+            f"Put databases {master} into the configuration file of {pair.replica.address}, and {COPY_AGAIN}.",
+        )
+
+
+def _keys(pair: Pair) -> Iterator[Difference]:
+    ours, theirs = pair.master.replication, pair.replica.replication
+    if ours is None or theirs is None or ours.replid != theirs.replid or not theirs.link_up:
+        return
+    master, replica = (sum(keys_by_database(it.info).values()) for it in (pair.master, pair.replica))
+    # The two nodes were not asked at the same instant.
+    apart_bytes = abs(ours.offset - theirs.applied_offset)
+    found = _lacking(pair, master - replica, apart_bytes) or _its_own(pair, replica - master, apart_bytes)
+    if found:
+        weight, consequence, setting = found
+        first = (
+            f"On {pair.replica.address}: CONFIG SET {setting} yes, and CONFIG REWRITE. Then"
+            if setting
+            else f"Look at the log of {pair.replica.address}. Then"
+        )
+        yield Difference(DATA, weight, "keys", str(master), str(replica), consequence, f"{first} {COPY_AGAIN}.")
+
+
+def _lacking(pair: Pair, missing: int, apart_bytes: int) -> tuple[Weight, str, str] | None:
+    """Weight, consequence and the setting at fault, if the replica is shown to lack keys."""
+    # The counter also has what a node evicted as a master, so alone it shows nothing.
+    evicted = counter(pair.replica, "evicted_keys")
+    if missing > 0 and evicted and pair.values("replica-ignore-maxmemory")[1] == "no":
+        text = f"it has evicted {evicted} keys by itself (replica-ignore-maxmemory no), and what it lacks would be lost"
+        return Weight.LOSS, text, "replica-ignore-maxmemory"
+    skipped = skipped_writes(pair.replica)
+    if missing > apart_bytes // LEAST_BYTES_OF_A_KEY and (skipped or not apart_bytes):
+        return Weight.LOSS, f"{skipped or 'it has the offset of the master'}, and what it lacks would be lost", ""
+    return None
+
+
+def _its_own(pair: Pair, surplus: int, apart_bytes: int) -> tuple[Weight, str, str] | None:
+    """Weight, consequence and the setting at fault, if the replica is shown to have keys that the master has not."""
+    writable = pair.values("replica-read-only")[1] == "no"
+    if surplus > apart_bytes // LEAST_BYTES_OF_A_KEY and (writable or not apart_bytes):
+        text = "it has keys of its own, which applications would see and no other node has"
+        return Weight.CRITICAL, text, "replica-read-only" if writable else ""
+    return None
+
+
+def _scripts(pair: Pair) -> Iterator[Difference]:
+    """Scripts are not replicated from Redis 7.0 on. A client that sends EVAL needs no cache, so only SCRIPT LOAD counts."""
+    master, replica = (counter(it, "number_of_cached_scripts") for it in (pair.master, pair.replica))
+    if master > replica and "script|load" in pair.of_master.commands:
+        yield Difference(
+            DATA,
+            Weight.SLIGHT,
+            "cached scripts",
+            str(master),
+            str(replica),
+            "EVALSHA would get NOSCRIPT until the client loads the script again",
+            f"Most client libraries do that by themselves. For others, send SCRIPT LOAD to {pair.replica.address}, too.",
+        )

@@ -1,0 +1,198 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Compares the settings and the modules of a replica with those of the master, and whether the master could follow it.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from .difference import Difference, Pair, Weight, counter, shown
+from .fitness import NEARLY_FULL, NO_EVICTION
+from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
+from .names import MODULES, REPLICATION, SETTINGS
+from .settings_table import HIDDEN, MATTERS, MAY_DIFFER, NEEDS_RESTART, ON_OR_OFF, consequence_within_a_version
+
+FENCED_BY = {"min-replicas-to-write": FENCE_MIN_REPLICAS, "min-replicas-max-lag": FENCE_MAX_LAG}
+
+BUILT_IN_MODULES = frozenset({"vectorset", "lua"})
+"""Modules that come with some versions of the server."""
+
+COMMANDS_OF_MODULES = {
+    "rejson": ("json.",),
+    "bf": ("bf.", "cf.", "cms.", "topk.", "tdigest."),
+    "search": ("ft.",),
+    "searchlight": ("ft.",),
+    "timeseries": ("ts.",),
+    "vectorset": ("vadd", "vsim"),
+}
+"""How the commands of a module begin, if not with its name and a dot."""
+SAME_COMMANDS = {"rejson": "json", "json": "rejson", "search": "searchlight", "searchlight": "search"}
+
+
+def compare_settings(pair: Pair) -> Iterator[Difference]:
+    """The settings that both nodes have, and that differ."""
+    ours, theirs = pair.of_master.settings or {}, pair.of_replica.settings or {}
+    for name in sorted(name for name, value in ours.items() if theirs.get(name, value) != value):
+        master, replica = (_compared(name, it) for it in (ours[name], theirs[name]))
+        weight, consequence = _weighed(pair, name, master, replica) if master != replica else (None, "")
+        if weight is not None:
+            remedy = _remedy(pair, name, _unfenced(name, ours[name]))
+            yield Difference(SETTINGS, weight, shown(name), *_shown_values(name, pair), consequence, remedy)
+
+
+def _unfenced(name: str, value: str) -> str:
+    """A value without the fence that an interrupted run has left."""
+    added = FENCED_BY.get(name)
+    return str(int(value) - added) if added and value.isdecimal() and int(value) >= added else value
+
+
+def _compared(name: str, value: str) -> str:
+    """What counts of a value."""
+    if name in ON_OR_OFF:
+        return "no" if value in ("", "0") else "yes"
+    if name == "notify-keyspace-events":
+        return "".join(sorted(value))
+    return _unfenced(name, value)
+
+
+def _shown_values(name: str, pair: Pair) -> tuple[str, str]:
+    master, replica = (_unfenced(name, it) for it in pair.values(name))
+    if master.startswith(HIDDEN):
+        return "a hidden value", "another" if replica.startswith(HIDDEN) else shown(replica)
+    return shown(master), "a hidden value" if replica.startswith(HIDDEN) else shown(replica)
+
+
+def _weighed(pair: Pair, name: str, master: str, replica: str) -> tuple[Weight | None, str]:
+    """The weight and the consequence of a difference; no weight if it does not count."""
+    setting = MATTERS.get(name)
+    if setting is None:
+        if MAY_DIFFER.fullmatch(name) or not pair.same_series:
+            return None, ""
+        return Weight.SLIGHT, consequence_within_a_version(name) or "the collection does not know this setting"
+    if not setting.harms(master, replica):
+        back = setting.harms(replica, master)
+        return (
+            Weight.SLIGHT,
+            f"no harm now, but the other way round {setting.consequence}" if back else setting.consequence,
+        )
+    if evidence := _evidence(pair, name):
+        return Weight.CRITICAL, f"{setting.consequence}, and {evidence}"
+    return Weight.SLIGHT if _has_no_effect(pair, name) else Weight.HARMFUL, setting.consequence
+
+
+def _has_no_effect(pair: Pair, name: str) -> bool:
+    """Whether another setting takes the harm out of this one."""
+    if name == "appendfsync":
+        return pair.values("appendonly") != ("yes", "yes")
+    if name == "save":
+        return pair.values("appendonly")[1] == "yes"
+    return name in ("maxmemory-policy", "replica-ignore-maxmemory") and pair.values("maxmemory")[1] == "0"
+
+
+def _evidence(pair: Pair, name: str) -> str:
+    """What shows that the master carries more now than this setting of the replica allows. Empty if nothing does."""
+    master, clients = pair.master, pair.of_master.clients
+    if name == "maxmemory-policy":
+        limit = pair.replica.number("maxmemory")
+        full = limit and counter(master, "used_memory") > NEARLY_FULL * limit
+        return (
+            "it is nearly full of keys that the master never evicts"
+            if full and pair.values(name)[0] == NO_EVICTION
+            else ""
+        )
+    carried, text = {
+        "maxclients": (
+            counter(master, "connected_clients") + counter(master, "connected_slaves"),
+            "has {} connections",
+        ),
+        "client-query-buffer-limit": (counter(master, "client_recent_max_input_buffer"), "gets requests of {} bytes"),
+        "databases": (clients.highest_database + 1 if clients else 0, "has a client that needs {} databases"),
+    }.get(name, (0, ""))
+    limit_text = pair.values(name)[1]
+    return f"the master {text.format(carried)}" if limit_text.isdecimal() and carried > int(limit_text) else ""
+
+
+def _remedy(pair: Pair, name: str, value: str) -> str:
+    replica = pair.replica.address
+    if name in ("port", "tls-port"):
+        return f"Give both nodes a {name}, or neither."
+    # A value that would need escapes is not put into a command.
+    plain = re.fullmatch(r"[\w $%.:,+@!-]{0,120}", value, re.ASCII)
+    word = "<the master's value>" if not plain else value if re.fullmatch(r"[\w.-]+", value) else f"'{value}'"
+    if name in NEEDS_RESTART:
+        return f"Put {name} {word} into the configuration file of {replica}, and restart it."
+    return f"On {replica}: CONFIG SET {shown(_as_called(pair, name))} {word}, and CONFIG REWRITE."
+
+
+def _as_called(pair: Pair, name: str) -> str:
+    """The name of a setting that the replica understands."""
+    if pair.replica.compatible_version >= (7, 0, 0):
+        return name
+    return "lua-time-limit" if name == "busy-reply-threshold" else name.replace("listpack", "ziplist")
+
+
+def compare_replication(pair: Pair) -> Iterator[Difference]:
+    """Why the master could not follow this replica."""
+    master, replica = pair.master.address, pair.replica.address
+    uses_tls, follows_by_tls = pair.values("tls-replication")
+    # A replica announces its tls-port if it has tls-replication, unless replica-announce-port names the other one.
+    ports = {pair.values("port")[1]: "no", pair.values("tls-port")[1]: "yes"}
+    needed = ports.get(str(replica.port), follows_by_tls) or "no"
+    if pair.of_master.settings and pair.of_replica.settings and (uses_tls or "no") != needed:
+        yield Difference(
+            REPLICATION,
+            Weight.CRITICAL,
+            "tls-replication",
+            shown(uses_tls or "no"),
+            shown(follows_by_tls or "no"),
+            f"the old master could not follow it, because its port {replica.port} speaks {'only' if needed == 'yes' else 'no'} TLS",
+            f"On {master}: CONFIG SET tls-replication {shown(needed)}, and CONFIG REWRITE.",
+        )
+    serves = pair.values("replica-serve-stale-data")
+    # Before 7.0 a demoted master drops its replicas. Until the promotion no node has a link, and one with this setting answers PSYNC with MASTERDOWN.
+    if "no" in serves and pair.master.compatible_version < (7, 0, 0):
+        strict = (address for address, value in zip((master, replica), serves) if value == "no")
+        yield Difference(
+            REPLICATION,
+            Weight.CRITICAL,
+            "replica-serve-stale-data",
+            shown(serves[0]),
+            shown(serves[1]),
+            "before Redis 7.0 a node with no refuses its replicas during the move, and they would need full synchronisations",
+            " ".join(f"On {it}, for the time of the move: CONFIG SET replica-serve-stale-data yes." for it in strict),
+        )
+
+
+def compare_modules(pair: Pair) -> Iterator[Difference]:
+    """The modules that only one of the nodes has, or that have different versions."""
+    ours, theirs = pair.of_master.modules, pair.of_replica.modules
+    if ours is None or theirs is None:
+        return
+    for name in sorted({*ours, *theirs}):
+        weight, consequence = _module_weighed(pair, name, ours.get(name), theirs.get(name), {*ours} ^ {*theirs})
+        if weight is not None:
+            versions = (f"version {shown(it[name])}" if name in it else "missing" for it in (ours, theirs))
+            remedy = f"Load the same modules on {pair.replica.address} as on the master (loadmodule)."
+            yield Difference(
+                MODULES, weight, f"module {shown(name)}", next(versions), next(versions), consequence, remedy
+            )
+
+
+def _module_weighed(
+    pair: Pair, name: str, master: str | None, replica: str | None, lonely: set[str]
+) -> tuple[Weight | None, str]:
+    if master == replica or SAME_COMMANDS.get(name) in lonely:
+        return None, ""
+    beginnings = COMMANDS_OF_MODULES.get(name, (f"{name}.",))
+    if replica is None and any(command.startswith(beginnings) for command in pair.of_master.commands):
+        return Weight.CRITICAL, "its commands would be unknown, and the master has run some"
+    if not pair.same_series and (name in BUILT_IN_MODULES or name not in lonely):
+        return None, ""
+    if replica is None:
+        return Weight.HARMFUL, "its commands would be unknown"
+    return Weight.SLIGHT, "the old master might not understand what the new one replicates"

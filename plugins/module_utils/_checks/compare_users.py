@@ -1,0 +1,160 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Compares the users of a replica with those of the master. Passwords are compared by their fingerprints, and never shown.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from .._model.profile import User
+from .difference import Difference, Pair, Weight, shown
+from .names import USERS
+
+RULES_AS_GIVEN = (7, 2, 0)
+"""From this version on, a server shows the rules for commands as they were given. Older ones make up rules from the commands of their version."""
+
+Finding = tuple[bool, str, str, str]
+"""Whether the replica gives less, what differs, how it is on the master, and how on the replica."""
+
+
+def compare_users(pair: Pair) -> Iterator[Difference]:
+    """The users that differ. If the users cannot be read, ``requirepass`` stands for the user ``default``."""
+    ours, theirs = pair.of_master.users, pair.of_replica.users
+    if ours is None or theirs is None:
+        master, replica = pair.values("requirepass")
+        if master != replica and pair.of_master.settings and pair.of_replica.settings:
+            finding = (True, "requirepass", "set" if master else "none", "another" if replica else "none")
+            # The password of this user may also have been set by ACL SETUSER, so this shows nothing for certain.
+            yield _difference(pair, "default", finding)._replace(weight=Weight.HARMFUL)
+        return
+    for name in sorted({*ours, *theirs}):
+        if ours.get(name) != theirs.get(name):
+            yield from (_difference(pair, name, it) for it in _findings(pair, name, ours.get(name), theirs.get(name)))
+
+
+def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
+    less, what, master, replica = finding
+    connections = pair.of_master.clients.by_user.get(name, 0) if pair.of_master.clients else 0
+    user = shown(name)
+    consequence = (
+        "it might not be allowed the same"
+        if what in ("keys", "channels", "commands", "rules")
+        else "it could not log in"
+    )
+    if what == "passwords":
+        consequence = "it could not log in with every password that the master takes"
+    weight = Weight.HARMFUL
+    if not less:
+        weight, consequence = Weight.SLIGHT, "it would be allowed more than now"
+    elif connections:
+        weight, consequence = Weight.CRITICAL, f"{consequence}, and it is connected to the master"
+    remedy = (
+        f"On {pair.replica.address}: ACL SETUSER {user} reset, followed by the rules that ACL LIST shows for it on the master"
+        if master != "missing"
+        else f"Create the user on the master, too. Or on {pair.replica.address}: ACL DELUSER {user}"
+    )
+    setting = f"{what} of user {user}" if what else f"user {user}"
+    return Difference(
+        USERS, weight, setting, master, replica, consequence, f"{remedy}; then ACL SAVE or CONFIG REWRITE."
+    )
+
+
+def _findings(pair: Pair, name: str, master: User | None, replica: User | None) -> Iterator[Finding]:
+    if master is None or replica is None or not (master.enabled and replica.enabled):
+        here, there = (("on" if it.enabled else "off") if it else "missing" for it in (master, replica))
+        if "on" in (here, there):
+            yield here == "on", "", here, there
+        return
+    if master.passwords != replica.passwords:
+        yield _passwords(name, master.passwords, replica.passwords)
+    yield from _patterns("keys", master.keys, replica.keys, "~*")
+    subscribes = pair.of_master.clients is not None and name in pair.of_master.clients.subscribers
+    # Redis 7.0 took the channels from users that name none, so between versions they count only for a user that needs them.
+    if pair.same_series or subscribes:
+        ours, theirs = (frozenset({"&*"}) if it.channels is None else it.channels for it in (master, replica))
+        yield from _patterns("channels", ours, theirs, "&*")
+    yield from _commands(pair, master.commands, replica.commands)
+    if master.more != replica.more:
+        yield (
+            not _allows_everything(replica) and _more_is_less(master, replica),
+            "rules",
+            _listed(master.more),
+            _listed(replica.more),
+        )
+
+
+def _passwords(name: str, master: frozenset[str] | None, replica: frozenset[str] | None) -> Finding:
+    if master is None:
+        return True, "passwords", "none needed", "one needed"
+    if replica is None:
+        # AUTH with a password alone is an error where the user default has none.
+        return name == "default", "passwords", "one needed", "none needed"
+    same, other = len(master & replica), len(replica - master)
+    return not master <= replica, "passwords", str(len(master)), f"{same} of these and {other} more"
+
+
+def _patterns(what: str, master: frozenset[str], replica: frozenset[str], everything: str) -> Iterator[Finding]:
+    if master != replica:
+        covered = everything in replica or all(any(_covers(it, wanted) for it in replica) for wanted in master)
+        yield not covered, what, _listed(master), _listed(replica)
+
+
+def _covers(pattern: str, wanted: str) -> bool:
+    """Whether a pattern certainly matches all that another one does: it is the same, or a beginning of it and a star."""
+    if pattern.startswith("~") and wanted.startswith("%"):
+        wanted = wanted[wanted.find("~") :]
+    plain_prefix = pattern.endswith("*") and not set(pattern[:-1]) & set("[\\?")
+    return pattern == wanted or (plain_prefix and wanted.startswith(pattern[:-1]))
+
+
+def _commands(pair: Pair, master: tuple[str, ...], replica: tuple[str, ...]) -> Iterator[Finding]:
+    ours, theirs = _runs(master), _runs(replica)
+    as_given = min(pair.master.compatible_version, pair.replica.compatible_version) >= RULES_AS_GIVEN
+    comparable = pair.same_series or as_given or ("+@all",) in (master, replica) or not _granted(replica)
+    if ours != theirs and comparable:
+        yield not _permits_as_much(master, replica), "commands", shown(" ".join(master)), shown(" ".join(replica))
+
+
+def _runs(rules: Iterable[str]) -> list[set[str]]:
+    """The rules in groups of one sign. The order within such a group has no effect."""
+    groups: list[set[str]] = []
+    sign = ""
+    for rule in rules:
+        if rule[0] != sign:
+            groups.append(set())
+        sign = rule[0]
+        groups[-1].add(rule)
+    return groups
+
+
+def _granted(rules: Iterable[str]) -> set[str]:
+    return {rule for rule in rules if rule.startswith("+")}
+
+
+def _permits_as_much(master: tuple[str, ...], replica: tuple[str, ...]) -> bool:
+    """Whether the rules of the replica are certainly no stricter: they only add grants to those of the master, or leave denials out."""
+    denials = [rule for position, rule in enumerate(replica) if rule.startswith("-") and _granted(replica[:position])]
+    if "+@all" not in replica and not _granted(master) <= _granted(replica):
+        return False
+    # A denial takes nothing away if the master has it, too, and grants nothing after it that the replica does not grant after it.
+    return all(
+        rule in master and _granted(master[master.index(rule) :]) <= _granted(replica[replica.index(rule) :])
+        for rule in denials
+    )
+
+
+def _allows_everything(user: User) -> bool:
+    return user.commands == ("+@all",) and "~*" in user.keys and "&*" in (user.channels or ()) and not user.more
+
+
+def _more_is_less(master: User, replica: User) -> bool:
+    """A selector only adds to what a user may do. Any other rule that is not known here may take something away."""
+    return bool(master.more - replica.more) or any(not it.startswith("(") for it in replica.more - master.more)
+
+
+def _listed(rules: Iterable[str]) -> str:
+    return shown(" ".join(sorted(rules)) or "none")

@@ -1,0 +1,176 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The table of settings: which may differ between a master and its replica, and why a difference in the others matters.
+
+It was filled from the settings of Redis 6.0 to 8.8 and Valkey 8.1 to 9.1. Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Callable, NamedTuple
+
+Harm = Callable[[str, str], bool]
+"""Whether applications would be worse off, from the value of the master and that of the replica."""
+
+
+def _always(_master: str, _replica: str) -> bool:
+    return True
+
+
+def _never(_master: str, _replica: str) -> bool:
+    return False
+
+
+def _lower(master: str, replica: str) -> bool:
+    """For a limit. 0 means that there is none."""
+    if not (master.isdecimal() and replica.isdecimal()):
+        return replica != "0"
+    return int(replica) != 0 and (int(master) == 0 or int(replica) < int(master))
+
+
+def _switched_off(_master: str, replica: str) -> bool:
+    return replica in ("no", "0", "")
+
+
+def _switched_on(_master: str, replica: str) -> bool:
+    return replica == "yes"
+
+
+def _syncs_less(master: str, replica: str) -> bool:
+    return master == "always" or replica == "no"
+
+
+def _fewer_events(master: str, replica: str) -> bool:
+    return bool(set(master) - set(replica.replace("A", "Ag$lshzxetd")))
+
+
+class Setting(NamedTuple):
+    """Why a difference matters, and in which direction."""
+
+    harms: Harm
+    consequence: str
+
+
+MATTERS: Mapping[str, Setting] = {
+    "appendonly": Setting(_switched_off, "a restart would lose what was written since the last snapshot, or all data"),
+    "appendfsync": Setting(_syncs_less, "a power failure would lose more writes"),
+    "save": Setting(_switched_off, "no snapshots would be saved"),
+    "stop-writes-on-bgsave-error": Setting(_switched_on, "a failed snapshot would stop writes"),
+    "databases": Setting(_lower, "the higher databases would be missing"),
+    "maxclients": Setting(_lower, "fewer clients could connect"),
+    "maxmemory": Setting(_lower, "keys would be evicted, or writes refused, sooner"),
+    "maxmemory-policy": Setting(_always, "other keys would be evicted, or writes refused, when memory is full"),
+    "maxmemory-clients": Setting(_lower, "clients with large buffers would be disconnected sooner"),
+    "client-query-buffer-limit": Setting(_lower, "clients with large requests would be disconnected"),
+    "client-output-buffer-limit": Setting(_never, "slow clients and replicas would be disconnected at other limits"),
+    "proto-max-bulk-len": Setting(_lower, "large values would be refused"),
+    "timeout": Setting(_lower, "idle clients would be disconnected sooner"),
+    "notify-keyspace-events": Setting(_fewer_events, "subscribers would miss keyspace events"),
+    "busy-reply-threshold": Setting(_never, "a long script would make clients get BUSY after another time"),
+    "min-replicas-to-write": Setting(_always, "writes would need another number of replicas"),
+    "min-replicas-max-lag": Setting(_never, "replicas would count for min-replicas-to-write at another lag"),
+    "replica-read-only": Setting(_switched_off, "as a replica it takes writes that no other node gets"),
+    "replica-ignore-maxmemory": Setting(_switched_off, "as a replica it evicts keys that the master keeps"),
+    "replica-serve-stale-data": Setting(_never, "only one of them answers reads while its link is down"),
+    "repl-backlog-size": Setting(_never, "replicas would need a full synchronisation after another time away"),
+    "repl-timeout": Setting(_never, "links to replicas would be given up after another time"),
+    "masteruser": Setting(_never, "they log in to a master as different users"),
+    "masterauth": Setting(_never, "they log in to a master with different passwords"),
+    "protected-mode": Setting(_switched_on, "clients on other hosts would be refused unless there is a password"),
+    "port": Setting(_switched_off, "clients without TLS could not connect"),
+    "tls-port": Setting(_switched_off, "clients with TLS could not connect"),
+    "tls-replication": Setting(_never, "only one of them follows a master over TLS"),
+    "tls-auth-clients": Setting(_switched_on, "clients without a certificate would be refused"),
+    "tls-auth-clients-user": Setting(_always, "certificates would not log clients in as the same users"),
+    "tls-protocols": Setting(_always, "clients might find no common version of TLS"),
+    "tls-ciphers": Setting(_always, "clients might find no common cipher"),
+    "tls-ciphersuites": Setting(_always, "clients might find no common cipher"),
+    "extended-redis-compatibility": Setting(_switched_off, "clients that look for the name Redis would not find it"),
+    "import-mode": Setting(_always, "keys would expire and be evicted on only one of them"),
+    "locale-collate": Setting(_always, "SORT ALPHA and scripts would order text differently"),
+    "hash-seed": Setting(_never, "a SCAN could not go on with its cursor"),
+}
+"""Settings that applications may notice. Their defaults are the same in all versions, so they are compared between versions, too."""
+
+ON_OR_OFF = frozenset({"port", "tls-port", "save"})
+"""Settings of ``MATTERS`` of which it only counts whether they are switched off."""
+
+_TUNING = re.compile(
+    r"active.*|.*-max-(listpack|intset)-.*|list-compress-depth|hll-.*|array-.*|stream-.*|lazyfree-.*|lfu-.*|(dynamic-)?hz|io-threads.*|jemalloc-.*"
+    r"|maxmemory-(samples|eviction-tenacity)|max-new-.*|prefetch-.*|lookahead|tcp-.*|.*mptcp|disable-thp|tracking-table-max-keys|vset-.*"
+    r"|tls-(session-.*|prefer-server-ciphers|auto-reload-interval)"
+)
+_STORAGE = re.compile(
+    r"aof-.*|auto-aof-.*|no-appendfsync-on-rewrite|rdb.*|key-load-delay|sanitize-dump-payload|shutdown-.*"
+)
+_REPLICATION = re.compile(
+    r"repl-.*|replica-(lazy-flush|full-sync-buffer-limit|ignore-disk-write-errors)|dual-channel-.*|propagation-error-behavior"
+    r"|lua-replicate-commands"
+)
+_ACCESS = re.compile(r"enable-.*|acl-pubsub-default|gopher-enabled")
+
+WITHIN_A_VERSION = (
+    (_TUNING, "speed or use of memory would change"),
+    (_STORAGE, "data would be saved or loaded in another way"),
+    (_REPLICATION, "replication would work in another way"),
+    (_ACCESS, "other commands or channels would be permitted"),
+    (re.compile(r"tls-.*-pass"), "their keys have different phrases"),
+)
+"""Settings whose defaults change from version to version, each kind with its consequence. A difference is never more than a warning."""
+
+MAY_DIFFER = re.compile(
+    # Where it is, and its files.
+    r"bind.*|unixsocket.*|rdma-.*|socket-mark-id|availability-zone|dir|.*filename|appenddirname|(pid|log|acl)file|tls-.*-(file|dir)"
+    # Its role. Other checks judge these, and the users have requirepass.
+    r"|replicaof|replica-(priority|announce.*)|requirepass"
+    # Its process, and what it logs.
+    r"|daemonize|supervised|.*cpulist|oom-score-.*|.*proc-title.*|always-show-logo|ignore-warnings|use-exit-on-panic|watchdog-period"
+    r"|log.*|syslog-.*|crash-.*|hide-user-data-from-log|slowlog-.*|commandlog-.*|latency-.*|key-memory-histograms|acllog-max-len"
+    # Without effect under Sentinel.
+    r"|.*cluster.*|slot-migration-.*"
+)
+
+NEEDS_RESTART = frozenset(
+    {
+        "databases",
+        "io-threads",
+        "io-threads-do-reads",
+        "tcp-backlog",
+        "disable-thp",
+        "rdbchecksum",
+        "hash-seed",
+        "mptcp",
+    }
+    | {"repl-mptcp", "enable-debug-command", "enable-module-command", "enable-protected-configs"}
+)
+"""Settings that ``CONFIG SET`` cannot change."""
+
+_OLD_WORDS = (("slave", "replica"), ("ziplist", "listpack"), ("primary", "master"))
+_OLD_NAMES = {"lua-time-limit": "busy-reply-threshold"}
+_SECRET = re.compile(r"pass|pwd|secret|token|credential|seed|auth$|key$")
+_PLAIN = re.compile(r"yes|no|-?\d+|")
+
+HIDDEN = "\0"
+"""How a fingerprint begins. No value of a setting does."""
+
+
+def one_name(name: str) -> str:
+    """The name of a setting in this table. Servers show many settings under two names."""
+    for old, new in _OLD_WORDS:
+        name = name.replace(old, new)
+    return _OLD_NAMES.get(name, name)
+
+
+def consequence_within_a_version(name: str) -> str:
+    """Why a setting of ``WITHIN_A_VERSION`` matters; empty for any other."""
+    return next((text for names, text in WITHIN_A_VERSION if names.fullmatch(name)), "")
+
+
+def may_be_secret(name: str, value: str) -> bool:
+    """Whether a value must not be shown. Modules add settings of their own, so any text counts as secret unless the table knows its setting."""
+    if _SECRET.search(name.lower()):
+        return bool(value)
+    return not (name in MATTERS or _PLAIN.fullmatch(value) or consequence_within_a_version(name))

@@ -1,0 +1,52 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The questions for the profile of a node, and the profile from their replies. Secrets end here: only their fingerprints go on.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import os
+from collections.abc import Sequence
+from typing import Any
+
+from .._checks.settings_table import HIDDEN, may_be_secret, one_name
+from .._model.profile import Profile, parse_clients, parse_commands, parse_users
+
+_SALT = os.urandom(32)
+"""With it a fingerprint is of no use outside this process, even if it should ever be printed."""
+
+
+def profile_questions(is_master: bool) -> list[tuple[object, ...]]:
+    """What to ask a node. Only the master shows what applications use."""
+    in_use: list[tuple[object, ...]] = [("CLIENT", "ID"), ("CLIENT", "LIST"), ("INFO", "commandstats")]
+    return [("CONFIG", "GET", "*"), ("ACL", "LIST"), *(in_use if is_master else [])]
+
+
+def profile_of(replies: Sequence[Any], modules: Any) -> Profile:
+    """The profile from the replies to ``profile_questions`` and to MODULE LIST. Any of them may be an error."""
+    settings, users, own_id, clients, commands = (*replies, None, None, None)[:5]
+    return Profile(
+        settings=_settings(settings) if isinstance(settings, list) else None,
+        users=parse_users(users, _fingerprint) if isinstance(users, list) else None,
+        modules=_modules(modules) if isinstance(modules, list) else None,
+        clients=parse_clients(clients, own_id) if isinstance(clients, str) else None,
+        commands=parse_commands(commands) if isinstance(commands, str) else frozenset(),
+    )
+
+
+def _fingerprint(secret: str) -> str:
+    return HIDDEN + hashlib.sha256(_SALT + secret.encode(errors="replace")).hexdigest()
+
+
+def _settings(reply: list[Any]) -> dict[str, str]:
+    values = {one_name(str(name)): str(value or "") for name, value in zip(reply[::2], reply[1::2])}
+    return {name: _fingerprint(value) if may_be_secret(name, value) else value for name, value in values.items()}
+
+
+def _modules(reply: list[Any]) -> dict[str, str]:
+    rows = (dict(zip(module[::2], module[1::2])) for module in reply)
+    return {str(row.get("name", "")).lower(): str(row.get("ver", "")) for row in rows}

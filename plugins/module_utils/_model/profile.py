@@ -1,0 +1,127 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a node offers to applications, and what they use of it: settings, users, modules, clients and commands.
+
+A profile holds no secret, only fingerprints that can be compared within one process. Pure. This module is private to the collection
+redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import Callable, NamedTuple
+
+Fingerprint = Callable[[str], str]
+
+_WORD = re.compile(r"\(.*?\)(?= |$)|\S+")
+"""One rule of ``ACL LIST``. A selector has blanks within its brackets."""
+_NO_RULES = frozenset({"on", "off", "nopass", "resetchannels", "sanitize-payload", "skip-sanitize-payload", "alldbs"})
+_CLIENT_FIELD = re.compile(r"(?:^| )(id|name|flags|db|user)=(\S*)")
+_SENTINEL = re.compile(r"sentinel-[0-9a-f]{8}-(cmd|pubsub)")
+_OUR_NAME = "redis_ha.sentinel:"
+
+
+class User(NamedTuple):
+    """One line of ``ACL LIST``.
+
+    Attributes:
+        enabled: Whether it may log in.
+        passwords: The fingerprints of its passwords; ``None`` if it needs none.
+        keys: Its key patterns, each with its sign.
+        channels: Its channel patterns; ``None`` before Redis 6.2, which has no such rules.
+        commands: Its rules for commands, in their order.
+        more: Selectors, and rules that are not known here.
+    """
+
+    enabled: bool
+    passwords: frozenset[str] | None
+    keys: frozenset[str]
+    channels: frozenset[str] | None
+    commands: tuple[str, ...]
+    more: frozenset[str]
+
+
+class Clients(NamedTuple):
+    """The connections of applications: how many each user has, which users subscribe, and the highest database that is selected.
+
+    ``of_sentinels`` has the users as which Sentinels are logged in.
+    """
+
+    by_user: Mapping[str, int]
+    subscribers: frozenset[str]
+    highest_database: int
+    of_sentinels: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True)
+class Profile:
+    """What is compared between a master and a replica. ``None`` means that the node does not tell.
+
+    Attributes:
+        settings: Every setting of ``CONFIG GET *``, by its one name. A value that may be a secret is replaced by its fingerprint.
+        users: The users, by name.
+        modules: The version of each module, by its name in lower case.
+        clients: The connections of applications. Only a master is asked.
+        commands: The commands that it has run since its statistics were reset, in lower case. Only a master is asked.
+    """
+
+    settings: Mapping[str, str] | None = field(default=None, repr=False)
+    users: Mapping[str, User] | None = field(default=None, repr=False)
+    modules: Mapping[str, str] | None = None
+    clients: Clients | None = None
+    commands: frozenset[str] = frozenset()
+
+
+def parse_users(lines: Iterable[object], fingerprint: Fingerprint) -> dict[str, User]:
+    """Read the reply of ``ACL LIST``."""
+    rows = (_WORD.findall(str(line)) for line in lines)
+    return {words[1]: _user(words[2:], fingerprint) for words in rows if len(words) > 1}
+
+
+def _user(rules: list[str], fingerprint: Fingerprint) -> User:
+    def starting(*signs: str) -> list[str]:
+        return [rule for rule in rules if rule.startswith(signs)]
+
+    channels = frozenset(starting("&"))
+    return User(
+        enabled="on" in rules,
+        passwords=None if "nopass" in rules else frozenset(map(fingerprint, starting("#", ">"))),
+        keys=frozenset(starting("~", "%")),
+        channels=channels if channels or "resetchannels" in rules else None,
+        commands=tuple(starting("+", "-")),
+        more=frozenset(rule for rule in rules if rule[0] not in "#>~%&+-" and rule not in _NO_RULES),
+    )
+
+
+def parse_clients(text: str, own_id: object) -> Clients:
+    """Read the reply of ``CLIENT LIST``. Replicas, Sentinels and the connections of this collection do not count."""
+    rows = [dict(_CLIENT_FIELD.findall(line)) for line in text.splitlines()]
+    users = [(row["user"], row) for row in rows if "user" in row and row.get("id") != str(own_id)]
+    applications = [(user, row) for user, row in users if _is_application(row)]
+    databases = (row.get("db", "") for _user, row in applications)
+    return Clients(
+        by_user=Counter(user for user, _row in applications),
+        subscribers=frozenset(user for user, row in applications if "P" in row.get("flags", "")),
+        highest_database=max((int(it) for it in databases if it.isdecimal()), default=0),
+        of_sentinels=frozenset(user for user, row in users if _SENTINEL.fullmatch(row.get("name", ""))),
+    )
+
+
+def _is_application(row: Mapping[str, str]) -> bool:
+    name = row.get("name", "")
+    return not ({"S", "M"} & set(row.get("flags", "")) or _SENTINEL.fullmatch(name) or name.startswith(_OUR_NAME))
+
+
+def parse_commands(text: str) -> frozenset[str]:
+    """The commands that have run, from ``INFO commandstats``. One that was only refused is listed with no calls."""
+    return frozenset(name.lower() for name in re.findall(r"^cmdstat_([^:\s]+):calls=[1-9]", text, re.M))
+
+
+def keys_by_database(info: Mapping[str, str]) -> dict[int, int]:
+    """How many keys each database holds, from a parsed ``INFO``. Empty databases are not listed."""
+    found = ((name[2:], re.match(r"keys=(\d+)", value)) for name, value in info.items() if name.startswith("db"))
+    return {int(number): int(keys[1]) for number, keys in found if keys and number.isdecimal()}

@@ -1,0 +1,432 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Equal offsets are not enough: a replica is promoted only if applications will work on it, and every remedy that is named does help."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import random
+import re
+import shlex
+import struct
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from typing import Any
+
+import pytest
+import redis
+from redis.backoff import NoBackoff
+from redis.retry import Retry
+
+from lab import Deployment, Process
+from lab.background import Background
+from lab.certificates import Certificates, make_certificates
+from lab.deployment import Place
+from lab.modules import CHECKOUT, run_module
+from lab.servers import find_server, known_specs, specs_to_test
+
+Result = dict[str, Any]
+PERMISSIONS = (CHECKOUT / "docs" / "permissions.md").read_text(encoding="utf-8")
+DOCUMENTED = {line.split()[1]: line for line in reversed(re.findall(r"^user .+$", PERMISSIONS, re.MULTILINE))}
+"""The users that the page has for the nodes, by name."""
+
+
+def move(deployment: Deployment, **options: Any) -> Result:
+    return run_module("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster", **options)
+
+
+def checks(deployment: Deployment, **options: Any) -> list[Result]:
+    result = run_module("health_check", sentinels=deployment.sentinel_addresses, master_name="mymaster", **options)
+    return list(result["checks"])
+
+
+def found(deployment: Deployment, **options: Any) -> set[tuple[str, str]]:
+    """Name and status of each check that is not ok."""
+    return {(it["name"], it["status"]) for it in checks(deployment, **options) if it["status"] != "ok"}
+
+
+def refused(deployment: Deployment, code: str, **options: Any) -> Result:
+    master = deployment.master()
+    result = move(deployment, **options)
+    assert (result["outcome"], result["error"], result["changed"]) == ("refused", code, False), str(result)
+    assert deployment.master() is master
+    return result
+
+
+def moved(deployment: Deployment, lossless: bool = True, **options: Any) -> Result:
+    result = move(deployment, **options)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("switched", None, lossless), str(result)
+    return result
+
+
+def follow(deployment: Deployment, remedy: str) -> None:
+    """Send the settings that a remedy names to the nodes that it names."""
+    orders = re.findall(r"On (\S+?)(?:, for the time of the move)?: (CONFIG SET \S+ [^ ,]+?)(?:,|\.(?: |$))", remedy)
+    assert orders, remedy
+    for address, command in orders:
+        deployment.process(address).command(*shlex.split(command))
+
+
+def in_sync(deployment: Deployment) -> None:
+    def offsets() -> set[int]:
+        return {node.client().info("replication")["master_repl_offset"] for node in deployment.nodes()}
+
+    deployment.wait_for(lambda: len(offsets()) == 1, 30, "equal offsets")
+
+
+def by_node(*lines: Sequence[str]) -> Callable[[Place], Sequence[str]]:
+    """The lines of node 0, which is the master, of node 1, and so on."""
+    return lambda place: lines[place.index]
+
+
+@contextmanager
+def logged_in(node: Process, **login: Any) -> Iterator[redis.Redis]:
+    with redis.Redis(node.host, node.port, single_connection_client=True, **login) as client:
+        client.ping()
+        yield client
+
+
+@pytest.mark.parametrize("server", specs_to_test(*known_specs()))
+def test_nodes_that_are_alike_get_no_warning_and_a_missing_user_is_found(server: str) -> None:
+    users = ["user app on >secret ~app:* +@read +@write +@connection -keys"]
+    with Deployment(server, replicas=1, sentinels=1, node_config=users) as deployment:
+        master, replica = deployment.nodes()
+        with logged_in(master, username="app", password="secret") as application:
+            application.set("app:1", "x", ex=600)
+            master.command("EVAL", "return 1", 0)
+            assert found(deployment) == set()
+            assert move(deployment, check_mode=True)["notes"] == []
+            replica.command("ACL", "DELUSER", "app")
+            assert "user app (master: on, replica: missing)" in refused(deployment, "takeover_users")["msg"]
+
+
+@pytest.mark.parametrize(
+    ("old", "new"), [("redis-6.0", "redis-7.0"), ("redis-7.0", "redis-8.2"), ("redis-7.0", "valkey-9.1")]
+)
+def test_two_versions_get_no_warning_but_the_one_about_versions(old: str, new: str) -> None:
+    users = ["user app on >secret ~app:* +@all -@dangerous"]
+    with Deployment(old, replicas=1, sentinels=1, node_config=users) as deployment:
+        master, replica = deployment.nodes()
+        replica.restart(find_server(new))
+        deployment.wait_ready()
+        with logged_in(master, username="app", password="secret"):
+            (warning,) = (it for it in checks(deployment, patience=0) if it["status"] != "ok")
+        assert (warning["name"], "it runs" in warning["detail"]) == ("replica", True)
+
+
+def test_a_user_that_only_the_master_has() -> None:
+    rules = ("on", ">a-secret-of-the-app", "~*", "+@all")
+    with Deployment() as deployment:
+        master, first, second = deployment.nodes()
+        master.command("ACL", "SETUSER", "app", *rules)
+        assert found(deployment) == {("takeover_users", "warning")}, "nobody is connected as that user"
+        with logged_in(master, username="app", password="a-secret-of-the-app"):
+            assert found(deployment) == {("takeover_users", "warning"), ("takeover_users", "critical")}
+            result = refused(deployment, "takeover_users")
+            assert f"On {first.address}: ACL SETUSER app" in result["remedy"]
+            assert move(deployment, check_mode=True, waivers=["takeover_users"])["outcome"] == "planned"
+            second.command("ACL", "SETUSER", "app", *rules)
+            assert found(deployment) == {("takeover_users", "warning")}
+            refused(deployment, "takeover_users", target=first.address)
+            result = moved(deployment)
+        assert deployment.master() is second
+        assert any(f"{second.address} is preferred to {first.address}" in it and "app" in it for it in result["notes"])
+        with logged_in(second, username="app", password="a-secret-of-the-app") as application:
+            assert application.set("key", "value")
+
+
+def test_sentinel_is_kept_from_choosing_a_replica_that_cannot_take_over() -> None:
+    with Deployment(node_config=by_node([], ["maxclients 40", "replica-priority 1"], [])) as deployment:
+        master, small, other = deployment.nodes()
+        deployment.ask_every_second()
+        with ExitStack() as clients:
+            for _ in range(40):
+                clients.enter_context(logged_in(master))
+            assert "maxclients" in refused(deployment, "takeover_settings", target=small.address)["msg"]
+            moved(deployment, promotion="sentinel")
+        assert deployment.master() is other
+        assert small.client().config_get("replica-priority") == {"replica-priority": "1"}
+
+
+def test_secrets_are_compared_and_never_shown() -> None:
+    secrets = [f"{what}-of-node-{index}" for what in ("password", "phrase", "login") for index in (0, 1)]
+
+    def lines(place: Place) -> list[str]:
+        return [
+            f"user app on >password-of-node-{place.index} ~* +@all",
+            f"tls-key-file-pass phrase-of-node-{place.index}",
+            "user copy on >login-of-node-0 >login-of-node-1 +@all",
+            "masteruser copy",
+            f"masterauth login-of-node-{place.index}",
+        ]
+
+    with Deployment("redis-7.0", replicas=1, sentinels=1, node_config=lines) as deployment:
+        with logged_in(deployment.master(), username="app", password="password-of-node-0"):
+            health = run_module("health_check", sentinels=deployment.sentinel_addresses, master_name="mymaster")
+            results = [health, refused(deployment, "takeover_users"), moved(deployment, waivers=["takeover_users"])]
+        results.append(run_module("topology_info", sentinels=deployment.sentinel_addresses))
+    rows = {row["setting"] for check in health["checks"] for row in check.get("differences", ())}
+    assert rows == {"passwords of user app", "masterauth", "tls-key-file-pass"}
+    text = json.dumps(results)
+    assert [it for it in secrets if it in text or hashlib.sha256(it.encode()).hexdigest()[:16] in text] == []
+    assert not re.search("[0-9a-f]{64}", text)
+
+
+def test_the_documented_user_moves_and_says_what_it_could_not_compare() -> None:
+    with Deployment(replicas=1, sentinels=1, node_config=[DOCUMENTED["failover"]]) as deployment:
+        login = {"redis_username": "failover", "redis_password": "PASSWORD"}
+        (users,) = (it for it in checks(deployment, **login) if it["name"] == "takeover_users")
+        assert (users["status"], users["detail"].startswith("not known")) == ("ok", True)
+        notes = " ".join(moved(deployment, **login)["notes"])
+        assert ("ACL LIST" in notes, "MODULE LIST" in notes) == (True, True)
+
+
+def fill(node: Process, keys: int) -> None:
+    with node.client(30) as client, client.pipeline(transaction=False) as pipeline:
+        for number in range(keys):
+            pipeline.set(f"key:{number}", "x" * 1000)
+        pipeline.execute(raise_on_error=False)
+
+
+def test_a_replica_that_has_evicted_keys_by_itself() -> None:
+    cache = ["maxmemory 40mb", "maxmemory-policy allkeys-lru", "replica-ignore-maxmemory no"]
+    with Deployment(node_config=cache) as deployment:
+        master, first, second = deployment.nodes()
+        fill(master, 3000)
+        in_sync(deployment)
+
+        def evict(node: Process) -> None:
+            """As the buffers of a slow reader would, for a moment."""
+            node.command("CONFIG", "SET", "maxmemory", node.client().info("memory")["used_memory"] - 1_000_000)
+            deployment.wait_for(lambda: node.command("DBSIZE") < 3000, 10, "an eviction")
+            node.command("CONFIG", "SET", "maxmemory", "40mb")
+
+        evict(first)
+        assert move(deployment, check_mode=True)["new_master"]["port"] == second.port
+        evict(second)
+        assert ("takeover_data", "critical") in found(deployment)
+        assert "evicted" in refused(deployment, "takeover_data", waivers=["takeover_data"])["msg"]
+        assert "evicted" in moved(deployment, lossless=False, accept_loss=True)["lossless_reason"]
+
+
+def test_an_ordinary_full_cache_moves_there_and_back_without_a_warning() -> None:
+    cache = ["maxmemory 4mb", "maxmemory-policy allkeys-lru", "repl-backlog-size 1mb"]
+    with Deployment(replicas=1, sentinels=1, node_config=cache) as deployment:
+        deployment.ask_every_second()
+        for _ in ("there", "back"):
+            fill(deployment.master(), 5000)
+            assert deployment.master().client().info("stats")["evicted_keys"] > 0
+            in_sync(deployment)
+            assert found(deployment) == set()
+            assert not [note for note in moved(deployment)["notes"] if "differs" in note]
+            deployment.wait_ready()
+
+
+def test_a_database_that_the_replica_lacks() -> None:
+    with Deployment(replicas=1, sentinels=1, node_config=by_node(["databases 32"], [])) as deployment:
+        master, replica = deployment.nodes()
+        assert found(deployment) == {("takeover_settings", "warning")}
+        with logged_in(master, db=20) as application:
+            refused(deployment, "takeover_settings")
+            application.set("key", "value")
+        result = refused(deployment, "takeover_data")
+        assert "databases" in result["msg"]
+        assert f"Put databases 32 into the configuration file of {replica.address}" in result["remedy"]
+        replica.config_path.write_text(replica.config_path.read_text() + "databases 32\n")
+        replica.come_back_empty()
+        deployment.ask_every_second()
+        deployment.wait_ready()
+        moved(deployment)
+        with logged_in(replica, db=20) as application:
+            assert application.get("key") == b"value"
+
+
+def test_a_replica_with_keys_of_its_own() -> None:
+    with Deployment(replicas=1, sentinels=1, node_config=by_node([], ["replica-read-only no"])) as deployment:
+        fill(deployment.nodes()[1], 1000)
+        assert "keys of its own" in refused(deployment, "takeover_data")["msg"]
+        moved(deployment, waivers=["takeover_data"])
+
+
+def test_a_replica_that_saves_nothing_is_passed_over_whatever_its_priority() -> None:
+    with Deployment(node_config=by_node(["appendonly yes"], ["replica-priority 1"], ["appendonly yes"])) as deployment:
+        _master, preferred, other = deployment.nodes()
+        assert found(deployment) == {("takeover_settings", "warning")}
+        only = move(deployment, check_mode=True, target=preferred.address)
+        assert (only["outcome"], "appendonly" in " ".join(only["notes"])) == ("planned", True)
+        assert "appendonly" in " ".join(moved(deployment)["notes"])
+        assert deployment.master() is other
+
+
+def test_events_and_scripts_of_the_master_alone() -> None:
+    with Deployment("redis-7.0", replicas=1, sentinels=1) as deployment:
+        master = deployment.master()
+        master.command("CONFIG", "SET", "notify-keyspace-events", "Ex")
+        master.command("SCRIPT", "LOAD", "return 1")
+        warnings = {it["name"]: it for it in checks(deployment) if it["status"] != "ok"}
+        assert {(name, it["status"]) for name, it in warnings.items()} == {
+            ("takeover_settings", "warning"),
+            ("takeover_data", "warning"),
+        }
+        notes = " ".join(move(deployment, check_mode=True)["notes"])
+        assert ("notify-keyspace-events" in notes, "NOSCRIPT" in notes) == (True, True)
+        follow(deployment, warnings["takeover_settings"]["remedy"])
+        deployment.replicas()[0].command("SCRIPT", "LOAD", "return 1")
+        assert found(deployment) == set()
+
+
+def test_a_dead_master_is_moved_whatever_the_replica_lacks() -> None:
+    lines = by_node(["databases 32"], [])
+    with Deployment(replicas=1, sentinels=1, quorum=1, down_after_ms=60_000, node_config=lines) as deployment:
+        master, replica = deployment.nodes()
+        with logged_in(master, db=20) as application:
+            application.set("key", "value")
+        master.kill()
+        moved(deployment, lossless=False, strategy="plain", accept_loss=False, **_once_silent(deployment, master))
+        assert deployment.master() is replica
+
+
+def _once_silent(deployment: Deployment, master: Process) -> Result:
+    """Wait until Sentinel has not heard the master for long enough. Return the option that then allows the move."""
+
+    def silent_ms() -> int:
+        row = deployment.sentinels[0].command("SENTINEL", "MASTER", "mymaster")
+        return int(row[row.index("last-ok-ping-reply") + 1])
+
+    deployment.wait_for(lambda: silent_ms() > 3000, 20, "silence")
+    return {"expected_master": master.address}
+
+
+class VectorWriter(Background):
+    """Adds vectors with CAS, which the server finishes in a thread."""
+
+    def __init__(self, deployment: Deployment, name: str) -> None:
+        super().__init__()
+        self._sentinels = [(sentinel.host, sentinel.port) for sentinel in deployment.sentinels]
+        self._name = name
+        self.acknowledged: list[str] = []
+
+    def work(self) -> None:
+        sentinel = redis.sentinel.Sentinel(self._sentinels, socket_timeout=5.0)
+        master = sentinel.master_for("mymaster", retry=Retry(NoBackoff(), 0))
+        vectors = random.Random(self._name)
+        while not self.over.is_set():
+            element = f"{self._name}:{vectors.getrandbits(64)}"
+            try:
+                master.execute_command("VADD", "vectors", "FP32", _vector(vectors), element, "CAS", "EF", 500)
+                self.acknowledged.append(element)
+            except redis.RedisError:
+                self.over.wait(0.01)
+
+
+def _vector(numbers: random.Random) -> bytes:
+    return struct.pack("256f", *(numbers.random() for _ in range(256)))
+
+
+@pytest.mark.parametrize("server", specs_to_test("redis-8.2"))
+def test_a_master_that_adds_vectors_is_not_paused(server: str) -> None:
+    with Deployment(server, replicas=1, sentinels=1) as deployment:
+        if not (deployment.server.family == "redis" and deployment.server.version >= (8, 0, 0)):
+            pytest.skip("only Redis 8 has vector sets")
+        master = deployment.master()
+        assert move(deployment, check_mode=True)["plan"]["fence"] == "pause"
+        with ExitStack() as running:
+            writers = [running.enter_context(VectorWriter(deployment, name)) for name in "abc"]
+            deployment.wait_for(lambda: all(len(it.acknowledged) > 50 for it in writers), 30, "vectors")
+            result = move(deployment, catch_up_timeout=2)
+        assert (result["outcome"], result["lossless"]) == ("switched", True), str(result)
+        assert (result["plan"]["fence"], "VADD" in " ".join(result["notes"])) == ("min_replicas", True)
+        assert master.alive
+        assert "cmdstat_client|pause" not in {
+            name for name, it in master.client().info("commandstats").items() if it["calls"]
+        }
+        with deployment.master().client() as client:
+            elements = set(client.execute_command("VRANDMEMBER", "vectors", 1_000_000))
+        assert {it for writer in writers for it in writer.acknowledged} <= elements
+
+
+@pytest.mark.parametrize("server", specs_to_test("redis-6.2", "redis-7.0"))
+def test_a_replica_that_serves_no_stale_data(server: str) -> None:
+    with Deployment(server, node_config=["replica-serve-stale-data no"]) as deployment:
+        if deployment.server.family == "redis" and deployment.server.version < (7, 0, 0):
+            result = refused(deployment, "takeover_replication")
+            assert "replica-serve-stale-data" in result["msg"]
+            follow(deployment, result["remedy"])
+        assert [it["resync"] for it in moved(deployment)["replicas"]] == ["partial", "partial"]
+
+
+def tls_options(certificates: Certificates) -> Result:
+    return {
+        "tls": True,
+        "ca_certs": str(certificates.ca),
+        "client_cert_file": str(certificates.client.cert),
+        "client_key_file": str(certificates.client.key),
+    }
+
+
+def test_a_master_that_could_not_follow_over_tls(tmp_path: Path) -> None:
+    certificates = make_certificates(tmp_path)
+    lines = by_node(["tls-replication no", "min-replicas-to-write 1"], ["min-replicas-to-write 1"])
+    with Deployment("redis-7.0", replicas=1, sentinels=1, tls=certificates, node_config=lines) as deployment:
+        options = tls_options(certificates)
+        assert found(deployment, **options) == {("takeover_replication", "critical")}
+        follow(deployment, refused(deployment, "takeover_replication", **options)["remedy"])
+        moved(deployment, **options)
+        assert deployment.master().command("SET", "key", "value")
+
+
+def test_a_master_above_maxmemory() -> None:
+    with Deployment("redis-7.0", replicas=1, sentinels=1) as deployment:
+        fill(deployment.master(), 5000)
+        in_sync(deployment)
+        for node in deployment.nodes():
+            node.command("CONFIG", "SET", "maxmemory", "3mb")
+        (failed,) = (it for it in checks(deployment) if it["status"] == "critical")
+        assert "above its maxmemory" in failed["detail"]
+        room = re.findall(r"CONFIG SET maxmemory (\d+)", refused(deployment, "node_out_of_memory")["remedy"])[0]
+        for node in deployment.nodes():
+            node.command("CONFIG", "SET", "maxmemory", room)
+        moved(deployment)
+
+
+def test_what_sentinels_user_needs_for_a_coordinated_failover() -> None:
+    more = re.findall(r"For the strategy `coordinated` \(Valkey 9\), add `(.+?)`", PERMISSIONS)[0].split()
+    login = ["sentinel auth-user {name} sentinel", "sentinel auth-pass {name} PASSWORD"]
+    with Deployment("valkey-9.1", node_config=[DOCUMENTED["sentinel"]], sentinel_master_config=login) as deployment:
+        assert found(deployment) == {("sentinel_user", "warning")}
+        assert " ".join(more) in refused(deployment, "sentinel_user", strategy="coordinated")["remedy"]
+        for node in deployment.nodes():
+            node.command("ACL", "SETUSER", "sentinel", *more)
+        assert found(deployment) == set()
+        assert move(deployment, strategy="coordinated")["outcome"] == "switched"
+        assert [entry for node in deployment.nodes() for entry in node.command("ACL", "LOG")] == []
+
+
+def test_nodes_that_log_in_by_certificate(tmp_path: Path) -> None:
+    certificates = make_certificates(tmp_path)
+    lines = ["tls-auth-clients-user CN", "user server on allchannels +@all", "requirepass secret"]
+    with Deployment(
+        "valkey-9.1", replicas=1, sentinels=1, tls=certificates, node_config=lines, node_auth=(None, "secret")
+    ) as deployment:
+        options = {**tls_options(certificates), "redis_password": "secret"}
+        assert found(deployment, **options) == set()
+        moved(deployment, **options)
+
+
+def test_what_the_replicas_user_needs_for_two_channels() -> None:
+    (more,) = re.findall(r"`dual-channel-replication-enabled yes`, add `(.+?)`", PERMISSIONS)
+    lines = [DOCUMENTED["replica"], "masteruser replica", "masterauth PASSWORD", "repl-diskless-sync yes"]
+    with Deployment("valkey-9.1", replicas=1, sentinels=1, node_config=lines) as deployment:
+        for node in deployment.nodes():
+            node.command("CONFIG", "SET", "dual-channel-replication-enabled", "yes")
+        assert found(deployment) == {("replication_login", "warning")}
+        for node in deployment.nodes():
+            node.command("ACL", "SETUSER", "replica", more)
+            node.command("CONFIG", "REWRITE")
+        assert found(deployment) == set()
+        deployment.replicas()[0].come_back_empty()
+        deployment.wait_ready()
+        assert deployment.master().command("ACL", "LOG") == []
