@@ -63,7 +63,7 @@ def candidate_lines(planned: Mapping[str, Any], checks: Sequence[Mapping[str, st
 def _why_not(said: str) -> str:
     if said.startswith("is not fit: "):
         return said[len("is not fit: ") :]
-    return f"it {said}; replica-priority comes first, then the master's own version, then what Sentinel itself prefers"
+    return f"it {said}; likeness to the master comes first, then replica-priority, then the master's own version, then what Sentinel itself prefers"
 
 
 def _write_stop(planned: Mapping[str, Any]) -> str:

@@ -46,17 +46,18 @@ _value:
 
 import textwrap
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Callable
+from typing import Any, Callable
 
 WIDTH = 110
 
+_COLUMNS: tuple[str, ...] = ("setting", "master", "replica", "consequence")
 _LABELS = {"failed": "FAILED", "waived": "waived", "warning": "warning"}
 
 
-def check_lines(checks: Sequence[Mapping[str, str]], waivers: Iterable[str] = ()) -> list[str]:
+def check_lines(checks: Sequence[Mapping[str, Any]], waivers: Iterable[str] = ()) -> list[str]:
     """The lines: the failed checks, the waived ones and the warnings, then the names of all checks that passed."""
     waived = set(waivers)
-    groups: dict[str, list[Mapping[str, str]]] = {"failed": [], "waived": [], "warning": [], "fine": []}
+    groups: dict[str, list[Mapping[str, Any]]] = {"failed": [], "waived": [], "warning": [], "fine": []}
     for check in checks:
         groups[_group(check, waived)].append(check)
     lines = [line for group in _LABELS for check in groups[group] for line in _check(_LABELS[group], check)]
@@ -75,9 +76,18 @@ def _group(check: Mapping[str, str], waived: set[str]) -> str:
     return "warning" if check["status"] == "warning" else "fine"
 
 
-def _check(label: str, check: Mapping[str, str]) -> list[str]:
-    lines = _wrapped(label, f"{check['name']}: {check['detail']}")
+def _check(label: str, check: Mapping[str, Any]) -> list[str]:
+    rows = check.get("differences")
+    # The detail of such a check begins with the replica, and then says what the table says.
+    detail = f"{check['detail'].partition(' ')[0]} differs from the master" if rows else check["detail"]
+    lines = _wrapped(label, f"{check['name']}: {detail}") + (_table(rows) if rows else [])
     return lines + (_wrapped("", f"What to do: {check['remedy']}") if check["remedy"] else [])
+
+
+def _table(rows: Sequence[Mapping[str, str]]) -> list[str]:
+    cells = [_COLUMNS, *(tuple(row[name] for name in _COLUMNS) for row in rows)]
+    widths = [max(len(row[column]) for row in cells) for column in range(len(_COLUMNS))]
+    return [" " * 9 + "  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in cells]
 
 
 def _wrapped(label: str, text: str) -> list[str]:

@@ -145,8 +145,9 @@ checks:
       description: What to do about it. Empty if nothing is wrong.
       type: str
     differences:
-      description: How a replica differs from the master. Each row has C(setting), C(master), C(replica) and C(consequence). Secrets are not shown.
-      returned: by the checks C(takeover_*), if they find a difference
+      description:
+        - How a replica differs from the master. Only the checks C(takeover_*) have rows.
+        - Each row has C(setting), C(master), C(replica) and C(consequence). Secrets are not shown.
       type: list
       elements: dict
   sample:
@@ -154,6 +155,7 @@ checks:
       status: ok
       detail: no Sentinel is in TILT
       remedy: ""
+      differences: []
 snapshot:
   description:
     - What every server said. Hand it to a later run as O(baseline).
@@ -282,7 +284,7 @@ def _result(checks: list[Check], snapshot: Snapshot, clock: Clock) -> dict[str, 
     taken_at = datetime.fromtimestamp(clock.wall_s(), timezone.utc)
     return {
         "healthy": is_healthy(checks),
-        "checks": [check.as_result() for check in checks],
+        "checks": [{"differences": [], **check.as_result()} for check in checks],
         "snapshot": {
             "format": BASELINE_FORMAT,
             "master_name": snapshot.master_name,

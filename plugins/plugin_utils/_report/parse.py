@@ -60,12 +60,18 @@ _LISTENERS = "sentinel "
 
 @dataclass(frozen=True)
 class Check:
-    """One check of `health_check`, or one reason for a refusal."""
+    """One check of `health_check`, or one reason for a refusal. Each row of ``differences`` has setting, master, replica and consequence."""
 
     name: str
     status: str
     detail: str
     remedy: str
+    differences: tuple[tuple[str, ...], ...] = ()
+
+    @property
+    def headline(self) -> str:
+        """The detail, without what the table of differences says."""
+        return f"{self.detail.partition(' ')[0]} differs from the master" if self.differences else self.detail
 
 
 @dataclass(frozen=True)
@@ -428,6 +434,10 @@ def _checks(value: object) -> tuple[Check, ...]:
             status=clean(fields.get("status"), 20),
             detail=clean(fields.get("detail")),
             remedy=clean(fields.get("remedy")),
+            differences=tuple(
+                tuple(clean(row.get(name)) for name in ("setting", "master", "replica", "consequence"))
+                for row in map(_mapping, _sequence(fields.get("differences")))
+            ),
         )
         for fields in map(_mapping, _sequence(value))
         if fields

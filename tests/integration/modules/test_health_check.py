@@ -544,7 +544,7 @@ def test_the_master_could_not_follow_a_new_one(sick: Deployment) -> None:
     master = sick.master()
     with setting(master, masterauth=""):
         result = look_at(sick)
-        assert wrong(result) == {"replication_login": "critical"}
+        assert wrong(result) == {"replication_login": "critical", "takeover_settings": "warning"}
         text = told(result, "replication_login")
         assert f"{master.address} (the master) could not follow a new master, it has no masterauth" in text
         assert "CONFIG SET masterauth" in text
@@ -554,7 +554,7 @@ def test_too_few_replicas_would_be_left(sick: Deployment) -> None:
     one, other = sick.replicas()
     with setting(one, min_replicas_to_write=3), setting(other, min_replicas_to_write=3):
         result = look_at(sick)
-        assert wrong(result) == {"min_replicas": "critical"}
+        assert wrong(result) == {"min_replicas": "critical", "takeover_settings": "warning"}
         assert f"{one.address} demands 3 and would have 2" in told(result, "min_replicas")
         assert "CONFIG SET min-replicas-to-write" in told(result, "min_replicas")
     with setting(sick.master(), min_replicas_to_write=3):
@@ -571,7 +571,9 @@ def test_an_interrupted_run_left_its_fence_and_its_steering(sick: Deployment) ->
     ):
         for phase, status in (("before", "warning"), ("after", "critical")):
             result = look_at(sick, phase)
-            assert wrong(result) == {"no_fence": status, "no_steering": status}
+            # Behind its fence the master has min-replicas-to-write 1, and the replicas have 0.
+            differs = {"takeover_settings": "warning"} if phase == "before" else {}
+            assert wrong(result) == {"no_fence": status, "no_steering": status, **differs}
             assert f"{master.address} refuses writes, because an interrupted run left its fence" in told(
                 result, "no_fence"
             )
@@ -624,7 +626,11 @@ def test_permissions_are_missing(sick: Deployment) -> None:
     replica.command("ACL", "SETUSER", "watcher", "-slaveof", "-config|rewrite")
     try:
         result = look_at(sick, redis_username="modest")
-        assert wrong(result) == {"node_permissions": "critical", "sentinel_user": "critical"}
+        assert wrong(result) == {
+            "node_permissions": "critical",
+            "sentinel_user": "critical",
+            "takeover_users": "warning",
+        }
         assert f"the master {master.address} refuses CLIENT PAUSE" in told(result, "node_permissions")
         assert "docs/permissions.md" in told(result, "node_permissions")
         text = told(result, "sentinel_user")

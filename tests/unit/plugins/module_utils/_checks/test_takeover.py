@@ -1,0 +1,330 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The comparison of a replica with the master: what counts as a difference, how much, and what follows for the choice."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.filter.check_lines import check_lines
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.access import node_check
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.difference import Weight
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.fitness import assess_replicas
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.names import CHECK_NAMES
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover import Comparison, compare
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.profile import profile_of
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import Situation
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError, ReplyError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.candidate import equally_suited
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import render
+from unit.builders import NAME, OM, R, S, master_entry, master_node, replica_entry, replica_node, snapshot
+from unit.report_runs import SWITCHED
+from unit.situations import unreachable, views
+
+SLIGHT, HARMFUL, CRITICAL, LOSS = Weight
+DEFAULT_USER = "user default on nopass ~* &* +@all"
+APP = "id=9 addr=x name= age=1 flags=N capa= db=0 sub=0 user=app\n"
+NEWER: dict[str, Any] = {"version": (8, 0, 2), "compatible_version": (8, 0, 2)}
+DENIED = ReplyError("x", "NOPERM", "no")
+Node = Mapping[str, Any]
+
+
+def told(
+    node: NodeView,
+    settings: Mapping[str, str] | None = None,
+    users: Sequence[str] | ReplyError = (),
+    modules: Mapping[str, int] | None = None,
+    clients: str = "",
+    ran: Sequence[str] = (),
+    **changes: Any,
+) -> NodeView:
+    """A node with the profile that these replies make."""
+    replies = [
+        [word for pair in {"port": "6379", **(settings or {})}.items() for word in pair],
+        users if isinstance(users, ReplyError) else [DEFAULT_USER, *users],
+        1,
+        clients,
+        "".join(f"cmdstat_{name}:calls=1,usec=1\r\n" for name in ran),
+    ]
+    profile = profile_of(replies, [["name", name, "ver", number] for name, number in (modules or {}).items()])
+    return replace(node, profile=profile, **changes)
+
+
+def deployment(master: Node, first: Node, second: Node | None = None, **changes: Any) -> Snapshot:
+    others = [told(replica_node(R), **first), told(replica_node(S), **(first if second is None else second))]
+    return snapshot(nodes=[told(master_node(), **master), *others], **changes)
+
+
+def compared(master: Node, replica: Node) -> Comparison:
+    return compare(deployment(master, replica), R)
+
+
+def weights(master: Node, replica: Node) -> list[Weight]:
+    return [it.weight for it in compared(master, replica).differences]
+
+
+@pytest.mark.parametrize(
+    ("name", "master", "replica", "within", "between"),
+    [
+        ("dir", "/a", "/b", None, None),
+        ("port", "6379", "6380", None, None),
+        ("slave-priority", "1", "2", None, None),
+        ("requirepass", "a", "b", None, None),
+        ("save", "900 1", "3600 1", None, None),
+        ("notify-keyspace-events", "xE", "Ex", None, None),
+        ("min-replicas-to-write", "2000000001", "1", None, None),
+        ("save", "900 1", "", HARMFUL, HARMFUL),
+        ("tls-port", "6380", "0", HARMFUL, HARMFUL),
+        ("appendonly", "yes", "no", HARMFUL, HARMFUL),
+        ("appendonly", "no", "yes", SLIGHT, SLIGHT),
+        ("appendfsync", "always", "no", SLIGHT, SLIGHT),
+        ("maxmemory", "0", "1000", HARMFUL, HARMFUL),
+        ("maxmemory", "1000", "0", SLIGHT, SLIGHT),
+        ("maxmemory-clients", "0", "10%", HARMFUL, HARMFUL),
+        ("maxmemory-policy", "noeviction", "allkeys-lru", HARMFUL, HARMFUL),
+        ("notify-keyspace-events", "xE", "AE", SLIGHT, SLIGHT),
+        ("notify-keyspace-events", "AE", "xE", HARMFUL, HARMFUL),
+        ("protected-mode", "no", "yes", HARMFUL, HARMFUL),
+        ("lazyfree-lazy-expire", "no", "yes", SLIGHT, None),
+        ("of-tomorrow", "1", "2", SLIGHT, None),
+    ],
+)
+def test_a_setting_is_weighed_within_a_version_and_between_two(
+    name: str, master: str, replica: str, within: Weight | None, between: Weight | None
+) -> None:
+    ours, theirs = {"settings": {name: master}}, {"settings": {name: replica}}
+    assert weights(ours, theirs) == ([within] if within else [])
+    assert weights(ours, {**theirs, **NEWER}) == ([between] if between else [])
+
+
+@pytest.mark.parametrize(
+    ("name", "master", "replica", "info"),
+    [
+        ("maxclients", "10000", "100", {"connected_clients": "99", "connected_slaves": "2"}),
+        ("client-query-buffer-limit", "9000000", "2000000", {"client_recent_max_input_buffer": "3000000"}),
+        ("maxmemory-policy", "noeviction", "allkeys-lru", {"used_memory": "950"}),
+    ],
+)
+def test_a_limit_below_what_the_master_carries_is_critical(
+    name: str, master: str, replica: str, info: dict[str, str]
+) -> None:
+    theirs = {"settings": {name: replica}, "config": {"maxmemory": "1000"}}
+    assert weights({"settings": {name: master}}, theirs) == [HARMFUL]
+    assert weights({"settings": {name: master}, "info": info}, theirs) == [CRITICAL]
+
+
+def test_a_setting_with_two_names_stands_once_by_the_name_that_the_replica_knows() -> None:
+    old = {"version": (6, 2, 6), "compatible_version": (6, 2, 6)}
+    ours, theirs = ({"settings": {"lua-time-limit": it, "busy-reply-threshold": it}} for it in ("1", "2"))
+    (difference,) = compared(ours, {**theirs, **old}).differences
+    assert "CONFIG SET lua-time-limit 1," in difference.remedy
+
+
+@pytest.mark.parametrize("name", ["masterauth", "primaryauth", "tls-key-file-pass", "ldap.servers", "x.token"])
+def test_what_may_be_a_secret_is_in_no_text(name: str) -> None:
+    seen = deployment({"settings": {name: "first-secret"}}, {"settings": {name: "second-secret"}})
+    (difference,) = compare(seen, R).differences
+    assert (difference.master, difference.replica) == ("a hidden value", "another")
+    assert "-secret" not in repr((seen, difference, [node.profile.settings for node in seen.nodes if node.profile]))
+    assert "\0" not in "".join(map(str, difference))
+
+
+def test_text_of_a_server_stays_printable_and_short_and_out_of_commands() -> None:
+    (difference,) = compared(
+        {"settings": {"tls-ciphers": "\x1b[2J'; " + "x" * 500}}, {"settings": {"tls-ciphers": ""}}
+    ).differences
+    assert difference.master.startswith("?[2J")
+    assert len(difference.master) < 130
+    assert "tls-ciphers <the master's value>" in difference.remedy
+
+
+@pytest.mark.parametrize(
+    ("master", "replica", "weight"),
+    [
+        ("on #a ~* +@all", None, CRITICAL),
+        ("on #a ~* +@all", "off #a ~* +@all", CRITICAL),
+        ("off #a ~* +@all", None, None),
+        (None, "on #a ~* +@all", SLIGHT),
+        ("on #a", "on #b", CRITICAL),
+        ("on #a #b", "on #a", CRITICAL),
+        ("on #a #b", "on #b #a", None),
+        ("on #a", "on #a #b", SLIGHT),
+        ("on nopass", "on #a", CRITICAL),
+        ("on #a", "on nopass", SLIGHT),
+        ("on #a ~a:* ~b:*", "on #a ~b:* ~a:*", None),
+        ("on #a ~a:* ~b:*", "on #a ~a:*", CRITICAL),
+        ("on #a %R~a:b:*", "on #a ~a:*", SLIGHT),
+        ("on #a ~a:*", "on #a %R~a:*", CRITICAL),
+        ("on #a &news", "on #a resetchannels", CRITICAL),
+        ("on #a -@all +get +set", "on #a sanitize-payload -@all +set +get", None),
+        ("on #a -@all +get +set", "on #a -@all +get", CRITICAL),
+        ("on #a -@all +get", "on #a -@all +get +set", SLIGHT),
+        ("on #a -@all +get", "on #a +@all", SLIGHT),
+        ("on #a +@all -keys", "on #a +@all", SLIGHT),
+        ("on #a +@all", "on #a +@all -keys", CRITICAL),
+        ("on #a +@all -@write +set", "on #a +@all +set -@write", CRITICAL),
+        ("on #a -@all (~a:* resetchannels +get)", "on #a -@all", CRITICAL),
+        ("on #a -@all", "on #a -@all (~a:* resetchannels +get)", SLIGHT),
+    ],
+)
+def test_a_user_is_critical_if_it_is_connected_and_would_get_less(
+    master: str | None, replica: str | None, weight: Weight | None
+) -> None:
+    ours, theirs = ({"users": [f"user app {it}"] if it else []} for it in (master, replica))
+    assert weights({**ours, "clients": APP}, theirs) == ([weight] if weight else [])
+    assert weights(ours, theirs) == ([min(weight, HARMFUL)] if weight else [])
+
+
+@pytest.mark.parametrize(
+    "client",
+    [
+        "id=1 name= flags=N db=0 user=app",
+        "id=9 name= flags=S db=0 user=app",
+        "id=9 name=sentinel-0123abcd-cmd flags=N db=0 user=app",
+        "id=9 name=redis_ha.sentinel:failover flags=N db=0 user=app",
+    ],
+)
+def test_only_applications_count_as_connected(client: str) -> None:
+    assert weights({"users": ["user app on #a"], "clients": client}, {}) == [HARMFUL]
+
+
+def test_between_versions_channels_count_only_for_a_subscriber() -> None:
+    ours, theirs = {"users": ["user app on #a &*"]}, {"users": ["user app on #a resetchannels"], **NEWER}
+    assert weights({**ours, "clients": APP}, theirs) == []
+    assert weights({**ours, "clients": APP.replace("flags=N", "flags=P")}, theirs) == [CRITICAL]
+
+
+def test_without_the_users_requirepass_is_compared() -> None:
+    ours, theirs = ({"users": DENIED, "settings": {"requirepass": it}} for it in ("a", "b"))
+    found = compared(ours, theirs)
+    assert [it.setting for it in found.differences] == ["requirepass of user default"]
+    assert [check for check, _why in found.unread] == ["takeover_users"]
+
+
+@pytest.mark.parametrize(
+    ("master", "replica", "weight"),
+    [
+        ({"modules": {"ReJSON": 1}}, {}, HARMFUL),
+        ({"modules": {"ReJSON": 1}, "ran": ["JSON.SET"]}, {}, CRITICAL),
+        ({"modules": {"own": 1}, "ran": ["own.do"]}, NEWER, CRITICAL),
+        ({"modules": {"ReJSON": 1}, "ran": ["json.set"]}, {"modules": {"json": 2}, **NEWER}, None),
+        ({"modules": {"bf": 1}}, {"modules": {"bf": 2}}, SLIGHT),
+        ({"modules": {"bf": 1}}, {"modules": {"bf": 2}, **NEWER}, None),
+        ({}, {"modules": {"bf": 1}}, SLIGHT),
+        ({}, {"modules": {"vectorset": 1}, **NEWER}, None),
+        ({"modules": {"vectorset": 1}, "ran": ["vadd"], **NEWER}, {}, CRITICAL),
+    ],
+)
+def test_a_missing_module_is_critical_if_it_is_used(master: Node, replica: Node, weight: Weight | None) -> None:
+    assert weights(master, replica) == ([weight] if weight else [])
+
+
+@pytest.mark.parametrize(
+    ("keys", "behind_bytes", "info", "setting", "weight"),
+    [
+        (100, 0, {"evicted_keys": "5"}, "replica-ignore-maxmemory", None),
+        (90, 500, {}, "", None),
+        (90, 500, {"evicted_keys": "5"}, "", None),
+        (90, 500, {"evicted_keys": "5"}, "replica-ignore-maxmemory", LOSS),
+        (99, 0, {}, "", LOSS),
+        (90, 500, {"unexpected_error_replies": "3"}, "", None),
+        (10, 500, {"unexpected_error_replies": "3"}, "", LOSS),
+        (110, 500, {}, "replica-read-only", None),
+        (200, 500, {}, "replica-read-only", CRITICAL),
+        (200, 500, {}, "", None),
+    ],
+)
+def test_another_number_of_keys_counts_only_if_lag_does_not_explain_it(
+    keys: int, behind_bytes: int, info: dict[str, str], setting: str, weight: Weight | None
+) -> None:
+    settings = {setting: "no"} if setting else {}
+    link = replica_node(R, link={"applied_offset": 1000 - behind_bytes}).replication
+    replica = {"settings": settings, "info": {"db0": f"keys={keys},expires=0", **info}, "replication": link}
+    assert weights({"settings": settings, "info": {"db0": "keys=100"}}, replica) == ([weight] if weight else [])
+
+
+WITH_USER: Node = {"users": ["user app on #a"], "clients": APP, "settings": {"hz": "10", "appendonly": "yes"}}
+WITHOUT_USER: Node = {**WITH_USER, "users": []}
+
+
+def test_a_replica_that_cannot_take_over_is_not_waited_for_and_its_priority_is_raised() -> None:
+    plan = decide(deployment(WITH_USER, WITHOUT_USER, WITH_USER), Request(NAME))
+    assert (plan.new_master, plan.siblings, [it.address for it in plan.steering]) == (S, (), [R])
+
+
+def test_a_waiver_does_not_make_a_replica_as_good_as_one_that_needs_none() -> None:
+    request = Request(NAME, waivers=("takeover_users",))
+    assert decide(deployment(WITH_USER, WITHOUT_USER, WITH_USER), request).lagging == (R,)
+    plan = decide(deployment(WITH_USER, WITHOUT_USER), request)
+    assert (plan.new_master, plan.siblings) == (R, (S,))
+    assert any("user app" in note for note in plan.notes)
+
+
+def test_a_slight_difference_decides_only_between_equals() -> None:
+    tuned = {**WITH_USER, "settings": {"hz": "50", "appendonly": "yes"}}
+    assert equally_suited(deployment(WITH_USER, tuned, WITH_USER), Request(NAME)) == (S, R)
+    preferred = {**tuned, "replication": replica_node(R, link={"priority": 1}).replication}
+    assert decide(deployment(WITH_USER, preferred, WITH_USER), Request(NAME)).new_master == R
+
+
+def test_a_replica_that_cannot_be_asked_does_not_win_for_lack_of_differences() -> None:
+    seen = deployment(WITH_USER, {**WITH_USER, "settings": {"appendonly": "no"}})
+    assert equally_suited(replace(seen, nodes=(*seen.nodes[:2], unreachable(S))), Request(NAME))[0] == R
+
+
+def test_nothing_is_compared_with_a_master_that_is_down() -> None:
+    down = views(master=master_entry(flags=frozenset({"master", "s_down", "o_down"})))
+    assert compare(deployment(WITH_USER, WITHOUT_USER, sentinels=down), R) == Comparison(R)
+
+
+def test_the_pre_check_fails_on_what_the_move_refuses_and_on_nothing_that_a_waiver_would_leave() -> None:
+    master = {**WITH_USER, "modules": {"bf": 1}, "ran": ["bf.add"]}
+    seen = deployment(master, WITHOUT_USER, WITH_USER)
+    with pytest.raises(RefusedError) as refused:
+        decide(seen, Request(NAME))
+    checks = examine(Situation(seen), "before")
+    assert [it.name for it in checks if it.status == "critical"] == [refused.value.code] == ["takeover_modules"]
+    assert {it.name for it in checks} <= set(CHECK_NAMES)
+    assert decide(seen, Request(NAME, waivers=("takeover_modules",))).new_master == S
+
+
+def test_the_pre_check_and_the_report_show_a_table() -> None:
+    seen = deployment({"settings": {"timeout": "0"}}, {"settings": {"timeout": "60"}}, {"settings": {"timeout": "0"}})
+    checks = [it.as_result() for it in examine(Situation(seen), "before")]
+    assert check_lines(checks)[:3] == [
+        f"warning  takeover_settings: {R} differs from the master",
+        "         setting  master  replica  consequence",
+        "         timeout  0       60       idle clients would be disconnected sooner",
+    ]
+    pages = render(read_run(SWITCHED, {"checks": checks}, None), made_at="now")
+    assert "| timeout | 0 | 60 | idle clients would be disconnected sooner |" in pages.markdown
+    assert '<td>timeout</td><td data-label="Master">0</td><td data-label="Replica">60</td>' in pages.html
+
+
+@pytest.mark.parametrize(("ran", "status"), [((), "ok"), (("FT.CREATE",), "warning")])
+def test_redisearch_gets_a_warning_if_it_is_in_use(ran: Sequence[str], status: str) -> None:
+    master = replace(told(master_node(), ran=ran), modules=("search",))
+    checks = examine(Situation(snapshot(nodes=[master, replica_node(R), replica_node(S)])), "before")
+    assert [it.status for it in checks if it.name == "modules"] == [status]
+
+
+@pytest.mark.parametrize(("flags", "fit"), [("", True), ("s_down", False), ("s_down o_down", True)])
+def test_a_sentinel_that_alone_sees_the_master_down_wants_a_younger_info(flags: str, fit: bool) -> None:
+    master = master_entry(flags=frozenset({"master", *flags.split()}))
+    seen = snapshot(views(master=master, replicas=(replica_entry(R, info_age_ms=7000),)))
+    assert assess_replicas(seen, 1000)[0].fit is fit
+
+
+def test_protected_mode_has_a_remedy_of_its_own() -> None:
+    error = "DENIED Redis is running in protected mode because protected mode is enabled and no password is set"
+    for code in ("unreachable", "error_reply", "auth"):
+        assert "protected-mode no" in node_check(snapshot(), OM, error, code).remedy
