@@ -35,6 +35,12 @@ def decide(snapshot: Snapshot, request: Request, deaf: Collection[Address] = ())
     Raises:
         RefusedError: Something speaks against the move; the error names every reason.
     """
+    if request.rewrite_config:
+        return _decide(snapshot, request, deaf)
+    return replace(_decide(_without_need_to_rewrite(snapshot), request, deaf), rewrites=False)
+
+
+def _decide(snapshot: Snapshot, request: Request, deaf: Collection[Address]) -> Plan:
     reachable = check_sentinels_reachable(snapshot, request.min_sentinels)
     if critical(reachable):
         # A Sentinel that has taken the run id of another one is missed under its old run id.
@@ -63,6 +69,15 @@ def decide(snapshot: Snapshot, request: Request, deaf: Collection[Address] = ())
     _require([check for demanded in hard for check in demanded(snapshot)])
     plan = plan_move(choose_move(snapshot, request, old_master, deaf), repairs)
     return replace(plan, notes=(*notes, *plan.notes))
+
+
+def _without_need_to_rewrite(snapshot: Snapshot) -> Snapshot:
+    """The snapshot for a run that sends no CONFIG REWRITE: it does not matter whether a node would refuse that."""
+    nodes = (
+        replace(node, refused={name: text for name, text in node.refused.items() if name != "CONFIG REWRITE"})
+        for node in snapshot.nodes
+    )
+    return replace(snapshot, nodes=tuple(nodes))
 
 
 def _require(checks: Sequence[Check]) -> None:

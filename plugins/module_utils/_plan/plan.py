@@ -92,6 +92,7 @@ class Plan:
         repairs: What to repair after an interrupted run.
         notes: What the caller should know.
         known_losses: The replicas that are known to lack data, each with what shows it. A move to one of them is never lossless.
+        rewrites: Whether the nodes are told to rewrite their configuration files.
     """
 
     action: str
@@ -119,6 +120,7 @@ class Plan:
     notes: tuple[str, ...] = ()
     master_reachable: bool = True
     known_losses: tuple[tuple[Address, str], ...] = ()
+    rewrites: bool = True
 
     def known_loss(self, new_master: Address | None) -> str:
         """Why this node is known to have lacked data before it was promoted; empty if it is not."""
@@ -230,4 +232,6 @@ def _steps_of_the_promotion(plan: Plan) -> list[str]:
 
 def _steps_after(plan: Plan) -> list[str]:
     demoted = f"rewrite the configuration of {plan.old_master} and close its clients' connections"
+    if not plan.rewrites:
+        demoted = f"close the connections of the clients of {plan.old_master}"
     return [*([demoted] if plan.strategy == FENCED else []), f"see every replica follow {plan.new_master}"]

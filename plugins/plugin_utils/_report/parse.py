@@ -47,6 +47,7 @@ REQUEST = (
     "strategy",
     "promotion",
     "accept_loss",
+    "waivers",
     "min_sentinels",
     "not_after",
     "max_lag_bytes",
@@ -54,6 +55,8 @@ REQUEST = (
     "timeout",
 )
 """The options of a request that a report shows. Others may be secret: the new name of a renamed command is as good as a password."""
+NO_REWRITE = ("rewrite_config", "false")
+"""The one option that is shown if it is false, because it is true by default."""
 
 _LISTENERS = "sentinel "
 
@@ -344,7 +347,8 @@ def _master_name(fields: Mapping[str, Any], timeline: Sequence[Entry]) -> str:
 
 def _request(fields: Mapping[str, Any]) -> tuple[tuple[str, str], ...]:
     asked = ((name, _option(fields.get(name))) for name in REQUEST)
-    return tuple((name, value) for name, value in asked if value)
+    switched_off = [NO_REWRITE] if fields.get("rewrite_config") is False else []
+    return (*((name, value) for name, value in asked if value), *switched_off)
 
 
 def _option(value: object) -> str:

@@ -44,7 +44,7 @@ from ...module_utils._model.steps import (
     WAITING,
 )
 from .lanes import Trace
-from .parse import Entry, Run
+from .parse import NO_REWRITE, Entry, Run
 from .timeline_svg import moment, short_names
 
 CALL = "call"
@@ -315,7 +315,9 @@ def _agreed(said: _Said) -> Iterator[Message]:
 
 
 def _disconnected(said: _Said) -> Iterator[Message]:
-    yield from said.call(said.subject, "CONFIG REWRITE, CLIENT KILL")
+    yield from said.call(
+        said.subject, "CLIENT KILL" if NO_REWRITE in said.run.request else "CONFIG REWRITE, CLIENT KILL"
+    )
     yield from said.reply(said.subject, CLIENTS, "connections closed")
 
 

@@ -328,3 +328,11 @@ def test_protected_mode_has_a_remedy_of_its_own() -> None:
     error = "DENIED Redis is running in protected mode because protected mode is enabled and no password is set"
     for code in ("unreachable", "error_reply", "auth"):
         assert "protected-mode no" in node_check(snapshot(), OM, error, code).remedy
+
+
+def test_a_run_that_rewrites_no_file_does_not_need_the_command() -> None:
+    refuses = {"refused": {"CONFIG REWRITE": "NOPERM no"}}
+    seen = deployment(refuses, refuses)
+    with pytest.raises(RefusedError, match="CONFIG REWRITE"):
+        decide(seen, Request(NAME))
+    assert "rewrite" not in " ".join(decide(seen, Request(NAME, rewrite_config=False)).as_result()["steps"])

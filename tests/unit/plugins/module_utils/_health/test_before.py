@@ -104,13 +104,13 @@ REPLICAS = [
     unfit(
         "not heard of by Sentinel",
         "Sentinel 10.0.0.1:26379 had its last INFO 31000 ms ago",
-        "Mend the network between Sentinel and this replica.",
+        "Mend the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
         **seen_by_sentinel(info_age_ms=31_000),
     ),
     unfit(
         "not heard of for longer than is asked for",
         "a Sentinel had its last INFO 3000 ms ago",
-        "Mend the network between Sentinel and this replica.",
+        "Mend the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
         sentinels=views(replicas=(replica_entry(R), replica_entry(S, info_age_ms=1500))),
         thresholds={"max_info_age_s": 2.0},
     ),

@@ -19,7 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_client_list
 from unit.builders import L0, L1, L2, OM, R, S, master_node, replica_node, sentinel_view, snapshot
-from unit.plugins.module_utils._health import test_after, test_before, test_sentinels
+from unit.plugins.module_utils._health import test_after, test_before, test_sentinels, test_takeover
 from unit.situations import Case, after, before, dead, nodes, unreachable, views
 
 DOCUMENTATION = Path(__file__).resolve().parents[5] / "docs" / "checks.md"
@@ -29,6 +29,7 @@ TABLE = [
     *test_before.REPLICAS,
     *test_before.RESERVATIONS,
     *test_before.NODES,
+    *test_takeover.CASES,
     *test_after.CASES,
 ]
 
