@@ -120,9 +120,9 @@ def test_what_is_not_run_is_on_a_page_and_names_what_there_is() -> None:
 
 
 def test_every_command_of_the_readme_and_the_guides_is_run() -> None:
-    """`.ci/run` runs `make test`. The two other pages say how to run tests and benchmarks."""
+    """`.ci/run` runs `make test`. The other page says how to run the tests."""
     pages = {block.page for block, command in COMMANDS if why_not_run(command) and command != "make test"}
-    assert pages == {"CONTRIBUTING.md", "docs/benchmark.md"}
+    assert pages == {"CONTRIBUTING.md"}
 
 
 def test_what_a_test_of_its_own_runs_is_on_a_page() -> None:

@@ -28,11 +28,10 @@ RUN_AS_A_WHOLE = {
 _FLEET = "ansible-playbook redis_ha.sentinel.fleet -i deployments.yml"
 _RESTART = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart"
 RUN_ELSEWHERE = {
-    "make bench BENCH_ARGS='--servers redis-7.0 --load 0 --runs 0": "tests/integration/bench/test_measure.py",
+    "make bench BENCH_ARGS='--page docs/benchmark.md'": "tests/integration/bench/test_measure.py",
     "make demo": "tests/integration/lab/test_demo.py",
     "make integration": "tests/integration/pages/test_make.py",
     "make lab": "tests/integration/pages/test_tutorial.py",
-    "PYTHONPATH=tests .cache/venv/bin/python -m bench report": "tests/integration/bench/test_report.py",
     "ansible-playbook awx/setup.yml": "tests/integration/awx/test_setup.py",
     "ansible-playbook redis_ha.sentinel.drill": "tests/integration/roles/test_drill.py",
     "ansible-playbook redis_ha.sentinel.failover -e @window.yml": "tests/integration/roles/test_failover.py",
@@ -52,7 +51,6 @@ RUN_ELSEWHERE = {
 _TYPED = "tests/contract/test_make.py types it, and sees that the program which it reaches understands it"
 # Commands that no test runs as they stand, by how they begin: why not, and what runs instead.
 NOT_RUN = {
-    "make bench": f"takes minutes; {_TYPED}, and tests/integration/bench/test_measure.py measures each way once",
     "make judges": f"is a part of the tests, of which this is one; {_TYPED}",
     "make molecule": f"needs containers; {_TYPED}, and the suite molecule runs the same scenario",
     "make setup": f"has made what the tests run in; {_TYPED}",
