@@ -16,6 +16,7 @@ from .._checks.required import LOSSLESS_CHECKS, MOVE_CHECKS, SENTINEL_CHECKS
 from .._checks.result import Check, critical, refuse
 from .._checks.sentinels import check_master_known, check_sentinel_ids, check_sentinels_reachable
 from .._model.address import Address
+from .._model.errors import failure
 from .._model.request import PLAIN, Request
 from .._model.snapshot import Snapshot
 from .candidate import choose_move
@@ -45,7 +46,7 @@ def _decide(snapshot: Snapshot, request: Request, deaf: Collection[Address]) -> 
     if critical(reachable):
         # A Sentinel that has taken the run id of another one is missed under its old run id.
         _require([*check_sentinel_ids(snapshot), *reachable])
-    notes = tuple(check.detail for check in reachable if check.status != "ok")
+    notes = (*(check.detail for check in reachable if check.status != "ok"), *_unmatched_hosts(snapshot, request))
     if not snapshot.informed_sentinels:
         _require(check_master_known(snapshot))
     joined = plan_to_join(snapshot, request) or plan_to_finish_telling(snapshot, request)
@@ -60,6 +61,7 @@ def _decide(snapshot: Snapshot, request: Request, deaf: Collection[Address]) -> 
     if stays is not None:
         _require_master_role(snapshot, old_master)
         return replace(stays, notes=(*stays.notes, *_doubts(snapshot, old_master)))
+    _require_time(request)
     lossy = request.strategy == PLAIN or is_down(snapshot)
     if not lossy:
         # The further checks judge what a move would lead to. They would only hide these reasons.
@@ -160,6 +162,22 @@ def _doubts(snapshot: Snapshot, named: Address) -> list[str]:
         return [f"the Sentinels name {named}, but it could not be asked: {node.error}"]
     found = (*check_last_copies(snapshot), *check_second_masters(snapshot, node))
     return [f"{check.detail}. {check.remedy}" for check in found]
+
+
+def _require_time(request: Request) -> None:
+    """Require that the window was not over when the run began. So check mode says it, too.
+
+    Raises:
+        RefusedError: It was over.
+    """
+    if request.is_late:
+        raise failure("too_late", f"it is past not_after ({request.not_after})")
+
+
+def _unmatched_hosts(snapshot: Snapshot, request: Request) -> list[str]:
+    """A note on the hosts to leave that have no server of this deployment. One of them may be a misspelling of the host that was meant."""
+    unmatched = [host for host in request.avoid if not any(snapshot.on_host(it, (host,)) for it in snapshot.servers)]
+    return [f"no server of {request.master_name} is on {', '.join(unmatched)}"] if unmatched else []
 
 
 def _require_known_hosts(snapshot: Snapshot, request: Request) -> None:
