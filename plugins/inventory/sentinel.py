@@ -165,7 +165,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
 
     def verify_file(self, path: str) -> bool:
         """Whether the file has the name of a source for this plugin."""
-        return bool(super().verify_file(path)) and path.endswith(ENDINGS)
+        return bool(super().verify_file(path)) and path.lower().endswith(ENDINGS)
 
     def parse(self, inventory: Any, loader: Any, path: str, cache: bool = True) -> None:
         """Fill the inventory.

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
@@ -51,3 +52,9 @@ def test_the_error_of_a_template_is_shown_unless_it_could_hold_a_secret(source: 
         source._evaluated("redis_password", "wrong", "shop")
     assert "wrong" not in str(hidden.value)
     assert hidden.value.__cause__ is hidden.value.__context__ is None
+
+
+@pytest.mark.parametrize(("name", "taken"), [("a.sentinel.yaml", True), ("Sentinel.yml", True), ("hosts.yml", False)])
+def test_a_source_is_known_by_its_name(source: InventoryModule, name: str, taken: bool, tmp_path: Path) -> None:
+    (tmp_path / name).touch()
+    assert source.verify_file(str(tmp_path / name)) is taken
