@@ -434,7 +434,7 @@ class Client:
         # Once the server has answered, the handshake is over. A TLS error then only means that the connection ended.
         handshake = self._access.tls is not None and not (sent and self._answered)
         known = (
-            _login_error(name, causes)
+            _login_error(name, causes, self._access)
             or (_handshake_error(name, causes) if handshake else None)
             or _network_error(name, causes, sent)
         )
@@ -448,14 +448,23 @@ class Client:
         return (_ClosedError if sent else LinkError)(name, said, sent)
 
 
-def _login_error(name: str, causes: Iterable[BaseException]) -> LinkError | None:
+def _login_error(name: str, causes: Iterable[BaseException], access: Access) -> LinkError | None:
     """The error for a server that refuses the login or takes no more connections. ``None`` if the cause is another one."""
     if any("max number of clients" in str(cause) for cause in causes):
         return _FullError(name, "it has as many connections as its maxclients allows", sent=False)
     for cause in causes:
         if isinstance(cause, (redis_errors.AuthenticationError, redis_errors.ResponseError)):
-            return AuthError(name, f"it refuses the login: {str(cause).rstrip('.')}", sent=False)
+            return AuthError(name, f"it refuses the login: {str(cause).rstrip('.')}{_stray_blanks(access)}", sent=False)
     return None
+
+
+def _stray_blanks(access: Access) -> str:
+    """What to add to a refused login if a file or a paste has left blanks around the user or the password. They may belong to it, so they are sent."""
+    for what, text in (("password", access.password), ("user name", access.username)):
+        if text and text != text.strip():
+            blank = "a line break" if text != text.strip("\r\n") else "a blank"
+            return f" (the {what} that was given begins or ends with {blank}; take it out, for example with the filter trim)"
+    return ""
 
 
 def _handshake_error(name: str, causes: Iterable[BaseException]) -> LinkError | None:
