@@ -22,6 +22,7 @@ from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._model.steps import WAITING, Step
 from .result import Record
+from .stranded import Stranded
 
 LOCK_NAME = "redis_ha.sentinel:failover"
 """The name of a run's connection to the old master. By this name two runs see each other in CLIENT LIST."""
@@ -42,11 +43,13 @@ class Shared:
         listen: Subscribes to a Sentinel over a connection that all runs share. ``None`` if the run opens its own.
         write_stop: A context for the time in which writes are stopped and the program moves the master. Only one run at a time is
             inside it, so each write stop is as short as that of a single run.
+        take_over: Takes over the waiting for clients that come back to the old master. ``None`` if the run waits itself.
     """
 
     snapshot: Snapshot | None = None
     listen: Subscribe | None = None
     write_stop: Callable[[], AbstractContextManager[object]] = nullcontext
+    take_over: Callable[[Stranded], None] | None = None
 
     @property
     def is_alone(self) -> bool:
@@ -68,6 +71,7 @@ class Run:
         record: What the result is made from.
         shared: What this run shares with runs that move other masters.
         deaf: The Sentinels that send no events. ``None`` before the run has subscribed.
+        stranded: The clients that may come back to the old master. ``None`` before its connections are closed.
     """
 
     fleet: Fleet
@@ -79,6 +83,7 @@ class Run:
     record: Record = field(default_factory=Record)
     shared: Shared = field(default_factory=Shared)
     deaf: tuple[Address, ...] | None = None
+    stranded: Stranded | None = None
 
     @contextmanager
     def step(self, step: Step) -> Iterator[None]:

@@ -26,8 +26,10 @@ from .._model.steps import FINISH as FINISH_STEP
 from .._plan.decide import decide
 from .._plan.plan import FINISH, JOIN, MOVE, NOTHING, REPAIR, Plan
 from .._plan.recovery import begun_by_a_run
+from .config_files import save_changed_roles
 from .context import Run, Wait
 from .join import join
+from .outage import notice_stuck_leader
 from .result import Record, failed_result, result_of, result_of_both_moves
 from .resume import finish
 from .steps.discover import ask_everybody, prepare
@@ -108,6 +110,7 @@ def _carry_out(run: Run, plan: Plan) -> None:
         repair(run, plan.repairs)
     if plan.action in (NOTHING, REPAIR):
         run.record.new_master = plan.old_master
+        save_changed_roles(run)
         return
     move(run, plan)
 
@@ -186,6 +189,7 @@ def _go_on(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
         ),
         snapshot=Snapshot("", (), ()),
         record=Record(asked=run.record.asked),
+        stranded=None,
         shared=replace(run.shared, snapshot=None),
     )
     second = _result_of_move(further, lambda: _decided_anew(further))
@@ -264,6 +268,8 @@ def _result(run: Run, outcome: str, changed: bool) -> dict[str, Any]:
 
 def _failed(run: Run, error: FailoverError) -> dict[str, Any]:
     timeline = _end(run)
+    if run.record.plan is None:
+        notice_stuck_leader(run)
     if error.code == "new_master_restarted":
         # On the way back, the old master would first copy the new one.
         run.record.way_back = None

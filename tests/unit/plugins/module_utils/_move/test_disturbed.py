@@ -165,7 +165,7 @@ def test_a_new_master_that_is_lost_right_after_it_was_made_one_again_has_its_fil
     def lead_each_to_the_other() -> None:
         world.follow(world.nodes[R], S)
         world.follow(world.nodes[S], R)
-        world.faults.append(Fault("lose_before", "CONFIG REWRITE", R, times=2))
+        world.faults.append(Fault("lose_before", "CONFIG REWRITE", R, times=9))
 
     world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=lead_each_to_the_other))
     result = run(world, timeout_s=5.0)
