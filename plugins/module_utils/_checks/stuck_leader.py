@@ -36,7 +36,8 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
                 f"No node takes writes: the new master {master} is down, and Sentinel {leader} stays in the state reconf_slaves until it is back."
                 " Without this Sentinel the others have no quorum to replace it",
                 f"Waiting does not help. Start {master} again if it has its data. Otherwise send SENTINEL FAILOVER {entry.name} to"
-                f" Sentinel {next(iter(others))}: it promotes another replica, and writes that only {master} had are lost.",
+                f" Sentinel {next(iter(others))}: it promotes another replica, and writes that only {master} had are lost."
+                f" If it has promoted {entry.address}, send SENTINEL RESET {entry.name} to Sentinel {leader} right after that.",
             )
     return None
 

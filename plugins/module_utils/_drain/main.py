@@ -12,7 +12,8 @@ from __future__ import annotations
 import queue
 import threading
 from collections.abc import Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import closing
 from dataclasses import dataclass, field
 from typing import Any, Callable
 
@@ -29,6 +30,7 @@ from .._model.snapshot import Snapshot
 from .._move.context import Run, Shared
 from .._move.main import fail_over
 from .._move.result import Record, tried_again
+from .._move.stranded import Stranded
 from .placement import DrainPlan, DrainRequest, Row, pace, plan_drain, servers_on
 from .result import Ended
 
@@ -178,10 +180,22 @@ class Moves:
         for row in rows:
             waiting.put(row)
         workers = min(self.request.max_parallel, len(rows))
-        with ThreadPoolExecutor(max_workers=max(1, workers), thread_name_prefix="moves") as pool:
+        self._sending_away: list[tuple[str, Future[str]]] = []
+        self._senders = ThreadPoolExecutor(max_workers=max(1, len(rows)), thread_name_prefix="sends away")
+        with self._senders, ThreadPoolExecutor(max_workers=max(1, workers), thread_name_prefix="moves") as pool:
             for ended in [pool.submit(self._work, waiting) for _worker in range(workers)]:
                 ended.result()
+        for name, sending in self._sending_away:
+            self.results[name]["notes"] += filter(None, [sending.result()])
         return self.results
+
+    def _take_over(self, name: str, stranded: Stranded) -> None:
+        """Send the clients of an old master away in a thread of its own, so that the next move need not wait for that."""
+        self._sending_away.append((name, self._senders.submit(self._send_away, stranded)))
+
+    def _send_away(self, stranded: Stranded) -> str:
+        with closing(self.fleet.another()) as fleet:
+            return stranded.wait(fleet.node(stranded.address), self.stop_requested, lambda: None)
 
     def _work(self, waiting: queue.SimpleQueue[Row]) -> None:
         fleet = self.fleet.another()
@@ -234,6 +248,7 @@ class Moves:
             snapshot=snapshot,
             listen=lambda sentinel, on_event: self._events.subscribe(row.name, sentinel, on_event),
             write_stop=lambda: self._write_stop,
+            take_over=lambda stranded: self._take_over(row.name, stranded),
         )
         run = Run(fleet, row.request, self.clock, timeline, self.stop_requested, record=Record(), shared=shared)
         try:

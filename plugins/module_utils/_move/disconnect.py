@@ -8,10 +8,19 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import contextlib
+import functools
+from collections.abc import Sequence
+
+from .._checks.commands import may
 from .._client.connection import Client
+from .._model.address import Address
+from .._model.errors import LinkError, ReplyError
+from .._model.refusals import parse_refusals
 from .._model.replies import ClientRow, parse_client_list
-from .context import LOCK_NAME, Run
+from .context import LOCK_NAME, Run, Wait
 from .queries import FAST_ANSWER_S
+from .stranded import ANSWER_S, Stranded, read_refusals, time_to_wait_s
 
 DISCONNECT_POLL_S = 0.003
 MOST_DISCONNECT_WAIT_S = 0.06
@@ -30,22 +39,78 @@ def close_connections(run: Run, client: Client) -> None:
         LinkError: The node cannot be asked.
         ReplyError: The node refuses.
     """
-    _let_the_new_ones_go(run, client)
+    rows = _let_the_new_ones_go(run, client)
     client.transact(("CLIENT", "KILL", "TYPE", "normal"), ("CLIENT", "KILL", "TYPE", "pubsub"))
+    if run.same_now(client.address, run.record.old_master):
+        _expect_back(run, client, rows)
 
 
-def _let_the_new_ones_go(run: Run, client: Client) -> None:
+def _expect_back(run: Run, client: Client, rows: Sequence[ClientRow]) -> None:
+    """Begin to watch for clients that come back to the old master. ``rows`` are the connections that it had."""
+    known = run.snapshot.node(client.address)
+    try:
+        refusals, _is_master = read_refusals(client)
+    except (LinkError, ReplyError) as error:
+        run.note(f"it is not known whether clients have stayed at {client.address}: {error.message}")
+        return
+    wait_s = time_to_wait_s(rows, refusals, parse_refusals(known.info if known else {}))
+    run.stranded = Stranded(client.address, run.clock, refusals, wait_s, run.request.timeout_s)
+
+
+def watch_old_master(run: Run, old_master: Address) -> None:
+    """Watch for stranded clients at an old master whose connections Sentinel has closed, if this run may close them again."""
+    if run.stranded is None and may(run.snapshot.node(old_master), ("CLIENT ID", "CLIENT LIST", "CLIENT KILL")):
+        client = run.fleet.node(old_master)
+        # The run reports a node that does not answer.
+        with contextlib.suppress(LinkError, ReplyError):
+            _expect_back(run, client, _others(client, ANSWER_S)[1])
+
+
+def send_away_if_due(run: Run) -> None:
+    """Close the connections of stranded clients, if it is time. Call this in every wait after the move."""
+    if run.stranded is not None:
+        run.stranded.poll_if_due(run.fleet.node(run.stranded.address))
+
+
+def wait_until_clients_left(run: Run) -> bool:
+    """Send stranded clients away until none comes back. Return whether this run has waited for that."""
+    stranded = run.stranded
+    if stranded is None:
+        return False
+    is_pending = stranded.is_pending
+    if is_pending and run.shared.take_over is not None:
+        run.stranded = None
+        run.shared.take_over(stranded)
+        return False
+    report = functools.partial(Wait(run).tell, lambda: f"clients come back to {stranded.address}, and are sent away")
+    if note := stranded.wait(run.fleet.node(stranded.address), run.stop_requested, report):
+        run.note(note)
+    run.stranded = None
+    return is_pending
+
+
+def _let_the_new_ones_go(run: Run, client: Client) -> list[ClientRow]:
     """Wait until the old master has no new clients. A client whose write is refused closes its connection, and asks a Sentinel for the master.
 
     The ids of connections grow. A connection with a lower id than the program's own was there before the run.
+
+    Returns:
+        The connections that are left.
     """
     deadline_s = run.clock.now_s() + MOST_DISCONNECT_WAIT_S
     looks_without = 0
-    while looks_without < 2 and run.clock.now_s() < deadline_s:
-        own, listing = client.ask_many([("CLIENT", "ID"), ("CLIENT", "LIST")], timeout_s=FAST_ANSWER_S)
-        new = [row for row in parse_client_list(listing) if _came_lately(row, own)]
-        looks_without = 0 if new else looks_without + 1
+    while True:
+        own, rows = _others(client, FAST_ANSWER_S)
+        looks_without = 0 if any(_came_lately(row, own) for row in rows) else looks_without + 1
         run.clock.sleep(DISCONNECT_POLL_S)
+        if looks_without >= 2 or run.clock.now_s() >= deadline_s:
+            return rows
+
+
+def _others(client: Client, timeout_s: float) -> tuple[int, list[ClientRow]]:
+    """The id of this connection, and all other connections of the node."""
+    own, listing = client.ask_many([("CLIENT", "ID"), ("CLIENT", "LIST")], timeout_s=timeout_s)
+    return own, [row for row in parse_client_list(listing) if row.id != own]
 
 
 def _came_lately(row: ClientRow, own: int) -> bool:

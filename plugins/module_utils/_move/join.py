@@ -17,6 +17,7 @@ from .._plan.plan import FINISH, Plan
 from .._plan.recovery import is_fence
 from .context import Run, Wait
 from .faults.crash import spare_last_copy
+from .outage import notice_stuck_leader
 from .queries import look, role
 from .resume import finish
 from .steps.discover import prepare
@@ -58,11 +59,13 @@ def _joined_master(run: Run, plan: Plan) -> Address | None:
     wait = Wait(run)
     while run.clock.now_s() < deadline_s:
         seen = look(run)
-        names = {run.snapshot.identity(said.named) if said.named else None for said in seen.said.values()}
+        # An identity is an address as this host reaches it. It only serves to compare: no server and no result may get it.
+        names = {run.snapshot.identity(it.named) if it.named else None: it.named for it in seen.said.values()}
         if not seen.silent and not seen.in_progress() and len(names) == 1:
-            named = names.pop()
-            known = {run.snapshot.identity(address): address for address in (*plan.others, plan.old_master)}
-            return known.get(named, named) if named else None
+            (named,) = names.values()
+            return next((it for it in (*plan.others, plan.old_master) if run.snapshot.same(it, named)), named)
+        if notice_stuck_leader(run, seen):
+            raise failure("joined_failover_unfinished", f"the failover led by Sentinel {plan.leaders[0]} cannot end")
         wait.tell(lambda: f"the failover led by Sentinel {plan.leaders[0]} goes on")
         run.clock.sleep(JOIN_POLL_S)
     fences = [it.address for it in plan.repairs if is_fence(it)]

@@ -19,9 +19,13 @@ from ..._model.identity import NO_HISTORY, own_nodes
 from ..._model.replies import Replication, parse_info, parse_replication
 from ..._model.steps import DISCONNECT, DISCONNECTED, FOLLOW, FOLLOWING, STRAY_DEMOTED
 from ..._plan.plan import Plan
+from ..config_files import save_role
 from ..context import Run, Wait, each
-from ..disconnect import close_connections
-from ..queries import FAST_ANSWER_S, applied, is_named, look, replication, rewrite, role
+from ..disconnect import close_connections, send_away_if_due
+from ..faults.crash import why_data_are_in_doubt
+from ..outage import ask_if_writable
+from ..queries import FAST_ANSWER_S, applied, is_named, look, replication, role
+from ..result import second_master
 from .announce import Promotion
 
 FULL_SYNC_POLL_S = 0.1
@@ -42,6 +46,10 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
         The replicas that need a full synchronisation. They are left to :func:`follow_in_turn`, so that nothing else waits for them.
     """
     with run.step(FOLLOW):
+        ask_if_writable(run, promotion.master)
+        if promotion.by == PROGRAM or promotion.for_leader:
+            # If Sentinel promotes, its transaction also writes the file.
+            save_role(run, promotion.master)
         rest = [
             address
             for address in dict.fromkeys((plan.replica_to_promote, *plan.siblings, *plan.lagging, *plan.others))
@@ -57,10 +65,13 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
             del known[address]
         quick, slow = _by_cost(run, promotion.master, known)
         run.fleet.gather(quick, lambda address: _let_follow(run, address, known[address], promotion.master))
-        if promotion.by == PROGRAM or promotion.for_leader:
-            # If Sentinel promotes, its transaction also writes the file.
-            rewrite_new_master(run, promotion.master)
+        _ask_again_if_refusing(run, promotion.master)
         return slow
+
+
+def _ask_again_if_refusing(run: Run, master: Address) -> None:
+    if run.record.refusal is not None:
+        ask_if_writable(run, master)
 
 
 def _left_alone(run: Run, plan: Plan, master: Address, known: Mapping[Address, Replication]) -> dict[Address, str]:
@@ -68,6 +79,10 @@ def _left_alone(run: Run, plan: Plan, master: Address, known: Mapping[Address, R
     found = {
         address: _why_not_ours(run, plan, master, it) for address, it in known.items() if _has_changed(run, address, it)
     }
+    old = known.get(plan.old_master)
+    if old is not None and old.is_master and run.record.demoted_first:
+        # It was ours a moment ago. After a restart without its data it has another history.
+        found[plan.old_master] = _why_it_may_have_the_last_copy(run, plan, master)
     if any(it.is_master for it in known.values()):
         named = [said.named for said in look(run).said.values()]
         found.update(
@@ -78,6 +93,13 @@ def _left_alone(run: Run, plan: Plan, master: Address, known: Mapping[Address, R
             }
         )
     return {address: text for address, text in found.items() if text}
+
+
+def _why_it_may_have_the_last_copy(run: Run, plan: Plan, master: Address) -> str:
+    """Why an old master that is a master again must keep its data. Empty if the new master is seen to have gone on from them."""
+    if role(run, master) != "master":
+        return f"{master} does not say that it is a master"
+    return why_data_are_in_doubt(run, plan, master)
 
 
 def _has_changed(run: Run, address: Address, now: Replication) -> bool:
@@ -167,10 +189,11 @@ def _let_follow(run: Run, address: Address, before: Replication, master: Address
             _demote_stray(run, address, master)
         else:
             client.order("REPLICAOF", master.host, master.port)
-        rewrite(run, client)
-        run.timeline.add(FOLLOWING, address, f"{address} was told to follow {master}")
     except (LinkError, ReplyError) as error:
         run.note(f"{address} could not be told to follow {master} ({error.message}); Sentinel does it")
+        return
+    save_role(run, address)
+    run.timeline.add(FOLLOWING, address, f"{address} was told to follow {master}")
 
 
 def _demote_stray(run: Run, address: Address, master: Address) -> None:
@@ -187,7 +210,10 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
         run.record.beside = None
     run.timeline.add(STRAY_DEMOTED, address, f"{address} was a master too, and had gone on for {written_bytes} bytes")
     run.note(f"{address} was a master for a moment, too, and may resynchronise in full")
-    if written_bytes > 0:
+    if run.same_now(address, run.record.old_master) and (written_bytes <= 0 or own.second_offset < 0):
+        # A master without replicas does not count its writes, so its offset proves nothing after a restart.
+        run.record.deny_lossless(second_master(address))
+    elif written_bytes > 0:
         run.record.deny_lossless(
             f"{address} was a master for a moment, too, and its history went on for {written_bytes} bytes: writes among them are lost"
         )
@@ -206,6 +232,8 @@ def _wait_linked(run: Run, address: Address, master: Address, deadline_s: float)
             return
         if answer.link_up or not run.same_now(answer.master, master) or role(run, master) == "replica":
             return
+        _ask_again_if_refusing(run, master)
+        send_away_if_due(run)
         wait.tell(functools.partial(_late_copy, run, address, answer, master))
         run.clock.sleep(FULL_SYNC_POLL_S)
 
@@ -216,10 +244,7 @@ def _late_copy(run: Run, address: Address, answer: Replication, master: Address)
 
 def rewrite_new_master(run: Run, master: Address) -> None:
     """Write the role of the new master to its configuration file. If that fails, it is left to do."""
-    try:
-        rewrite(run, run.fleet.node(master))
-    except LinkError as error:
-        run.left(f"{master}: CONFIG REWRITE ({error.message}); after a restart it has its old role")
+    save_role(run, master)
 
 
 def why_not_following(run: Run, answer: Replication, master: Address) -> str:
@@ -241,15 +266,32 @@ def disconnect_clients(run: Run, plan: Plan, master: Address) -> None:
     """Close the connections of clients that still read or subscribe at the old master, as Sentinel does. No write is waiting there any more."""
     with run.step(DISCONNECT):
         old_master = plan.old_master
-        client = run.fleet.node(old_master)
         try:
             now = replication(run, old_master)
             if now.is_master or not run.same_now(now.master, master):
                 let_follow_anew(run, plan, old_master, master)
-            rewrite(run, client)
-            close_connections(run, client)
+            save_role(run, old_master)
+            _ask_again_if_refusing(run, master)
+            close_connections(run, run.fleet.node(old_master))
             run.timeline.add(DISCONNECTED, old_master, f"the connections of {old_master} were closed")
         except (LinkError, ReplyError) as error:
-            run.left(
-                f"the connections of {old_master} could not be closed, its configuration not rewritten: {error.message}"
-            )
+            run.left(f"{not_closed(old_master)}: {error.message}")
+
+
+def not_closed(old_master: Address) -> str:
+    """How the entry begins that is left to do if the old master could not be asked."""
+    return f"the connections of {old_master} could not be closed, its configuration not rewritten"
+
+
+def demote_again(run: Run, plan: Plan, master: Address) -> None:
+    """Demote an old master that has come back as a master, unless it may have the last copy of the data. Then send its clients away."""
+    old_master = plan.old_master
+    if not let_follow_anew(run, plan, old_master, master) or role(run, old_master) != "replica":
+        return
+    try:
+        close_connections(run, run.fleet.node(old_master))
+    except (LinkError, ReplyError) as error:
+        run.left(f"the connections of {old_master} could not be closed: {error.message}")
+        return
+    run.timeline.add(DISCONNECTED, old_master, f"the connections of {old_master} were closed")
+    run.record.left[:] = [it for it in run.record.left if not it.startswith(not_closed(old_master))]

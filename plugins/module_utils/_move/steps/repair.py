@@ -15,8 +15,8 @@ from ..._model.errors import LinkError, ReplyError, failure
 from ..._model.replies import parse_role
 from ..._model.steps import REPAIR, REPAIRED
 from ..._plan.plan import Repair
+from ..config_files import rewrite
 from ..context import Run
-from ..queries import rewrite
 
 
 def repair(run: Run, repairs: Sequence[Repair]) -> None:

@@ -9,6 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import functools
+import math
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -24,12 +25,15 @@ from ..._model.request import FENCED
 from ..._model.steps import NOT_SETTLED, SETTLE, SETTLED
 from ..._plan.plan import JOIN, Plan
 from ..._plan.strategies import DEAD_AFTER_MS
+from ..config_files import NOT_REWRITTEN, save_other_roles
 from ..context import Run, Wait, each
+from ..disconnect import send_away_if_due, wait_until_clients_left, watch_old_master
 from ..faults.crash import why_data_are_in_doubt
+from ..outage import notice_refusal, notice_stuck_leader
 from ..queries import Look, has_restarted, is_named, look, replicas_shown, replication
 from ..result import second_master
 from .agree import DEAD_SERVER_WAIT_S, STAYS_WAIT_S, moved_on_error, stays
-from .follow import let_follow_anew, why_not_following
+from .follow import demote_again, let_follow_anew, why_not_following
 from .heal_split import (
     HEAL_FOR_S,
     Healed,
@@ -81,6 +85,7 @@ class Waiting:
         split: The split of the Sentinels, if the last look showed one: some name another master with the epoch of this move.
         split_since_s: Since when there is a split, in monotonic seconds.
         heal_at_s: When to try next to make the Sentinels agree, in monotonic seconds.
+        gave_up: Whether the wait has ended with something left to do.
         healed: The result of the last attempt.
     """
 
@@ -101,6 +106,7 @@ class Waiting:
     split: Split | None = None
     split_since_s: float = 0.0
     heal_at_s: float = 0.0
+    gave_up: bool = False
     healed: Healed = field(
         default_factory=lambda: Healed(None, "the Sentinels were not corrected: there was no time for it")
     )
@@ -133,21 +139,42 @@ def settle(run: Run, plan: Plan, raised: Raised | None = None, deadline_s: float
         latest_s = run.clock.now_s() + run.request.timeout_s if deadline_s is None else deadline_s
         while True:
             waiting, full_before = _waiting(run, plan, master), _full_syncs(run, master)
-            ended = _wait_settled(run, plan, master, waiting, latest_s)
+            ended = _wait_for_servers_and_clients(run, plan, master, waiting, latest_s)
             if not isinstance(ended, Address):
                 break
             master = ended
             run.record.new_master, run.record.promotion = master, SENTINEL
         if raised is not None:
             raised.rewrite()
-        for address in waiting.ignored:
-            if waiting.states.get(address):
-                run.note(f"{address} was down before and is not waited for")
+        if ended is None:
+            _save_roles(run, plan, master, waiting)
         _report_replicas(run, master, waiting, full_before)
         _notice_restart(run, plan, master, waiting)
         if ended is not None:
             raise ended
         run.timeline.add(NOT_SETTLED if run.record.left else SETTLED, master, "; ".join(run.record.left))
+
+
+def _save_roles(run: Run, plan: Plan, master: Address, waiting: Waiting) -> None:
+    """Save the roles that somebody else has changed: an interrupted run, or a failover that was joined."""
+    if not run.request.rewrite_config:
+        run.note(NOT_REWRITTEN)
+    elif plan.action == JOIN or run.record.demoted_first:
+        following = [it for it in waiting.wanted if waiting.states.get(it) == ""]
+        save_other_roles(run, [*(waiting.masters & {master}), *following])
+
+
+def _wait_for_servers_and_clients(
+    run: Run, plan: Plan, master: Address, waiting: Waiting, deadline_s: float
+) -> FailoverError | Address | None:
+    """Wait until every server has settled, and until no client comes back to the old master. It returns what ``_wait_settled`` does."""
+    ended = _wait_settled(run, plan, master, waiting, deadline_s)
+    if ended is None and waiting.states.get(plan.old_master) == "":
+        watch_old_master(run, plan.old_master)
+    while ended is None and wait_until_clients_left(run) and not waiting.gave_up:
+        # Seconds have passed, and the result must be true when the run ends.
+        ended = _wait_settled(run, plan, master, waiting, max(deadline_s, run.clock.now_s() + DEAD_SERVER_WAIT_S))
+    return ended
 
 
 def _waiting(run: Run, plan: Plan, master: Address) -> Waiting:
@@ -175,7 +202,7 @@ def _wait_settled(
     Returns:
         An error, if the Sentinels do not come to name this master. An address, if they had named two masters and now all name the other one.
     """
-    began_s = run.clock.now_s()
+    began_s = counted_from_s = run.clock.now_s()
     epoch = 0
     wait = Wait(run)
     while True:
@@ -193,25 +220,39 @@ def _wait_settled(
         _notice_split(run, master, waiting, seen, epoch)
         _promote_again(run, master, waiting, seen)
         _tell_unled_replicas(run, plan, master, waiting, seen)
+        send_away_if_due(run)
         sentinels = _unsettled_sentinels(run, seen, master, epoch)
         nodes = waiting.unsettled(master)
         if not sentinels and waiting.demoted is None and run.record.agreed_at_s is None:
             run.record.agreed_at_s = run.clock.now_s()
-        if not nodes and not sentinels:
+        if not nodes and not sentinels and run.record.refusal is None:
             return None
-        staying = {address for address, said in seen.said.items() if stays(run, said.entry, epoch)}
-        if waiting.split is not None:
-            too_late = run.clock.now_s() > waiting.split_since_s + HEAL_WITHIN_S
-            given_up = too_late or not run.record.demoted_first
-            staying = staying | set(waiting.split.others) if given_up else staying - set(waiting.split.others)
-        in_vain = set(nodes) <= waiting.dead and set(sentinels) <= {*seen.silent, *staying}
-        longest_s = STAYS_WAIT_S if not nodes and set(sentinels) <= staying else DEAD_SERVER_WAIT_S
+        patience_s = 0.0 if notice_stuck_leader(run, seen) else _patience_s(run, waiting, seen, epoch, nodes, sentinels)
         now_s = run.clock.now_s()
-        if now_s >= deadline_s or (in_vain and now_s >= began_s + longest_s):
-            _leave(run, nodes, sentinels)
+        if math.isinf(patience_s) and run.record.refusal is not None:
+            # A replica counts for the master a little later than it calls its link up.
+            counted_from_s = now_s
+        if now_s >= min(deadline_s, counted_from_s + patience_s):
+            waiting.gave_up = True
+            _leave(run, master, nodes, sentinels)
             return None if waiting.split is None else split_error(run, waiting.split, waiting.healed)
         wait.tell(functools.partial(_late_ones, nodes, sentinels))
         run.clock.sleep(min(max(SETTLE_POLL_S, POLL_PART_OF_WAIT * (now_s - began_s)), LONGEST_SETTLE_POLL_S))
+
+
+def _patience_s(
+    run: Run, waiting: Waiting, seen: Look, epoch: int, nodes: Mapping[Address, str], sentinels: Mapping[Address, str]
+) -> float:
+    """How long to wait in all for these nodes and Sentinels. There is no limit as long as one of them may settle by itself."""
+    staying = {address for address, said in seen.said.items() if stays(run, said.entry, epoch)}
+    if waiting.split is not None:
+        too_late = run.clock.now_s() > waiting.split_since_s + HEAL_WITHIN_S
+        given_up = too_late or not run.record.demoted_first
+        staying = staying | set(waiting.split.others) if given_up else staying - set(waiting.split.others)
+    if not (set(nodes) <= waiting.dead and set(sentinels) <= {*seen.silent, *staying}):
+        return math.inf
+    only_staying = not nodes and set(sentinels) <= staying and run.record.refusal is None
+    return STAYS_WAIT_S if only_staying else DEAD_SERVER_WAIT_S
 
 
 def _notice_silence(run: Run, master: Address, waiting: Waiting, seen: Look) -> None:
@@ -290,8 +331,10 @@ def _look_for_a_second_master(run: Run, master: Address, seen: Look) -> None:
         record.deny_lossless(second_master(other))
 
 
-def _leave(run: Run, nodes: Mapping[Address, str], sentinels: Mapping[Address, str]) -> None:
+def _leave(run: Run, master: Address, nodes: Mapping[Address, str], sentinels: Mapping[Address, str]) -> None:
     """Record what is left to do."""
+    if run.record.refusal is not None:
+        run.left(f"{master}: it needs more replicas")
     run.record.left += [f"{address}: {text}" for address, text in nodes.items()]
     run.record.left += [f"Sentinel {address}: {text}" for address, text in sentinels.items()]
 
@@ -314,6 +357,16 @@ def _tell_unled_replicas(run: Run, plan: Plan, master: Address, waiting: Waiting
             if waiting.told[address] < MOST_ORDERS:
                 waiting.told[address] += 1
                 let_follow_anew(run, plan, address, master)
+    is_back = {master, plan.old_master} <= waiting.masters and not run.same_now(master, plan.old_master)
+    if stays_master and is_back and run.record.demoted_first and not seen.undecided():
+        # Sentinel would let it take writes for another eight seconds or more.
+        _demote_again(run, plan, master, waiting)
+
+
+def _demote_again(run: Run, plan: Plan, master: Address, waiting: Waiting) -> None:
+    if waiting.told[plan.old_master] < MOST_ORDERS:
+        waiting.told[plan.old_master] += 1
+        demote_again(run, plan, master)
 
 
 def _late_ones(nodes: Mapping[Address, str], sentinels: Mapping[Address, str]) -> str:
@@ -324,12 +377,7 @@ def _ask_nodes(run: Run, master: Address, waiting: Waiting) -> None:
     answers = run.fleet.gather(waiting.asked, lambda address: replication(run, address, timeout_s=1.0))
     waiting.masters = {address for address, it in answers.items() if isinstance(it, Replication) and it.is_master}
     new = answers.pop(master, None)
-    if not isinstance(new, (LinkError, ReplyError)):
-        waiting.silent_since_s, waiting.heard_of = None, False
-    elif waiting.silent_since_s is None:
-        waiting.silent_since_s = run.clock.now_s()
-    # If the new master cannot be asked, the Sentinels are believed, once one of them has heard it since: they name it as the master.
-    waiting.demoted = new if isinstance(new, Replication) and not new.is_master else None
+    _notice_new_master(run, master, waiting, new)
     waiting.dead.clear()
     waiting.behind.clear()
     _ask_sentinels_about_nodes(run, master, waiting)
@@ -346,6 +394,19 @@ def _ask_nodes(run: Run, master: Address, waiting: Waiting) -> None:
             _deny_if_given_back(run, address)
         elif not run.same_now(answer.master, master):
             waiting.behind.add(address)
+
+
+def _notice_new_master(
+    run: Run, master: Address, waiting: Waiting, new: Replication | LinkError | ReplyError | None
+) -> None:
+    if not isinstance(new, (LinkError, ReplyError)):
+        waiting.silent_since_s, waiting.heard_of = None, False
+    elif waiting.silent_since_s is None:
+        waiting.silent_since_s = run.clock.now_s()
+    # If the new master cannot be asked, the Sentinels are believed, once one of them has heard it since: they name it as the master.
+    waiting.demoted = new if isinstance(new, Replication) and not new.is_master else None
+    if isinstance(new, Replication):
+        notice_refusal(run, master, new)
 
 
 def _notice_restart(run: Run, plan: Plan, master: Address, waiting: Waiting) -> None:
@@ -467,6 +528,9 @@ def _report_replicas(run: Run, master: Address, waiting: Waiting, full_before: i
         full = int(info.get("sync_full", 0)) - full_before
     except (LinkError, ReplyError) as error:
         run.note(f"it is not known how the replicas resynchronised: {error}")
+    for address in waiting.ignored:
+        if waiting.states.get(address):
+            run.note(f"{address} was down before and is not waited for")
     partial = full is not None and full <= len(waiting.syncing)
     for address in waiting.wanted:
         missing = waiting.states.get(address, "")

@@ -10,7 +10,8 @@ from dataclasses import replace
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import Baseline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import AttachedReplica
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.refusals import Refusals
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import AttachedReplica, ClientRow
 from unit.builders import OM, R, S, master_entry, master_node, replication
 from unit.situations import (
     BASELINE,
@@ -37,6 +38,10 @@ def baseline_without(address: Address) -> Baseline:
         BASELINE,
         nodes=tuple(replace(node, reachable=False) if node.address == address else node for node in BASELINE.nodes),
     )
+
+
+def client(command: str, idle_s: int = 0) -> ClientRow:
+    return ClientRow(7, "shop", "10.0.0.7:50000", flags="N", command=command, idle_s=idle_s)
 
 
 CASES = [
@@ -316,6 +321,29 @@ CASES = [
         status="critical",
         details=("10.0.0.3:6379 is 50 bytes behind the master, 49 are allowed",),
         remedy="Wait until it has caught up, or raise max_lag_bytes.",
+    ),
+    case_after(
+        id="readers, and a writer that has given up",
+        name="refused_clients",
+        situation=after(clients={OM: (client("get"), client("exec"), client("set", idle_s=60)), S: ()}),
+        status="ok",
+        details=("no client sends writes to a replica",),
+    ),
+    case_after(
+        id="writers",
+        name="refused_clients",
+        situation=after(clients={OM: (client("get"), client("hset"), client("exec"))}, refusals={OM: Refusals(3)}),
+        status="warning",
+        details=("the replica 10.0.0.1:6379 refuses the writes of 2 connections from 10.0.0.7 (shop)",),
+    ),
+    case_after(
+        id="writers that have left",
+        name="refused_clients",
+        situation=after(clients={OM: (client("get"),)}, refusals={OM: Refusals(3)}),
+        status="warning",
+        details=(
+            "the replica 10.0.0.1:6379 refuses writes (3 during this check) of clients that its list does not show",
+        ),
     ),
     case_after(
         id="nobody",

@@ -1,0 +1,262 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What follows the promotion, on real servers: the roles are saved, a second master is demoted, and an outage is the first thing said."""
+
+from __future__ import annotations
+
+import contextlib
+import shutil
+import time
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+import pytest
+import redis
+
+from lab import Deployment, Process
+from lab.disturbed_run import run_with
+from lab.modules import run_module
+
+HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
+
+
+class KilledError(BaseException):
+    """Ends a run that goes on in this process."""
+
+
+def ask(deployment: Deployment, **options: Any) -> dict[str, Any]:
+    return run_module("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster", **options)
+
+
+def disturbed(deployment: Deployment, actions: Mapping[str, Callable[[], object]], **options: Any) -> dict[str, Any]:
+    asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options}
+    return run_with({moment: lambda _run, act=act: act() for moment, act in actions.items()}, asked)
+
+
+def master_in_file(node: Process) -> str | None:
+    lines = [line.split() for line in node.config_path.read_text().splitlines() if line.startswith("replicaof ")]
+    return f"{lines[-1][1]}:{lines[-1][2]}" if lines else None
+
+
+def assert_roles_are_saved(deployment: Deployment) -> None:
+    master = deployment.master()
+    wanted = {node: None if node is master else master.address for node in deployment.nodes()}
+    assert {node: master_in_file(node) for node in deployment.nodes()} == wanted
+
+
+def rewrites(deployment: Deployment) -> list[Any]:
+    return [node.command("INFO", "commandstats").get("cmdstat_config|rewrite") for node in deployment.nodes()]
+
+
+@contextlib.contextmanager
+def unwritable_files(deployment: Deployment) -> Iterator[None]:
+    """Put a folder in the place of each node's file. Unlike permissions, that stops root, too."""
+    files: dict[Path, str] = {node.config_path: node.config_path.read_text() for node in deployment.nodes()}
+    for path in files:
+        path.unlink()
+        path.mkdir()
+    try:
+        yield
+    finally:
+        for path, text in files.items():
+            shutil.rmtree(path)
+            path.write_text(text)
+
+
+def test_files_that_cannot_be_written_fail_module_and_drain_alike_until_they_can() -> None:
+    with Deployment("redis-7.0", host=HOSTS) as deployment:
+        deployment.ask_every_second()
+        with unwritable_files(deployment):
+            result = ask(deployment)
+            assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
+            assert result["seen"]["unwritable"] == sorted(node.address for node in deployment.nodes())
+            assert result["msg"].count("CONFIG REWRITE failed") == 3
+            assert "rewrite_config" in result["remedy"]
+            assert "time" not in result["remedy"]
+            assert ask(deployment, target=deployment.master().address)["error"] == "left_to_do"
+            deployment.wait_ready()
+            drained = run_module("drain", sentinels=deployment.sentinel_addresses, hosts=[deployment.master().host])
+            assert drained["failed"]
+            assert [(it["error"], it["remedy"]) for it in drained["masters"]] == [("left_to_do", result["remedy"])]
+        assert ask(deployment, target=deployment.master().address)["outcome"] == "unchanged"
+        assert_roles_are_saved(deployment)
+
+
+def test_no_file_is_rewritten_if_the_caller_forbids_it() -> None:
+    with Deployment("redis-7.0", host=HOSTS) as deployment:
+        deployment.ask_every_second()
+        result = ask(deployment, rewrite_config=False)
+        again = ask(deployment, rewrite_config=False, target=deployment.master().address)
+        deployment.wait_ready()
+        hosts = [deployment.master().host]
+        drained = run_module("drain", sentinels=deployment.sentinel_addresses, hosts=hosts, rewrite_config=False)
+        moves = [result, *drained["masters"]]
+        if all(move["promotion"] == "program" for move in moves):
+            # A Sentinel that promotes sends CONFIG REWRITE itself.
+            assert rewrites(deployment) == [None, None, None]
+    assert again["outcome"] == "unchanged"
+    for move in moves:
+        assert move["outcome"] == "switched", move
+        assert any("rewrite_config is false" in note for note in move["notes"])
+
+
+@pytest.mark.parametrize("replicas", [1, 2])
+def test_the_next_run_saves_the_roles_that_a_killed_one_has_not(replicas: int) -> None:
+    def kill() -> None:
+        raise KilledError
+
+    with Deployment("redis-7.0", replicas=replicas) as deployment:
+        target = deployment.replicas()[0].address
+        with pytest.raises(KilledError):
+            disturbed(deployment, {"follow": kill}, target=target)
+        result = deployment.wait_for(
+            lambda: (it := ask(deployment, target=target))["error"] != "another_run" and it, 30, "the lock to end"
+        )
+        assert not result.get("failed"), result
+        assert_roles_are_saved(deployment)
+
+
+@pytest.mark.parametrize("moment", ["follow", "settle"])
+def test_an_old_master_that_restarts_as_a_master_is_demoted_by_the_run(moment: str) -> None:
+    with Deployment("redis-7.0") as deployment:
+        old = deployment.master()
+        old.command("SET", "kept", "yes")
+        as_master = old.config_path.read_text()
+
+        def restart() -> None:
+            old.kill()
+            old.config_path.write_text(as_master)
+            old.start()
+
+        result = disturbed(deployment, {moment: restart})
+        assert (result["outcome"], result["lossless"]) == ("switched", False), result
+        assert old.address in result["lossless_reason"]
+        kinds = [entry["kind"] for entry in result["timeline"]]
+        assert "stray_demoted" in kinds
+        assert "+convert-to-slave" not in kinds
+        assert [node.command("GET", "kept") for node in deployment.nodes()] == ["yes"] * 3
+        assert_roles_are_saved(deployment)
+
+
+def test_an_old_master_with_the_last_copy_is_not_demoted() -> None:
+    with Deployment("redis-7.0", replicas=1) as deployment:
+        old, (new,) = deployment.master(), deployment.replicas()
+        old.command("SET", "kept", "yes")
+        old.command("SAVE")
+        as_master = old.config_path.read_text()
+
+        def restart_both() -> None:
+            old.kill()
+            new.come_back_empty()
+            old.config_path.write_text(as_master)
+            old.start()
+
+        result = disturbed(deployment, {"settle": restart_both}, timeout=5)
+        assert (result["outcome"], result["lossless"]) == ("incomplete", False), result
+        assert "stray_demoted" not in [entry["kind"] for entry in result["timeline"]]
+        assert any("was not told to follow" in note and "has restarted" in note for note in result["notes"])
+
+
+def lock_out_replicas(node: Process, locked: bool = True) -> None:
+    node.command("ACL", "SETUSER", "default", *(["-psync", "-sync"] if locked else ["+@all"]))
+    node.command("CLIENT", "KILL", "TYPE", "replica")
+
+
+def test_the_write_pause_lasts_until_the_new_master_has_the_replicas_that_it_demands() -> None:
+    with Deployment("redis-7.0", replicas=1, node_config=["min-replicas-to-write 1"]) as deployment:
+        (new,) = deployment.replicas()
+        refused_s: list[float] = []
+
+        def see_refusal() -> None:
+            with pytest.raises(redis.ResponseError, match="NOREPLICAS"):
+                new.command("SET", "key", "1")
+            refused_s.append(time.monotonic())
+
+        def let_in() -> None:
+            see_refusal()
+            lock_out_replicas(new, locked=False)
+
+        actions = {"recheck": lambda: lock_out_replicas(new), "follow": see_refusal, "waiting": let_in}
+        result = disturbed(deployment, actions)
+        assert result["outcome"] == "switched", result
+        assert result["write_gap_ms"] > 1000 * (refused_s[1] - refused_s[0])
+        assert new.command("SET", "key", "1")
+
+
+def test_a_new_master_that_never_takes_writes_is_the_first_thing_said() -> None:
+    with Deployment("redis-7.0", replicas=1, node_config=["min-replicas-to-write 1"]) as deployment:
+        (new,) = deployment.replicas()
+        result = disturbed(deployment, {"recheck": lambda: lock_out_replicas(new)}, timeout=5)
+    assert (result["outcome"], result["write_gap_ms"]) == ("incomplete", None)
+    assert result["msg"].startswith(f"The new master {new.address} refuses every write: 0 of the 1 replicas")
+    assert "CONFIG SET min-replicas-to-write 0" in result["remedy"]
+
+
+def begin_failover_that_lingers(deployment: Deployment, leader: Process) -> tuple[Process, Process]:
+    """Let a Sentinel promote a replica, and wait for the other one, which refuses its order. Return both."""
+    new, other = deployment.replicas()
+    other.command("CONFIG", "SET", "replica-priority", "200")
+    other.command("ACL", "SETUSER", "default", "-slaveof")
+    deployment.ask_every_second()
+    deployment.wait_for(
+        lambda: any(row["slave-priority"] == 200 for row in leader.client().sentinel_slaves("mymaster")), 30, "priority"
+    )
+    deployment.master().command("REPLICAOF", new.host, new.port)
+    leader.command("SENTINEL", "FAILOVER", "mymaster")
+    deployment.wait_for(
+        lambda: all(named_by(it) == new.address for it in deployment.sentinels), 30, "all Sentinels to name it"
+    )
+    return new, other
+
+
+def named_by(sentinel: Process) -> str:
+    return "{}:{}".format(*sentinel.client().sentinel_get_master_addr_by_name("mymaster"))
+
+
+def test_a_joined_failover_keeps_mapped_addresses_to_itself_and_saves_the_roles() -> None:
+    def second_address(place: Any) -> list[str]:
+        return [f"bind {place.host} 127.0.1.{place.index + 1}"]
+
+    with Deployment("redis-7.0", host=HOSTS, node_config=second_address) as deployment:
+        mapped = {node.address: f"127.0.1.{index + 1}:{node.port}" for index, node in enumerate(deployment.nodes())}
+        new, other = begin_failover_that_lingers(deployment, deployment.sentinels[0])
+        result = disturbed(
+            deployment, {"join": lambda: other.command("REPLICAOF", new.host, new.port)}, address_map=mapped
+        )
+        assert (result["outcome"], result["plan"]["action"]) == ("switched", "join"), result
+        assert result["new_master"] == {"host": new.host, "port": new.port}
+        assert "127.0.1." not in str({**result, "request": None})
+        assert_roles_are_saved(deployment)
+
+
+@pytest.mark.parametrize("back_to_old", [True, False])
+def test_a_leader_that_waits_for_a_dead_new_master_is_named_with_a_way_out_that_works(back_to_old: bool) -> None:
+    with Deployment("redis-7.0", host=HOSTS) as deployment:
+        old, (leader, dying, last) = deployment.master(), deployment.sentinels
+        old.command("CONFIG", "SET", "replica-priority", 100 if back_to_old else 300)
+        for sentinel in deployment.sentinels:
+            sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", 2000)
+        new, other = begin_failover_that_lingers(deployment, leader)
+
+        def host_dies() -> None:
+            new.kill()
+            dying.kill()
+            other.command("ACL", "SETUSER", "default", "+@all")
+
+        joined = disturbed(deployment, {"join": host_dies})
+        later = ask(deployment)
+        for result in (joined, later):
+            assert result["msg"].startswith(f"No node takes writes: the new master {new.address} is down"), result
+            assert f"send SENTINEL FAILOVER mymaster to Sentinel {last.address}" in result["remedy"]
+            assert (
+                f"promoted {old.address}, send SENTINEL RESET mymaster to Sentinel {leader.address}" in result["remedy"]
+            )
+        master = old if back_to_old else other
+        last.command("SENTINEL", "FAILOVER", "mymaster")
+        deployment.wait_for(lambda: named_by(last) == master.address, 30, "the promotion")
+        if back_to_old:
+            assert named_by(leader) == new.address
+            leader.command("SENTINEL", "RESET", "mymaster")
+        deployment.wait_for(lambda: named_by(leader) == deployment.master().address == master.address, 30, "one master")

@@ -1,0 +1,127 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Clients that come back to the old master and stay there are sent away again. Real servers, and Debian's HAProxy."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from lab import Deployment
+from lab.haproxy import Haproxy, StayingClient
+from lab.modules import run_module
+from lab.servers import specs_to_test
+
+CAME_BACK = "clients came back to"
+
+
+@pytest.fixture(scope="module")
+def running() -> Iterator[Deployment]:
+    with Deployment("redis-7.0") as started:
+        started.ask_every_second()
+        yield started
+
+
+@pytest.fixture
+def deployment(running: Deployment) -> Deployment:
+    running.wait_ready()
+    return running
+
+
+def ask(deployment: Deployment, module: str = "failover", **options: Any) -> dict[str, Any]:
+    return run_module(module, sentinels=deployment.sentinel_addresses, master_name="mymaster", **options)
+
+
+def wait_for_success(deployment: Deployment, *clients: StayingClient) -> None:
+    now_s = time.monotonic()
+    deployment.wait_for(lambda: all(it.succeeded_since(now_s) for it in clients), 20, "every client to succeed")
+
+
+@pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0", "valkey-9.1"))
+def test_a_writer_behind_haproxy_writes_again_and_a_reader_is_closed_only_once(server: str) -> None:
+    with Deployment(server) as deployment, Haproxy(deployment) as proxy:
+        old = deployment.master()
+        with (
+            StayingClient(proxy.host, proxy.port) as writer,
+            StayingClient(old.host, old.port, ["EXISTS nothing"]) as reader,
+        ):
+            wait_for_success(deployment, writer, reader)
+            result = ask(deployment)
+            wait_for_success(deployment, writer, reader)
+        assert (result["outcome"], result["lossless"]) == ("switched", True), result
+        assert int(deployment.master().command("GET", writer.key)) >= len(writer.succeeded_s)
+    assert any(CAME_BACK in note for note in result["notes"])
+    assert reader.connections == 2
+
+
+@pytest.mark.parametrize(
+    "commands",
+    [["SET key 1", "EXISTS key"], ["EVAL \"return redis.call('incr', KEYS[1])\" 1 key"], ["BITOP NOT other key"]],
+    ids=["a read after the write", "a script", "a rare command"],
+)
+def test_writers_of_other_kinds_write_again(deployment: Deployment, commands: list[str]) -> None:
+    with Haproxy(deployment) as proxy, StayingClient(proxy.host, proxy.port, commands, every_s=0.002) as writer:
+        wait_for_success(deployment, writer)
+        assert ask(deployment)["outcome"] == "switched"
+        wait_for_success(deployment, writer)
+
+
+def test_a_writer_that_was_not_refused_before_its_connection_closed_writes_again(deployment: Deployment) -> None:
+    with Haproxy(deployment) as proxy, StayingClient(proxy.host, proxy.port, every_s=0.3) as writer:
+        wait_for_success(deployment, writer)
+        assert ask(deployment)["outcome"] == "switched"
+        wait_for_success(deployment, writer)
+
+
+def test_nothing_is_waited_for_where_nobody_is_refused(deployment: Deployment) -> None:
+    old = deployment.master()
+    with Haproxy(deployment) as proxy, StayingClient(proxy.host, proxy.port, ["EXISTS nothing"]) as reader:
+        wait_for_success(deployment, reader)
+        old.command("CONFIG", "RESETSTAT")
+        result = ask(deployment)
+    assert (result["outcome"], result["notes"]) == ("switched", [])
+    assert old.command("INFO", "commandstats")["cmdstat_client|kill"]["calls"] == 2, "normal clients and subscribers"
+
+
+def test_a_client_that_knows_only_the_old_master_is_given_up_and_named(deployment: Deployment) -> None:
+    old = deployment.master()
+    baseline = ask(deployment, "health_check")["snapshot"]
+    with StayingClient(old.host, old.port, ["CLIENT SETNAME shop", "INCR visits"], every_s=0.002) as writer:
+        wait_for_success(deployment, writer)
+        result = ask(deployment, timeout=5)
+        checks = ask(deployment, "health_check", phase="after", baseline=baseline)["checks"]
+    assert result["outcome"] == "switched", result
+    (note,) = (note for note in result["notes"] if "still refused writes" in note)
+    (check,) = (check for check in checks if check["name"] == "refused_clients")
+    assert check["status"] == "warning"
+    for text in (note, check["detail"]):
+        assert old.address in text
+        assert "1 connection from 127.0.0.1 (shop)" in text
+    checks = ask(deployment, "health_check", phase="after", baseline=baseline)["checks"]
+    assert [check["status"] for check in checks if check["name"] == "refused_clients"] == ["ok"]
+
+
+def test_a_drain_sends_the_clients_of_all_masters_away_at_the_same_time() -> None:
+    names = ("first", "second")
+    with contextlib.ExitStack() as stack:
+        deployment = stack.enter_context(
+            Deployment("redis-7.0", masters=names, replicas=1, host=("127.0.0.2", "127.0.0.3"))
+        )
+        old = [deployment.master(name) for name in names]
+        proxy = stack.enter_context(Haproxy(deployment, name="second"))
+        # This one keeps its old master busy for the whole time that is allowed.
+        stays = stack.enter_context(StayingClient(old[0].host, old[0].port, every_s=0.002))
+        writer = stack.enter_context(StayingClient(proxy.host, proxy.port))
+        wait_for_success(deployment, stays, writer)
+        result = run_module("drain", sentinels=deployment.sentinel_addresses, hosts=["127.0.0.2"], max_parallel=1)
+        wait_for_success(deployment, writer)
+    first, second = result["masters"]
+    assert (first["outcome"], second["outcome"]) == ("switched", "switched"), result
+    assert any("still refused writes" in note for note in first["notes"])
+    assert any(CAME_BACK in note for note in second["notes"])
+    assert stays.closed_at_s > min(at_s for at_s in writer.succeeded_s if at_s > writer.refused_at_s)
