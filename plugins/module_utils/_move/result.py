@@ -136,6 +136,8 @@ class Record:
             return False, self.loss
         if not self.moved:
             return None, "nothing was moved"
+        if self.plan is not None and (known_loss := self.plan.known_loss(self.new_master)):
+            return False, known_loss
         if self.lossless and self.beside is not None:
             return False, second_master(self.beside)
         return self.lossless, self.lossless_reason
