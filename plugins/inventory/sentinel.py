@@ -117,7 +117,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructa
 from ..module_utils._ansible.argspec import CONNECTION
 from ..module_utils._client.pool import Fleet
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
-from ..plugin_utils._common.variables import nearest
+from ..plugin_utils._guard.names import nearest
 from ..plugin_utils._inventory.connect import opened_fleet
 from ..plugin_utils._inventory.hosts import GroupNameTakenError, Inventory, Row, inventory_of, server_rows, warnings
 
