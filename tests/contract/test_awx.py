@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import CHANGING, followed
 
 from lab.awx_rules import accepts, credential_type_faults, survey_faults
 from lab.jobs import survey_answers
@@ -42,6 +43,14 @@ def test_a_question_without_an_answer_leaves_the_value_of_the_inventory(name: st
     given = {key: value for key, value in survey_answers(name).items() if not key.startswith(("awx_", "tower_"))}
     asked = {question["variable"] for question in SURVEYS[name]["spec"]}
     assert given == {key: value for key, value in DECIDED_AT_EACH_LAUNCH.items() if key in asked}
+
+
+@pytest.mark.parametrize("name", [*CHANGING, "workflow"])
+def test_a_playbook_that_moves_follows_every_answer_and_can_be_given_waivers(name: str) -> None:
+    asked = {question["variable"] for question in SURVEYS[name]["spec"]}
+    playbook = "failover" if name == "workflow" else name
+    assert asked <= {variable for role in ("failover", "drain") for variable in followed(playbook, role) or ()}
+    assert asked & {"waivers", "rolling_waivers"}
 
 
 @pytest.mark.parametrize(
