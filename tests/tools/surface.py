@@ -32,7 +32,7 @@ COLLECTION = "redis_ha.sentinel."
 KINDS = {"modules": "module", "filter": "filter", "inventory": "inventory", "lookup": "lookup"}
 """Folder below plugins/ -> the word with which the lines of its plugins begin."""
 FIRST_CELL = re.compile(r"^\| (`\w+`[^|]*)\|", re.MULTILINE)
-SHORT_NAME = re.compile(r"^\w+: (?:>-\s+)?\"?\{\{ (\w+) \| default\(hostvars", re.MULTILINE)
+SHORT_NAME = re.compile(r"^\w+: (?:>-\s+)?\"?\{\{ (\w+) \| default\(", re.MULTILINE)
 """How a playbook takes a variable of a role by a shorter name."""
 STEP = re.compile(r"\b(?:_phase|Step)\(\s*\"(\w+)\"")
 INTERNAL = "[INTERNAL]"
@@ -74,9 +74,17 @@ def _results(results: Mapping[str, Any] | None, above: str = "") -> Iterator[str
         yield from _results(rules.get("contains"), f"{above}{name}.")
 
 
-def _plugin(tree: Path, path: Path) -> Iterator[str]:
-    texts = _texts(path)
-    documentation = _yaml(texts["DOCUMENTATION"])
+def _documented(folder: Path) -> dict[str, dict[str, Any]]:
+    """DOCUMENTATION and RETURN of each plugin in a folder. They stand in its file, or in a YAML file beside it."""
+    found = {path.stem: _yaml(path.read_text()) for path in folder.glob("*.yml")}
+    for path in folder.glob("[!_]*.py"):
+        if "DOCUMENTATION" in (texts := _texts(path)):
+            found[path.stem] = {part: _yaml(texts.get(part, "")) for part in ("DOCUMENTATION", "RETURN")}
+    return found
+
+
+def _plugin(tree: Path, parts: Mapping[str, Any]) -> Iterator[str]:
+    documentation = parts["DOCUMENTATION"]
     yield "exists"
     yield from _options(documentation.get("options"))
     for fragment in documentation.get("extends_documentation_fragment", ()):
@@ -86,17 +94,17 @@ def _plugin(tree: Path, path: Path) -> Iterator[str]:
             yield from _options(_yaml(shared).get("options"))
         else:
             yield f"fragment {fragment}"
-    yield from _results(_yaml(texts.get("RETURN", "")))
+    yield from _results(parts.get("RETURN"))
 
 
 def plugins(tree: Path) -> Iterator[str]:
     """Modules and other plugins. A name that meta/runtime.yml leads to another plugin has all that this plugin has."""
     runtime = _yaml((tree / "meta/runtime.yml").read_text())
     for folder, kind in KINDS.items():
-        files = {path.stem: path for path in (tree / "plugins" / folder).glob("[!_]*.py")}
+        found = _documented(tree / "plugins" / folder)
         for name, route in runtime.get("plugin_routing", {}).get(folder, {}).items():
-            files[name] = files[route["redirect"].removeprefix(COLLECTION)]
-        yield from (f"{kind} {name} {line}" for name, path in files.items() for line in _plugin(tree, path))
+            found[name] = found[route["redirect"].removeprefix(COLLECTION)]
+        yield from (f"{kind} {name} {line}" for name, parts in found.items() for line in _plugin(tree, parts))
     for group, members in runtime["action_groups"].items():
         routes = runtime.get("plugin_routing", {}).get("modules", {})
         others = [name for name, route in routes.items() if route["redirect"].removeprefix(COLLECTION) in members]
