@@ -5,11 +5,8 @@
 
 from __future__ import annotations
 
-import contextlib
-import shutil
 import time
-from collections.abc import Callable, Iterator, Mapping
-from pathlib import Path
+from collections.abc import Callable, Mapping
 from typing import Any
 
 import pytest
@@ -18,6 +15,7 @@ import redis
 from lab import Deployment, Process
 from lab.disturbed_run import run_with
 from lab.modules import run_module
+from lab.unwritable import unwritable_files
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 
@@ -48,21 +46,6 @@ def assert_roles_are_saved(deployment: Deployment) -> None:
 
 def rewrites(deployment: Deployment) -> list[Any]:
     return [node.command("INFO", "commandstats").get("cmdstat_config|rewrite") for node in deployment.nodes()]
-
-
-@contextlib.contextmanager
-def unwritable_files(deployment: Deployment) -> Iterator[None]:
-    """Put a folder in the place of each node's file. Unlike permissions, that stops root, too."""
-    files: dict[Path, str] = {node.config_path: node.config_path.read_text() for node in deployment.nodes()}
-    for path in files:
-        path.unlink()
-        path.mkdir()
-    try:
-        yield
-    finally:
-        for path, text in files.items():
-            shutil.rmtree(path)
-            path.write_text(text)
 
 
 def test_files_that_cannot_be_written_fail_module_and_drain_alike_until_they_can() -> None:
