@@ -110,7 +110,8 @@ class FakeConnection:
             self.lost = True
             return False
         if fault.kind == "late":
-            world.at(world.now_s + fault.delay_s, lambda: self._run(commands))
+            server.connections.append(self)  # It stays open at the server, whatever the program does with its end.
+            world.at(world.now_s + fault.delay_s, lambda: None if self.lost else self._run(commands))
         if isinstance(server, FakeSentinel) and fault.kind == "freeze":
             server.frozen = True
             world.at(world.now_s + fault.delay_s, partial(self._thaw, server, commands))
@@ -255,6 +256,9 @@ class FakeFleet(Fleet):
     def lock(self, address: Address) -> Client:
         return self._fake("lock", address)
 
+    def spare(self, address: Address) -> Client:
+        return self._fake("spare", address)
+
     def _fake(self, kind: str, address: Address) -> Client:
         if (kind, address) not in self._fakes:
             # The model itself decides which answers come too late. By the real clock, a short stop of this machine could make an answer time out.
@@ -282,3 +286,7 @@ class FakeFleet(Fleet):
                 return failure
 
         return self._world.side_by_side(keys, attempt)
+
+    def _read_each(self, keys: Iterable[Any], read: Callable[[Any], Any]) -> dict[Any, Any]:
+        """The clients of the model have no clock, so their deadlines must be made to run side by side."""
+        return self.gather(keys, read)

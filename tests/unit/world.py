@@ -129,7 +129,7 @@ class World:
         modern: bool = True,
         down_after_ms: int = 5000,
         quorum: int = 2,
-        proxy: bool = False,
+        proxy: bool = True,
         bytes_per_s: float = 100_000.0,
         priorities: dict[Address, int] | None = None,
     ) -> None:
@@ -138,7 +138,7 @@ class World:
         self.down_after_ms = down_after_ms
         self.quorum = quorum
         self.proxy = proxy
-        """Whether a proxy sends writers to every node that says that it is a master, and not to the one that a Sentinel names."""
+        """Whether there are direct clients, too. They write to every node that takes the write, as behind a proxy that looks at roles."""
         self.bytes_per_s = bytes_per_s
         self.latency_s = 0.0002
         self.copy_of_replica_s = 5.0
@@ -217,7 +217,8 @@ class World:
             moment_s, _number, action = heapq.heappop(self._events)
             self._flow(max(moment_s, self.now_s))
             action()
-        self._flow(until_s)
+        # An action may itself have let time pass.
+        self._flow(max(until_s, self.now_s))
 
     def clock_s(self) -> float:
         return self.now_s + (self._behind_s or 0.0)

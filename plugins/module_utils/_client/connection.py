@@ -48,6 +48,7 @@ SHORTEST_WAIT_S = 0.001
 Key = TypeVar("Key", bound=Hashable)
 Value = TypeVar("Value")
 Reply = Any
+Receive = Callable[[], list[Reply]]
 
 
 @dataclass(frozen=True)
@@ -199,6 +200,20 @@ def _reply_error(address: Address, user: str, error: BaseException) -> ReplyErro
     return ReplyError(str(address), prefix or "ERR", text)
 
 
+def raise_first_error(replies: Iterable[Reply]) -> None:
+    """Raise the first reply that is an error of the server."""
+    for reply in replies:
+        if isinstance(reply, ReplyError):
+            raise reply
+
+
+def _executed(replies: list[Reply]) -> list[Reply]:
+    """The results of a transaction, from the replies to its commands and to EXEC."""
+    raise_first_error(replies)
+    results: list[Reply] = replies[-1]
+    return results
+
+
 class Client:
     """One connection to one server. The first command opens it.
 
@@ -229,7 +244,13 @@ class Client:
         self._user = self._access.username or "default"
         self._connection: Any = None
         self._answered = False
+        self._unread = False
         self._name: str | None = None
+
+    @property
+    def is_connected(self) -> bool:
+        """Whether a command can be sent without waiting for a connection."""
+        return self._connection is not None and not self._unread
 
     def ask(self, *command: object, timeout_s: float | None = None) -> Reply:
         """Send a command that may arrive twice: a question, or a setting.
@@ -246,17 +267,38 @@ class Client:
         self, commands: list[tuple[object, ...]], timeout_s: float | None = None, keep_errors: bool = False
     ) -> list[Reply]:
         """Send several commands at once, as ``ask`` does. With ``keep_errors`` the replies contain the errors, and none is raised."""
-        had_connection = self._connection is not None
+        replies = self.send(commands, timeout_s, once=False)()
+        if not keep_errors:
+            raise_first_error(replies)
+        return replies
+
+    def send(self, commands: list[tuple[object, ...]], timeout_s: float | None, once: bool) -> Receive:
+        """Send commands without waiting. Return the function that reads their replies, which may be errors of the server.
+
+        Args:
+            commands: The commands. They go out in one write.
+            timeout_s: How long it may take from now until the last reply.
+            once: Whether they are sent as by ``order``, and not as by ``ask``.
+
+        Raises:
+            LinkError: The server cannot be reached. The function raises it, too.
+        """
+        may_repeat = not once and self.is_connected
         deadline_s = self._deadline_s(timeout_s)
         try:
-            replies = self._exchange(commands, deadline_s, once=False)
+            receive = self._send(commands, deadline_s, once)
         except _ClosedError:
-            if not had_connection:
+            if not may_repeat:
                 raise
-            replies = self._exchange(commands, deadline_s, once=False)
-        if not keep_errors:
-            self._raise_first_error(replies)
-        return replies
+            return self._send(commands, deadline_s, once)
+
+        def receive_or_repeat() -> list[Reply]:
+            try:
+                return receive()
+            except _ClosedError:
+                return self._exchange(commands, deadline_s, once)
+
+        return receive_or_repeat if may_repeat else receive
 
     def order(self, *command: object, timeout_s: float | None = None) -> Reply:
         """Send a command that changes something. It is sent once and never repeated. It is not sent if connecting takes longer than ``timeout_s``.
@@ -270,18 +312,11 @@ class Client:
     def order_many(self, commands: list[tuple[object, ...]], timeout_s: float | None = None) -> list[Reply]:
         """Send several commands at once, as ``order`` does: for example a change, and questions about its effect."""
         replies = self._exchange(commands, self._deadline_s(timeout_s))
-        self._raise_first_error(replies)
+        raise_first_error(replies)
         return replies
 
-    def transact(
-        self,
-        *commands: tuple[object, ...],
-        timeout_s: float | None = None,
-        before_sending: Callable[[], None] = lambda: None,
-    ) -> list[Reply]:
+    def transact(self, *commands: tuple[object, ...], timeout_s: float | None = None) -> list[Reply]:
         """Run commands in one MULTI/EXEC, and return their replies. The transaction is sent once and never repeated.
-
-        MULTI takes a round trip of its own. ``before_sending`` is called after it. If that raises an error, no command is sent.
 
         Raises:
             LinkError: The server cannot be reached or does not answer in time. ``sent`` tells whether it may have received the command.
@@ -289,17 +324,37 @@ class Client:
         """
         deadline_s = self._deadline_s(timeout_s)
         self._begin(deadline_s)
+        results = _executed(self._exchange([*commands, ("EXEC",)], deadline_s))
+        raise_first_error(results)
+        return results
+
+    def open_transaction(self) -> int:
+        """Send MULTI ahead of time, so that ``commit`` takes one round trip. Nothing else may be sent in between; ``close`` ends the transaction.
+
+        Returns:
+            The id of the connection. Once the server has closed the connection of this id, a transaction that is held up can no longer run.
+
+        Raises:
+            LinkError, ReplyError: No transaction is open.
+        """
         try:
-            before_sending()
-        except BaseException:
-            # That ends the MULTI, even if the server does not answer.
+            connection_id, _ok = self.ask_many([("CLIENT", "ID"), ("MULTI",)])
+        except ReplyError:
             self.close()
             raise
-        replies = self._exchange([*commands, ("EXEC",)], deadline_s)
-        self._raise_first_error(replies)
-        results: list[Reply] = replies[-1]
-        self._raise_first_error(results)
-        return results
+        return int(connection_id)
+
+    def commit(self, *commands: tuple[object, ...], timeout_s: float | None = None) -> Receive:
+        """Send the commands of the open transaction, and EXEC. Return the function that reads their results, which may be errors of the server.
+
+        Raises:
+            LinkError: The server cannot be reached. The function raises it, too. It raises ``ReplyError`` if no command ran.
+        """
+        if not self.is_connected:
+            # On a new connection the commands would run one by one.
+            raise LinkError(str(self.address), "the connection of the transaction is closed", sent=False)
+        receive = self.send([*commands, ("EXEC",)], timeout_s, once=True)
+        return lambda: _executed(receive())
 
     def refusals(self, commands: Mapping[str, tuple[object, ...]]) -> dict[str, ReplyError]:
         """The commands that this server would refuse, by name: they are renamed, disabled, or not permitted to the collection's user.
@@ -327,13 +382,7 @@ class Client:
 
     def _begin(self, deadline_s: float | None) -> None:
         """Send MULTI alone, and wait for the reply. If it went out with the commands and were refused, they would run one by one."""
-        self._raise_first_error(self._exchange([("MULTI",)], deadline_s))
-
-    @staticmethod
-    def _raise_first_error(replies: Iterable[Reply]) -> None:
-        for reply in replies:
-            if isinstance(reply, ReplyError):
-                raise reply
+        raise_first_error(self._exchange([("MULTI",)], deadline_s))
 
     def set_name(self, name: str) -> None:
         """Name this connection in ``CLIENT LIST``. If this client has to reconnect, the new connection gets the same name."""
@@ -342,7 +391,7 @@ class Client:
 
     def close(self) -> None:
         """Close the connection. The next command opens a new one."""
-        connection, self._connection = self._connection, None
+        connection, self._connection, self._unread = self._connection, None, False
         if connection is not None:
             connection.disconnect()
 
@@ -387,13 +436,28 @@ class Client:
         return connection
 
     def _exchange(self, commands: list[tuple[object, ...]], deadline_s: float | None, once: bool = True) -> list[Reply]:
+        return self._send(commands, deadline_s, once)()
+
+    def _send(self, commands: list[tuple[object, ...]], deadline_s: float | None, once: bool) -> Receive:
+        if self._unread:
+            # The replies that nobody has read would be taken for the replies to these commands.
+            self.close()
         connection = self._connect(deadline_s)
         if deadline_s is None:
             deadline_s = self._now_s() + self._timeout_s
         try:
             called = [self._as_called(command) for command in commands]
             connection.send_packed_command(connection.pack_commands(called), check_health=False)
-            replies = []
+        except (redis_errors.RedisError, OSError) as error:
+            raise self._broken(error, once) from error
+        self._unread = True
+        return functools.partial(self._receive, connection, commands, deadline_s, once)
+
+    def _receive(
+        self, connection: Any, commands: list[tuple[object, ...]], deadline_s: float, once: bool
+    ) -> list[Reply]:
+        replies = []
+        try:
             for command in commands:
                 if not connection.can_read(self._left_s(deadline_s)):
                     raise redis_errors.TimeoutError(f"no answer to {command[0]} in time")
@@ -403,12 +467,17 @@ class Client:
                 if garbled := why_garbled(command, replies[-1]):
                     raise redis_errors.InvalidResponse(garbled)
                 self._answered = True
-            return replies
         except (redis_errors.RedisError, OSError) as error:
-            if once:
-                self._take_back()
-            self.close()
-            raise self._link_error(error, sent=True) from error
+            raise self._broken(error, once) from error
+        self._unread = False
+        return replies
+
+    def _broken(self, error: BaseException, once: bool) -> LinkError:
+        """Close a connection that has failed after something may have been sent. Return the error to raise."""
+        if once:
+            self._take_back()
+        self.close()
+        return self._link_error(error, sent=True)
 
     def _as_called(self, command: tuple[object, ...]) -> tuple[object, ...]:
         """The command with the name that this server uses for it."""

@@ -9,22 +9,63 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import contextlib
+import selectors
 import socket
 import threading
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import replace
-from typing import Any, Callable
+from dataclasses import dataclass, replace
+from typing import Any, Callable, Generic
 
 from .._model.address import Address
 from .._model.errors import LinkError, ReplyError
 from .._model.replies import Event, parse_event
-from .connection import Access, Client, ConnectionOptions, Key, Value, open_connection
+from .connection import (
+    Access,
+    Client,
+    ConnectionOptions,
+    Key,
+    Receive,
+    Reply,
+    Value,
+    open_connection,
+    raise_first_error,
+)
 
 # connection.py reports a missing redis-py, before any pool is made.
 with contextlib.suppress(ImportError):
     from redis import exceptions as redis_errors
+
+LONGEST_HOLD_S = 0.5
+"""How long the thread of a listener sleeps at most. A write pause that lasts longer has gone wrong, and then the events matter more."""
+
+
+@dataclass(frozen=True)
+class Message(Generic[Value]):
+    """Commands for one server that go out in one write.
+
+    Attributes:
+        client: The connection.
+        commands: The commands.
+        parse: Makes the answer from their replies.
+        timeout_s: How long the replies may take.
+        once: Whether the commands must never be repeated (``Client.order``).
+    """
+
+    client: Client
+    commands: list[tuple[object, ...]]
+    parse: Callable[[list[Reply]], Value]
+    timeout_s: float
+    once: bool = False
+
+    def send(self) -> Receive:
+        return self.client.send(self.commands, self.timeout_s, self.once)
+
+    def answer(self, receive: Receive) -> Value:
+        replies = receive()
+        raise_first_error(replies)
+        return self.parse(replies)
 
 
 def _is_message(reply: Any, kind: str, length: int) -> bool:
@@ -33,13 +74,16 @@ def _is_message(reply: Any, kind: str, length: int) -> bool:
 
 
 class Listener:
-    """A thread that passes every event of one Sentinel to ``on_event``, with its arrival time in monotonic seconds."""
+    """A thread that passes every event of one Sentinel to ``on_event``, with the time at which it was read, in monotonic seconds."""
 
     def __init__(self, address: Address, connection: Any, on_event: Callable[[Address, float, Event], None]) -> None:
-        self._address = address
+        self.address = address
         self._connection = connection
         self._on_event = on_event
-        self._stop = threading.Event()
+        self._ended = False
+        self._reading = threading.Lock()
+        self._released = threading.Event()
+        self._released.set()
         self._thread = threading.Thread(target=self._listen, name=f"events of {address}", daemon=True)
 
     def start(self) -> None:
@@ -54,28 +98,75 @@ class Listener:
             self._connection.read_response()
         except (redis_errors.RedisError, OSError) as error:
             self._connection.disconnect()
-            raise LinkError(str(self._address), f"it sends no events: {error}") from error
+            raise LinkError(str(self.address), f"it sends no events: {error}") from error
+        self._bell, self._rung = socket.socketpair()
+        self._selector = selectors.DefaultSelector()
+        self._selector.register(self._connection._sock, selectors.EVENT_READ)
+        self._selector.register(self._rung, selectors.EVENT_READ)
         self._thread.start()
 
     def stop(self) -> None:
         """Stop listening, and wait until the thread has ended."""
-        self._stop.set()
-        if self._thread.is_alive():
-            self._thread.join()
+        self._ended = True
+        self.release()
+        self._ring()
+        self._thread.join()
+        self._selector.close()
+        self._bell.close()
+        self._rung.close()
+        self._connection.disconnect()
+
+    def hold(self) -> None:
+        """Let the thread sleep until ``release``, whatever arrives. Meanwhile the caller can ``read``."""
+        self._released.clear()
+        self._ring()
+
+    def release(self) -> None:
+        self._released.set()
+
+    def read(self, timeout_s: float) -> bool:
+        """While the thread sleeps, wait for an event and pass on all that have arrived. Return ``False`` if it does not sleep, or no event can come."""
+        with self._reading:
+            if self._released.is_set() or self._ended:
+                return False
+            self._pass_on(timeout_s)
+        return True
+
+    def _ring(self) -> None:
+        with contextlib.suppress(OSError):
+            self._bell.send(b"!")
 
     def _listen(self) -> None:
+        while True:
+            if not self._released.wait(LONGEST_HOLD_S):
+                self.release()
+            with self._reading:
+                self._pass_on(0)
+            if self._ended:
+                return
+            if any(key.fileobj is self._rung for key, _events in self._selector.select()):
+                self._rung.recv(64)
+
+    def _pass_on(self, timeout_s: float) -> None:
         try:
-            while not self._stop.is_set():
-                if self._connection.can_read(0.1):
-                    message = self._connection.read_response()
-                    if _is_message(message, "pmessage", 4):
-                        self._on_event(self._address, time.monotonic(), parse_event(message[2], message[3]))
+            while not self._ended and self._connection.can_read(timeout_s):
+                timeout_s = 0
+                message = self._connection.read_response()
+                if _is_message(message, "pmessage", 4):
+                    self._on_event(self.address, time.monotonic(), parse_event(message[2], message[3]))
         except (redis_errors.RedisError, OSError):
-            self._on_event(
-                self._address, time.monotonic(), Event("events-lost", "the Sentinel closed the connection", "", None)
-            )
-        finally:
+            self._ended = True
             self._connection.disconnect()
+            self._on_event(
+                self.address, time.monotonic(), Event("events-lost", "the Sentinel closed the connection", "", None)
+            )
+
+
+def _attempt(ask: Callable[[Key], Value], key: Key) -> Value | LinkError | ReplyError:
+    try:
+        return ask(key)
+    except (LinkError, ReplyError) as error:
+        return error
 
 
 class Fleet:
@@ -114,6 +205,10 @@ class Fleet:
         """
         return self._client("lock", address, self.options.node_access)
 
+    def spare(self, address: Address) -> Client:
+        """A second connection to a data node. A transaction can stay open on it while other commands go over the first."""
+        return self._client("spare", address, self.options.node_access)
+
     def _client(self, kind: str, address: Address, access: Access) -> Client:
         if (kind, address) not in self._clients:
             endpoint = self.options.reachable(address)
@@ -135,6 +230,19 @@ class Fleet:
         listener = Listener(address, connection, on_event)
         listener.start()
         self._listeners.append(listener)
+
+    def hold_events(self) -> None:
+        """Let the threads that listen sleep until ``release_events``, so that none takes the processor from the caller while writes wait."""
+        for listener in self._listeners:
+            listener.hold()
+
+    def release_events(self) -> None:
+        for listener in self._listeners:
+            listener.release()
+
+    def read_events(self, address: Address, timeout_s: float) -> bool:
+        """Wait in this thread for events of a Sentinel, and pass them on. Return ``False`` at once if they are not held."""
+        return any(listener.read(timeout_s) for listener in self._listeners if listener.address == address)
 
     def hear(self, address: Address, channel: str, seconds: float, is_enough: Callable[[str], bool]) -> None:
         """Pass every message on a channel of a node to ``is_enough``, until that returns true or the time is up.
@@ -176,18 +284,30 @@ class Fleet:
 
     def gather(self, keys: Iterable[Key], ask: Callable[[Key], Value]) -> dict[Key, Value | LinkError | ReplyError]:
         """Ask several servers side by side. Return the answer or the error of each."""
-
-        def attempt(key: Key) -> Value | LinkError | ReplyError:
-            try:
-                return ask(key)
-            except (LinkError, ReplyError) as error:
-                return error
-
         asked = list(keys)
         if len(asked) == 1:
-            return {asked[0]: attempt(asked[0])}
-        futures = {key: self._pool.submit(attempt, key) for key in asked}
+            return {asked[0]: _attempt(ask, asked[0])}
+        futures = {key: self._pool.submit(_attempt, ask, key) for key in asked}
         return {key: future.result() for key, future in futures.items()}
+
+    def exchange(self, messages: Mapping[Key, Message[Value]]) -> dict[Key, Value | LinkError | ReplyError]:
+        """Write each message to its socket, in the given order, and then read from each. Return the answer or the error of each.
+
+        That takes one round trip and no thread. Only servers without an open connection are left to ``gather``, because connecting blocks.
+        """
+        sent = {key: _attempt(Message.send, it) for key, it in messages.items() if it.client.is_connected}
+        others = [key for key in messages if key not in sent]
+        answers = self.gather(others, lambda key: messages[key].answer(messages[key].send()))
+        answers.update({key: it for key, it in sent.items() if isinstance(it, (LinkError, ReplyError))})
+        waiting = {key: it for key, it in sent.items() if callable(it)}
+        answers.update(self._read_each(waiting, lambda key: messages[key].answer(waiting[key])))
+        return {key: answers[key] for key in messages}
+
+    def _read_each(
+        self, keys: Iterable[Key], read: Callable[[Key], Value]
+    ) -> dict[Key, Value | LinkError | ReplyError]:
+        """Read one after the other. The deadlines run from the sending, so two silent servers take no longer than one."""
+        return {key: _attempt(read, key) for key in keys}
 
     def close_nodes(self) -> None:
         """Close the connections to data nodes, including the locks. The connections to Sentinels stay open."""

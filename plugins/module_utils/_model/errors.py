@@ -94,7 +94,8 @@ ERRORS: dict[str, Kind] = {
     "another_run": Kind(
         RefusedError,
         "Wait until that run has ended, and look with topology_info before you run again. If the host of that run is gone, the master closes the"
-        " connection by itself after tcp-keepalive (300 s unless it is set). To close it at once, send CLIENT KILL ID {connection} to the master.",
+        " connection by itself after tcp-keepalive (300 s unless it is set; never if it is 0)."
+        " To close it at once, send CLIENT KILL ID {connection} to the master.",
     ),
     "repair_failed": Kind(RefusedError, "Set it by hand, or run again when the node can be asked."),
     "repair_left": Kind(IncompleteError, "Set it by hand, or run again when the node can be asked."),

@@ -74,7 +74,7 @@ CATCH_UP = Step(
 )
 DEMOTE = Step(
     "demote",
-    "Make the old master a replica of the new one, and read the last offset that it acknowledged.",
+    "Make the old master a replica of the new one, save that role, and read the last offset that it acknowledged.",
     "writes that wait are refused with READONLY",
     "no write is lost; the next run promotes at once; if nobody runs it, Sentinel promotes 20 to 30 s after down-after-milliseconds"
     " (before Redis 7.0 only if that is at least 4000)",
@@ -85,16 +85,16 @@ TRIGGER = Step(
     "writes are refused",
     "the leading Sentinel finishes alone, within about 2 s",
 )
-PROMOTE = Step(
-    "promote",
-    "Make the new master a master, and let every other Sentinel know that the epoch is taken, if it does not know yet.",
-    "writes go to the new master as soon as clients know it",
-    "the leading Sentinel finishes alone, within about 2 s",
-)
 ANNOUNCE = Step(
     "announce",
-    "Carry the news to the leading Sentinel, then to all others.",
-    "clients that ask a Sentinel are led to the new master",
+    "Publish the hello that names the new master to the leading Sentinel, which ends its failover.",
+    "writes are refused",
+    "as in demote",
+)
+PROMOTE = Step(
+    "promote",
+    "Make the new master a master, and publish the hello to all other Sentinels.",
+    "writes go to the new master",
     "a Sentinel that has heard tells the others, within about 2 s",
 )
 AGREE = Step(
@@ -149,8 +149,8 @@ STEPS: tuple[Step, ...] = (
     CATCH_UP,
     DEMOTE,
     TRIGGER,
-    PROMOTE,
     ANNOUNCE,
+    PROMOTE,
     AGREE,
     FOLLOW,
     DISCONNECT,

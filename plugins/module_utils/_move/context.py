@@ -72,6 +72,7 @@ class Run:
         shared: What this run shares with runs that move other masters.
         deaf: The Sentinels that send no events. ``None`` before the run has subscribed.
         stranded: The clients that may come back to the old master. ``None`` before its connections are closed.
+        named_in_vain: A replica that a hello of this move named, and that was not promoted. Sentinel's ``+switch-master`` to it shows no master.
     """
 
     fleet: Fleet
@@ -84,6 +85,7 @@ class Run:
     shared: Shared = field(default_factory=Shared)
     deaf: tuple[Address, ...] | None = None
     stranded: Stranded | None = None
+    named_in_vain: Address | None = None
 
     @contextmanager
     def step(self, step: Step) -> Iterator[None]:

@@ -13,7 +13,8 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .._client.connection import Client
+from .._client.connection import Client, Value
+from .._client.pool import Message
 from .._model.address import Address
 from .._model.errors import FailoverError, LinkError, ReplyError, failure
 from .._model.hello import LOOK_IS_GOOD_MS
@@ -158,15 +159,25 @@ def look(run: Run, tilt: bool = False, of: Iterable[Address] | None = None) -> L
         tilt: Also ask whether each Sentinel is in TILT.
         of: Ask only these Sentinels.
     """
+    return look_and_ask(run, polls(run, run.sentinels if of is None else of, tilt), {})[0]
+
+
+def polls(run: Run, sentinels: Iterable[Address], tilt: bool = False) -> dict[Address, Message[SentinelSaid]]:
+    """The messages of a look at these Sentinels."""
     questions = look_questions(run) + ([("INFO", "sentinel")] if tilt else [])
+    return {it: Message(run.fleet.sentinel(it), questions, parse_said, SENTINEL_ANSWER_S) for it in sentinels}
+
+
+def look_and_ask(
+    run: Run, to_sentinels: Mapping[Address, Message[SentinelSaid]], to_nodes: Mapping[Address, Message[Value]]
+) -> tuple[Look, dict[Address, Value | LinkError | ReplyError]]:
+    """Look at Sentinels, and ask nodes in the same round trip. The nodes are asked last, so that a replica has the most time to catch up."""
     sent_at_s = run.clock.now_s()
-    answers = run.fleet.gather(
-        run.sentinels if of is None else of,
-        lambda address: parse_said(run.fleet.sentinel(address).ask_many(questions, timeout_s=SENTINEL_ANSWER_S)),
-    )
-    said = {address: it for address, it in answers.items() if isinstance(it, SentinelSaid)}
-    silent = {address: it.message for address, it in answers.items() if not isinstance(it, SentinelSaid)}
-    return Look(sent_at_s, said, silent)
+    messages: dict[Address, Message[Any]] = {**to_sentinels, **to_nodes}
+    answers = run.fleet.exchange(messages)
+    said = {address: it for address in to_sentinels if isinstance(it := answers[address], SentinelSaid)}
+    silent = {address: answers[address].message for address in to_sentinels if address not in said}
+    return Look(sent_at_s, said, silent), {address: answers[address] for address in to_nodes}
 
 
 def is_young(run: Run, seen: Look) -> bool:
@@ -242,7 +253,18 @@ def applied(
     run: Run, addresses: Sequence[Address], timeout_s: float
 ) -> dict[Address, Replication | LinkError | ReplyError]:
     """``INFO replication`` of several nodes, which are asked side by side."""
-    return run.fleet.gather(addresses, lambda address: replication(run, address, timeout_s=timeout_s))
+    return run.fleet.exchange(replication_questions(run, addresses, timeout_s))
+
+
+def replication_questions(
+    run: Run, addresses: Iterable[Address], timeout_s: float
+) -> dict[Address, Message[Replication]]:
+    """The messages that ask nodes for ``INFO replication``."""
+
+    def parse(replies: Sequence[Any]) -> Replication:
+        return parse_replication(parse_info(replies[0]))
+
+    return {it: Message(run.fleet.node(it), [("INFO", "replication")], parse, timeout_s) for it in addresses}
 
 
 def why_behind(answer: Replication | LinkError | ReplyError, wanted: Position) -> str:
@@ -264,6 +286,8 @@ def rewrite(run: Run, client: Client) -> None:
     Raises:
         LinkError: The node cannot be asked.
     """
+    if not run.request.rewrite_config:
+        return
     try:
         client.ask("CONFIG", "REWRITE")
     except ReplyError as error:

@@ -17,7 +17,7 @@ from .._model.errors import FailoverError, LinkError, ReplyError, failure
 from .._model.hello import PROGRAM, routes
 from .._model.identity import has_copied
 from .._model.replies import Position, Replication, parse_info
-from .._model.steps import ANNOUNCE
+from .._model.steps import ANNOUNCE, PROMOTE
 from .._model.steps import FINISH as FINISH_STEP
 from .._plan.plan import Plan
 from .context import Run, Wait, each
@@ -25,13 +25,15 @@ from .faults.rollback import roll_back
 from .queries import FAST_ANSWER_S, Look, applied, look, replication, rivals, sentinels_in_words, wait_applied
 from .steps.announce import Promotion, by_news, tell_all
 from .steps.demote import LATE_BYTES_WAIT_S, Demotion
+from .steps.promote_announced import promote_announced
+from .steps.promote_by_sentinel import without_a_leader
 from .steps.repair import repair
 from .steps.trigger import LEADER_SILENCE_S, LOOK_AROUND_S
 from .strategies import complete, establish, promote
 
 
 def finish(run: Run, plan: Plan) -> None:
-    """Go on where an interrupted run stopped: the old master is a replica of the candidate, and not every Sentinel names the candidate."""
+    """Go on where an interrupted run stopped: the old master is a replica of the candidate, and the move is not over."""
     with run.step(FINISH_STEP):
         demotion = _demotion_found(run, plan)
     promotion = establish(run, _finished(run, plan, demotion), demotion)
@@ -40,6 +42,10 @@ def finish(run: Run, plan: Plan) -> None:
 
 
 def _finished(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
+    if plan.epoch is not None and not plan.promoted:
+        with run.step(PROMOTE):
+            promotion = promote_announced(run, plan, demotion, plan.leaders[0], plan.epoch)
+        return promotion or without_a_leader(run, plan, plan.leaders[:1], demotion)
     if plan.epoch is not None:
         return _spread(run, plan, plan.epoch)
     if demotion.candidate_is_master and plan.promotion == PROGRAM:

@@ -8,8 +8,8 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 
 from .._model.address import Address
 from .._model.errors import failure
@@ -55,9 +55,17 @@ def fenced(run: Run, plan: Plan) -> None:
         complete(run, plan, promotion, demotion, raised)
 
 
-def _write_stop(run: Run, plan: Plan) -> AbstractContextManager[object]:
-    """The context that lets one run at a time stop writes. If Sentinel promotes, its timers set the pace, so runs need not wait for each other."""
-    return run.shared.write_stop() if plan.promotion == PROGRAM else nullcontext()
+@contextmanager
+def _write_stop(run: Run, plan: Plan) -> Iterator[None]:
+    """Let one run at a time stop writes. If Sentinel promotes, its timers set the pace, so runs need not wait for each other."""
+    if plan.promotion != PROGRAM:
+        yield
+        return
+    with run.shared.write_stop():
+        try:
+            yield
+        finally:
+            run.fleet.release_events()
 
 
 def _teach_ahead(run: Run, plan: Plan, leader: Address, seen: Look) -> Taught | None:

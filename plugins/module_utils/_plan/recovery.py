@@ -187,18 +187,72 @@ def news_under_way(snapshot: Snapshot) -> News | None:
     return News(old, promoted, tuple(view.address for view in aware), max(epochs))
 
 
+def _announced_replica(snapshot: Snapshot, request: Request) -> News | None:
+    """A replica that Sentinels name because a run was interrupted between its hello and the promotion; ``None`` if there is none.
+
+    It and the old master follow each other. They do that after the demotion, too, but then the Sentinels still name the old master.
+    """
+    views = [view for view in snapshot.informed_sentinels if view.master and view.current]
+    epoch = max((view.master.config_epoch for view in views if view.master), default=0)
+    aware = [view for view in views if view.master and view.master.config_epoch == epoch]
+    named = aware[0].current if aware else None
+    old = _followed_by(snapshot, named)
+    if (
+        named is None
+        or old is None
+        or snapshot.same(named, old)
+        or not snapshot.same(_followed_by(snapshot, old), named)
+    ):
+        return None
+    if not all(snapshot.same(view.current, named if view in aware else old) for view in views):
+        return None
+    if any(has_restarted_as_replica(snapshot, node) for node in map(snapshot.node, (named, old)) if node is not None):
+        return None
+    if len(aware) == len(views) and not _was_the_master(snapshot, request, old, named):
+        return None
+    return News(old, named, tuple(view.address for view in aware), epoch)
+
+
+def _followed_by(snapshot: Snapshot, address: Address | None) -> Address | None:
+    """The node that a replica follows. ``None`` for a master, and for a node that does not answer."""
+    node = snapshot.node(address)
+    return node.role.master if node is not None and node.role is not None and not node.is_master else None
+
+
+def _was_the_master(snapshot: Snapshot, request: Request, old: Address, named: Address) -> bool:
+    """Whether, of two replicas that follow each other, the one that no Sentinel names was the last master.
+
+    The other replicas still follow the last master. If there is none, only the request can tell. A wrong answer loses nothing: before either of the
+    two is promoted, it is seen to have all that the other one has.
+    """
+    followed = [_followed_by(snapshot, it) for it in known_replicas(snapshot, (old, named))]
+    if any(snapshot.same(it, old) or snapshot.same(it, named) for it in followed):
+        return not any(snapshot.same(it, named) for it in followed)
+    if request.expected_master is not None:
+        return snapshot.same(request.expected_master, old)
+    if request.target is not None:
+        return snapshot.same(request.target, named)
+    return snapshot.on_host(old, request.avoid) and not snapshot.on_host(named, request.avoid)
+
+
 def plan_to_finish_telling(snapshot: Snapshot, request: Request) -> Plan | None:
-    """The plan to finish an interrupted run that had promoted a replica and told only some Sentinels; ``None`` if there is none.
+    """The plan to finish an interrupted run that had told some Sentinels of the new master, and may have promoted it; ``None`` if there is none.
 
     A caller who expects the new master knows that the move has ended. Then a Sentinel was only away, and there is nothing to finish.
 
     Raises:
         RefusedError: The move neither began at the master that the caller expects, nor leads where the caller wants the master.
     """
-    news = news_under_way(snapshot)
-    if news is None or snapshot.same(request.expected_master, news.promoted):
+    unpromoted = _announced_replica(snapshot, request)
+    news = unpromoted or news_under_way(snapshot)
+    if news is None or (unpromoted is None and snapshot.same(request.expected_master, news.promoted)):
         return None
-    if not _begins_as_expected(snapshot, request, news.old_master, news.promoted):
+    if unpromoted is not None:
+        _require_as_expected(snapshot, request, news.old_master, news.promoted)
+        note = f"an interrupted run had told a Sentinel of {news.promoted}, and had not promoted it; this run finishes that move"
+    elif _begins_as_expected(snapshot, request, news.old_master, news.promoted):
+        note = f"an interrupted run had promoted {news.promoted} and told some Sentinels; this run tells the others"
+    else:
         raise refuse([expected_mismatch(f"the master is {news.promoted}", request.expected_master)])
     return Plan(
         FINISH,
@@ -209,12 +263,21 @@ def plan_to_finish_telling(snapshot: Snapshot, request: Request) -> Plan | None:
         leaders=news.aware,
         promotion=PROGRAM,
         promotion_reason="an interrupted run had begun to tell the Sentinels",
-        promoted=True,
+        promoted=unpromoted is None,
         epoch=news.epoch,
         down_after_ms=snapshot.down_after_ms,
         repairs=find_repairs(snapshot),
-        notes=(f"an interrupted run had promoted {news.promoted} and told some Sentinels; this run tells the others",),
+        notes=(note,),
     )
+
+
+def _require_as_expected(snapshot: Snapshot, request: Request, old_master: Address, promoted: Address) -> None:
+    """Require that the caller expects the old or the new master of a move that has left no master, or wants the master where that move leads."""
+    expected = _begins_as_expected(snapshot, request, old_master, promoted)
+    if not expected and not snapshot.same(request.expected_master, promoted):
+        was = f"the master was {old_master}, which an interrupted run has demoted"
+        remedy = f"To finish that move, run again with expected_master={old_master}."
+        raise refuse([expected_mismatch(was, request.expected_master, remedy)])
 
 
 def _begins_as_expected(snapshot: Snapshot, request: Request, old_master: Address, promoted: Address) -> bool:
@@ -250,11 +313,7 @@ def plan_to_finish_move(
     if has_restarted_as_replica(snapshot, node):
         # Nobody has demoted it. Sentinel chooses the replica that has most of the data, which this run could not do better.
         return None
-    expected = _begins_as_expected(snapshot, request, old_master, promoted)
-    if not expected and not snapshot.same(request.expected_master, promoted):
-        was = f"the master was {old_master}, which an interrupted run has demoted"
-        remedy = f"To finish that move, run again with expected_master={old_master}."
-        raise refuse([expected_mismatch(was, request.expected_master, remedy)])
+    _require_as_expected(snapshot, request, old_master, promoted)
     shown = next((address for address in known_replicas(snapshot, ()) if snapshot.same(address, promoted)), promoted)
     who = "a failover under another name" if other_names(snapshot) else "an interrupted run"
     if node.was_never_followed:

@@ -10,19 +10,31 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from typing import Any
 
+from ..._client.pool import Message
 from ..._model.address import Address
-from ..._model.errors import LinkError, ReplyError
 from ..._model.hello import LOOK_IS_GOOD_MS, PROGRAM, Route, routes
 from ..._model.steps import ANNOUNCE, ANNOUNCE_FAILED, ANNOUNCED, RIVAL_SEEN, TEACH
 from ..._plan.plan import Plan
 from ..context import Run
-from ..queries import SENTINEL_ANSWER_S, Look, is_young, look, look_questions, parse_said, rivals, role
+from ..queries import (
+    SENTINEL_ANSWER_S,
+    Look,
+    SentinelSaid,
+    is_young,
+    look,
+    look_and_ask,
+    look_questions,
+    parse_said,
+    rivals,
+    role,
+)
 from .demote import Demotion
 from .trigger import TRIGGER_ANSWER_S, require_replica
 
 MOST_LOOKING_S = 1.0
-"""How long the program tries to get a recent look. Within a second the leader sees the promotion by itself, in its next INFO."""
+"""How long the module tries to get a recent look."""
 
 
 @dataclass(frozen=True)
@@ -48,7 +60,7 @@ class Promotion:
         leader: The Sentinel that led the failover. ``None`` if no Sentinel did.
         epoch: The configuration epoch of the news that the program carried.
         named_by: The Sentinels that were seen to name the new master.
-        beside: The replica that the program, or an earlier run, had promoted, if a Sentinel then chose another one.
+        beside: A replica that was a master already when the run began, if a Sentinel then chose another one.
         for_leader: Whether the leader did not manage to promote its choice, and the program did it instead.
     """
 
@@ -83,8 +95,30 @@ def teach_ahead(run: Run, plan: Plan, leader: Address, seen: Look) -> Taught | N
 
 def teach_all(run: Run, ways: Mapping[Address, Route | str], epoch: int) -> bool:
     """Tell Sentinels, side by side, that an epoch is taken. Return whether every one has read it."""
-    read = run.fleet.gather(ways, lambda address: reserve_epoch(run, address, ways[address], epoch))
-    return all(it is True for it in read.values())
+    return not reserve_epoch(run, ways, epoch).silent
+
+
+def reserve_epoch(run: Run, ways: Mapping[Address, Route | str], epoch: int) -> Look:
+    """Tell Sentinels that an epoch is taken, and poll them in the same write. A Sentinel that may not have read it counts as silent.
+
+    The poll shows every failover that began before. One that begins later gets a higher epoch.
+    """
+    messages = {
+        address: _hello(run, address, way.epoch_alone(run.request.master_name, epoch), SENTINEL_ANSWER_S)
+        for address, way in ways.items()
+        if isinstance(way, Route)
+    }
+    seen, _nodes = look_and_ask(run, messages, {})
+    silent = {**{address: way for address, way in ways.items() if isinstance(way, str)}, **seen.silent}
+    for address, why in silent.items():
+        run.timeline.add(ANNOUNCE_FAILED, address, why)
+    return Look(seen.sent_at_s, seen.said, silent)
+
+
+def _hello(run: Run, sentinel: Address, publish: tuple[object, ...], timeout_s: float) -> Message[SentinelSaid]:
+    """A hello, and a poll that shows its effect. The reply to PUBLISH says only that the message was read."""
+    commands = [publish, *look_questions(run)]
+    return Message(run.fleet.sentinel(sentinel), commands, lambda it: parse_said(it[1:]), timeout_s, once=True)
 
 
 def by_news(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
@@ -118,20 +152,6 @@ def by_news(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
 def other_sentinels(ways: Mapping[Address, Route | str], leader: Address) -> dict[Address, Route | str]:
     """The routes to all Sentinels but the leader."""
     return {address: way for address, way in ways.items() if address != leader}
-
-
-def reserve_epoch(run: Run, sentinel: Address, way: Route | str, epoch: int) -> bool:
-    """Tell a Sentinel that an epoch is taken. Return whether it has read that."""
-    try:
-        if isinstance(way, Route):
-            question = way.epoch_alone(run.request.master_name, epoch)
-            run.fleet.sentinel(sentinel).order(*question, timeout_s=SENTINEL_ANSWER_S)
-            return True
-        said = way
-    except (LinkError, ReplyError) as error:
-        said = error.message
-    run.timeline.add(ANNOUNCE_FAILED, sentinel, said)
-    return False
 
 
 def look_around(run: Run, found: Callable[[Look], str], since_s: float) -> str:
@@ -171,25 +191,43 @@ def tell_all(run: Run, ways: Mapping[Address, Route | str], epoch: int, master: 
 
     The other Sentinels hear it from these within two seconds.
     """
-    told = run.fleet.gather(ways, lambda address: publish_hello(run, ways[address], address, epoch, master))
-    return tuple(address for address, heard in told.items() if heard is True)
+    return accepted_by(run, ways, run.fleet.exchange(hellos(run, ways, epoch)), epoch, master)
 
 
-def publish_hello(run: Run, way: Route | str, sentinel: Address, epoch: int, master: Address) -> bool:
-    """Tell one Sentinel of the new master. Return whether it now names that master and leads no failover."""
-    if isinstance(way, str):
-        run.timeline.add(ANNOUNCE_FAILED, sentinel, way)
-        return False
-    questions = [way.news(run.request.master_name, epoch), *look_questions(run)]
-    try:
-        heard, *replies = run.fleet.sentinel(sentinel).order_many(questions, timeout_s=TRIGGER_ANSWER_S)
-        said = parse_said(replies)
-    except (LinkError, ReplyError) as error:
-        run.timeline.add(ANNOUNCE_FAILED, sentinel, error.message)
-        return False
-    if run.same_now(said.named, master) and not said.entry.failover_in_progress:
-        run.timeline.add(ANNOUNCED, sentinel, f"Sentinel {sentinel} names {said.named} since epoch {epoch}")
-        return True
-    # The reply to PUBLISH only says that the message was read. What counts is the master that the Sentinel names.
-    run.timeline.add(ANNOUNCE_FAILED, sentinel, f"it read the news ({heard}) and names {said.named}")
-    return False
+def hellos(run: Run, ways: Mapping[Address, Route | str], epoch: int) -> dict[Address, Message[SentinelSaid]]:
+    """The messages that tell Sentinels of a new master."""
+    return {
+        address: _hello(run, address, way.news(run.request.master_name, epoch), TRIGGER_ANSWER_S)
+        for address, way in ways.items()
+        if isinstance(way, Route)
+    }
+
+
+def accepted_by(
+    run: Run, ways: Mapping[Address, Route | str], answers: Mapping[Address, Any], epoch: int, master: Address
+) -> tuple[Address, ...]:
+    """Record the answers to :func:`hellos`. Return the Sentinels that name the new master and lead no failover."""
+    accepted = []
+    for sentinel, way in ways.items():
+        said = answers.get(sentinel, way)
+        if not isinstance(said, SentinelSaid):
+            run.timeline.add(ANNOUNCE_FAILED, sentinel, said if isinstance(said, str) else said.message)
+        elif run.same_now(said.named, master) and not said.entry.failover_in_progress:
+            run.timeline.add(ANNOUNCED, sentinel, f"Sentinel {sentinel} names {said.named} since epoch {epoch}")
+            accepted.append(sentinel)
+        else:
+            run.timeline.add(ANNOUNCE_FAILED, sentinel, f"it read the hello and names {said.named}")
+    return tuple(accepted)
+
+
+def announce_anew(run: Run, master: Address, after_epoch: int) -> tuple[int, tuple[Address, ...]]:
+    """Correct a hello: tell every Sentinel that another node is the master, with the next epoch. None is told while a later failover is seen.
+
+    Returns:
+        The epoch, and the Sentinels that name that node now.
+    """
+    epoch, ways = after_epoch + 1, routes(run.snapshot, master)
+    seen = reserve_epoch(run, ways, epoch)
+    if seen.undecided() or any(said.entry.config_epoch >= epoch for said in seen.said.values()):
+        return epoch, ()
+    return epoch, tell_all(run, {address: ways[address] for address in seen.said}, epoch, master)

@@ -8,12 +8,14 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from typing import Union
 
 from ..._checks.sentinels import sentinels_wanted
 from ..._model.address import Address
 from ..._model.errors import AbortedError, FailoverError, LinkError, ReplyError, failure
+from ..._model.hello import PROGRAM
 from ..._model.identity import has_copied
 from ..._model.replies import Position, Replication
 from ..._model.steps import CATCH_UP, DEMOTE, DEMOTED, DEMOTION_IN_DOUBT, FENCE, FENCE_LIFTED, FENCE_RAISED, LATE_WRITES
@@ -23,11 +25,15 @@ from ..faults.concurrent_failover import give_way, give_way_to_rival, successor
 from ..faults.rollback import roll_back, writes_lost
 from ..queries import (
     FAST_ANSWER_S,
+    NOT_ASKED,
     Look,
     applied,
     has_restarted,
     look,
+    look_and_ask,
+    polls,
     replication,
+    replication_questions,
     rewrite,
     rivals,
     role,
@@ -44,6 +50,8 @@ DOUBT_WAIT_S = 3.0
 DOUBT_POLL_S = 0.05
 ATTEMPTS = 3
 """How often the fence is raised at most, if writes come after it."""
+
+Answers = Mapping[Address, Union[Replication, LinkError, ReplyError]]
 
 
 @dataclass(frozen=True)
@@ -81,12 +89,11 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         UnknownOutcomeError: It is not known whether the old master is still a master, or Sentinel has replaced it.
         IncompleteError: The old master is the master again, and may have lost writes. Or somebody else has moved the master.
     """
-    fence = fence_of(run.fleet.node(plan.old_master), plan, run.clock)
+    fence = fence_of(run.fleet.node(plan.old_master), run.fleet.spare(plan.old_master), plan, run.clock)
     began_s = run.clock.now_s()
     try:
-        _raise(run, fence)
-        _catch_up(run, plan, fence)
-        demotion = _demote(run, plan, fence)
+        _raise(run, plan, fence)
+        demotion = _demote(run, plan, fence, _catch_up(run, plan, fence))
     except FailoverError as error:
         fence.lift_if_up()
         if plan.fence == MIN_REPLICAS_FENCE and error.code != "fence_left":
@@ -97,6 +104,8 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
     except BaseException:
         fence.lift_if_up()
         raise
+    finally:
+        fence.close()
     if demotion is not None:
         return demotion
     _give_way_after_a_stall(run, plan, began_s)
@@ -131,8 +140,10 @@ def _give_way_after_a_stall(run: Run, plan: Plan, began_s: float) -> None:
         give_way(run, plan.old_master)
 
 
-def _raise(run: Run, fence: Fence) -> None:
+def _raise(run: Run, plan: Plan, fence: Fence) -> None:
     with run.step(FENCE):
+        if plan.promotion == PROGRAM:
+            run.fleet.hold_events()
         try:
             fence.raise_up()
         except (LinkError, ReplyError) as error:
@@ -147,16 +158,23 @@ def _raise(run: Run, fence: Fence) -> None:
         )
 
 
-def _catch_up(run: Run, plan: Plan, fence: Fence) -> None:
+def _catch_up(run: Run, plan: Plan, fence: Fence) -> Look:
+    """Wait until every candidate has applied the position of the fence. Return a look at the Sentinels that shows no other failover."""
     with run.step(CATCH_UP):
         deadline_s = fence.raised_at_s + plan.fence_budget_ms / 1000
+        timeout_s = min(FAST_ANSWER_S, plan.fence_budget_ms / 2000)
+        questions = replication_questions(run, (plan.replica_to_promote, *plan.siblings), timeout_s)
+        seen, answers = look_and_ask(run, polls(run, run.sentinels), questions)
+        _require_calm(run, plan, fence, seen)
+        late = {address: why for address, it in answers.items() if (why := why_behind(it, fence.position))}
+        if not late:
+            return seen
         try:
-            behind = wait_applied(
-                run, (plan.replica_to_promote, *plan.siblings), fence.position, deadline_s, fence.renew_if_due
-            )
+            behind = wait_applied(run, tuple(late), fence.position, deadline_s, fence.renew_if_due)
         except (LinkError, ReplyError) as error:
             raise failure("fence_lost", f"the fence could not be renewed: {error}") from error
         if behind:
+            behind = {address: late[address] if text == NOT_ASKED else text for address, text in behind.items()}
             stood_ms = _lift(run, fence)
             raise failure(
                 "catch_up_timeout",
@@ -169,6 +187,9 @@ def _catch_up(run: Run, plan: Plan, fence: Fence) -> None:
                 },
                 stood_ms=stood_ms,
             )
+        seen = look(run)
+        _require_calm(run, plan, fence, seen)
+        return seen
 
 
 def _lift(run: Run, fence: Fence) -> int:
@@ -180,21 +201,20 @@ def _lift(run: Run, fence: Fence) -> int:
     return stood_ms
 
 
-def _demote(run: Run, plan: Plan, fence: Fence) -> Demotion | None:
+def _demote(run: Run, plan: Plan, fence: Fence, seen: Look) -> Demotion | None:
     """Make the old master a replica.
 
     Returns:
         ``None`` if the old master may have acknowledged more than a candidate has. Then it is still the master, or the master again.
     """
     with run.step(DEMOTE):
-        seen = _look_for_rivals(run, plan, fence)
         try:
-            final = _demote_once(run, plan, fence, seen)
+            final, answers = _demote_once(run, plan, fence, seen)
         except LapsedError:
             # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite the late writes.
             _record_stop(run, _lift(run, fence), "the pause ran out before the demotion")
             return None
-        behind = _behind(run, plan, fence, final)
+        behind = _behind(run, plan, fence, final, answers)
         # Behind a fence that stood, what came after the fence's position is no write. A candidate that no longer answers does not show that it has more.
         if behind and not (fence.held and _all_have_applied(run, plan, behind, fence.position)):
             run.timeline.add(LATE_WRITES, plan.old_master, f"{plan.old_master} ended at {final}; {each(behind)}")
@@ -239,13 +259,15 @@ def _all_have_applied(run: Run, plan: Plan, behind: Iterable[Address], wanted: P
     return shown.get(plan.replica_to_promote, False) and all(shown.values())
 
 
-def _behind(run: Run, plan: Plan, fence: Fence, final: Position) -> dict[Address, str]:
+def _behind(run: Run, plan: Plan, fence: Fence, final: Position, answers: Answers) -> dict[Address, str]:
     """The candidates that lack something up to the last position, each with the reason. Sentinel could promote any of them.
 
-    The siblings were seen to have reached the fence's position. They are asked again only if the old master went on from there.
+    All were seen to have reached the fence's position. They are asked again only if the old master went on from there. Otherwise ``answers`` is
+    enough, which the replica to promote gave during the demotion.
     """
-    siblings = () if final == fence.position else plan.siblings
-    answers = applied(run, (plan.replica_to_promote, *siblings), FAST_ANSWER_S)
+    if final != fence.position or not answers:
+        siblings = () if final == fence.position else plan.siblings
+        answers = applied(run, (plan.replica_to_promote, *siblings), FAST_ANSWER_S)
     late = {address: why for address, it in answers.items() if (why := why_behind(it, final))}
     followed = answers[plan.replica_to_promote]
     if fence.has_ended_early(final) or (isinstance(followed, Replication) and followed.replid != final.replid):
@@ -254,30 +276,34 @@ def _behind(run: Run, plan: Plan, fence: Fence, final: Position) -> dict[Address
     return wait_applied(run, tuple(late), final, run.clock.now_s() + LATE_BYTES_WAIT_S)
 
 
-def _look_for_rivals(run: Run, plan: Plan, fence: Fence) -> Look:
+def _require_calm(run: Run, plan: Plan, fence: Fence, seen: Look) -> None:
     """See that no Sentinel has begun a failover, which would collide with this one. A Sentinel that has fallen silent may have.
 
     Raises:
         AbortedError: A Sentinel has begun one and promoted no replica, or too few answer. Writes go on.
         IncompleteError: A Sentinel has made one.
     """
-    seen = look(run)
     if found := rivals(run, seen, plan.old_master):
         _lift(run, fence)
         raise give_way_to_rival(run, plan.old_master, f"right before the demotion, {sentinels_in_words(found)}")
     if len(seen.said) < sentinels_wanted(run.snapshot, run.request.min_sentinels):
         _lift(run, fence)
         raise sentinels_missing(seen)
-    return seen
 
 
-def _demote_once(run: Run, plan: Plan, fence: Fence, seen: Look) -> Position:
+def _demote_once(run: Run, plan: Plan, fence: Fence, seen: Look) -> tuple[Position, Answers]:
+    """Demote. Return the last position of the old master, and what the replica to promote said in the same round trip."""
+    answers: dict[Address, Replication | LinkError | ReplyError] = {}
+
+    def ask_replica() -> None:
+        answers.update(applied(run, (plan.replica_to_promote,), FAST_ANSWER_S))
+
     try:
         if plan.fence == MIN_REPLICAS_FENCE:
             # Pings and expired keys still move the offset. Demoted ahead of the candidate, the old master would have to resynchronise in full.
             reached = replication(run, plan.old_master).position
             wait_applied(run, (plan.replica_to_promote, *plan.siblings), reached, run.clock.now_s() + LATE_BYTES_WAIT_S)
-        return fence.demote(plan.replica_to_promote)
+        return fence.demote(plan.replica_to_promote, run.request.rewrite_config, ask_replica), answers
     except ReplyError as error:
         if fence.demoted:
             raise _in_doubt(
@@ -288,38 +314,54 @@ def _demote_once(run: Run, plan: Plan, fence: Fence, seen: Look) -> Position:
     except LinkError as error:
         if not error.sent and not fence.demoted:
             raise failure("demotion_not_sent", str(error)) from error
-        run.timeline.add(DEMOTION_IN_DOUBT, plan.old_master, str(error))
-        found = _look_after_doubt(run, plan, error)
-        if found.is_master:
-            restarted = has_restarted(run, plan.old_master)
-            why = f"; {plan.old_master} has restarted, perhaps without its last writes" if restarted else ""
-            raise failure("demotion_lost", f"{error}{why}") from error
-        if not run.same_now(found.master, plan.replica_to_promote):
-            raise _in_doubt(
-                plan,
-                f"the connection to {plan.old_master} was lost during its demotion, and {plan.old_master} now follows {found.master}",
-            ) from error
-        fence.forget()
-        _require_no_copy(run, plan, found, seen)
-        return found.position
+        return _position_after_doubt(run, plan, fence, seen, error), {}
+
+
+def _position_after_doubt(run: Run, plan: Plan, fence: Fence, seen: Look, doubt: LinkError) -> Position:
+    """Find out what became of a demotion that got no answer. Return the last position of the old master, if it was demoted.
+
+    Raises:
+        LapsedError: The demotion was held up for as long as the lease lasted, and is revoked.
+        AbortedError: It was lost, and can no longer arrive.
+        UnknownOutcomeError: It is not known what became of it.
+    """
+    run.timeline.add(DEMOTION_IN_DOUBT, plan.old_master, str(doubt))
+    held_up = not fence.stands
+    found = _look_after_doubt(run, plan, fence, doubt)
+    if found.is_master:
+        restarted = has_restarted(run, plan.old_master)
+        if held_up and restarted is False:
+            raise LapsedError from doubt
+        why = f"; {plan.old_master} has restarted, perhaps without its last writes" if restarted else ""
+        raise failure("demotion_lost", f"{doubt}{why}") from doubt
+    if not run.same_now(found.master, plan.replica_to_promote):
+        raise _in_doubt(
+            plan,
+            f"the connection to {plan.old_master} was lost during its demotion, and {plan.old_master} now follows {found.master}",
+        ) from doubt
+    fence.forget()
+    _require_no_copy(run, plan, found, seen)
+    return found.position
 
 
 def _in_doubt(plan: Plan, message: str) -> FailoverError:
     return failure("demotion_in_doubt", message, if_left_alone=plan.if_left_alone)
 
 
-def _look_after_doubt(run: Run, plan: Plan, doubt: LinkError) -> Replication:
+def _look_after_doubt(run: Run, plan: Plan, fence: Fence, doubt: LinkError) -> Replication:
+    """Revoke the demotion, and then ask the old master what it is. Without that, the answer of a master would hold only for the moment."""
     deadline_s = run.clock.now_s() + DOUBT_WAIT_S
     wait = Wait(run)
     while True:
         try:
+            fence.revoke()
             return replication(run, plan.old_master, timeout_s=0.5)
         except (LinkError, ReplyError) as error:
             if run.clock.now_s() >= deadline_s:
                 raise _in_doubt(
                     plan,
                     f"the connection to {plan.old_master} was lost during its demotion ({doubt.message}); it is not known whether {plan.old_master} is "
-                    "still a master",
+                    "still a master, or will stay one",
                 ) from error
             wait.tell(lambda: f"{plan.old_master} does not say whether it is still a master")
             run.clock.sleep(DOUBT_POLL_S)

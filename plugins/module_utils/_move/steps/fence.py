@@ -8,10 +8,12 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import contextlib
 from abc import ABC, abstractmethod
+from typing import Callable
 
 from ..._checks.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
-from ..._client.connection import Client
+from ..._client.connection import Client, Reply, raise_first_error
 from ..._client.timeline import Clock
 from ..._model.address import Address
 from ..._model.errors import LinkError, ReplyError, failure
@@ -27,6 +29,7 @@ PING_BYTES = 14
 LIFT_AGAIN_FOR_S = 3.0
 """How long the program goes on trying to lift a fence by settings, after the first try has failed."""
 LIFT_POLL_S = 0.05
+REVOKE_ANSWER_S = 0.5
 
 
 class LapsedError(Exception):
@@ -36,6 +39,12 @@ class LapsedError(Exception):
 class Fence(ABC):
     """A fence on one node.
 
+    Args:
+        client: The connection to the node.
+        spare: A second one, for the transaction that demotes. That is opened before writes stop.
+        plan: The plan.
+        clock: The clock.
+
     Attributes:
         address: The node.
         position: The position of the node when writes stopped.
@@ -44,8 +53,11 @@ class Fence(ABC):
         held: Whether it is known that no client wrote between the fence and the demotion. For a pause this is never known: only the offset counts.
     """
 
-    def __init__(self, client: Client, plan: Plan, clock: Clock) -> None:
+    def __init__(self, client: Client, spare: Client, plan: Plan, clock: Clock) -> None:
         self._client = client
+        self._spare = spare
+        self._spare_id: int | None = None
+        self._unanswered_id: int | None = None
         self._plan = plan
         self._clock = clock
         self._up = False
@@ -61,13 +73,22 @@ class Fence(ABC):
         Raises:
             LinkError, ReplyError: Writes could not be stopped. If a pause has begun all the same, it ends with its lease.
         """
+        # A node that has no room for a further connection is demoted over the first one.
+        with contextlib.suppress(LinkError, ReplyError):
+            self._spare_id = self._spare.open_transaction()
         self._up = True
         info = self._stop_writes()
         self.raised_at_s = self._clock.now_s()
         self.position = _master_position(self.address, info)
 
-    def demote(self, new_master: Address) -> Position:
+    def demote(self, new_master: Address, save_role: bool, meanwhile: Callable[[], None] = lambda: None) -> Position:
         """Make this node a replica of ``new_master`` and lift the fence, in one transaction.
+
+        Args:
+            new_master: The node to follow.
+            save_role: Whether the transaction also rewrites the configuration file, so that a restart does not make the node a master again.
+                If only that fails, the demotion holds; a later step tries again, and reports it.
+            meanwhile: Called while the transaction is on its way.
 
         Returns:
             The last position that this node reached as a master.
@@ -76,9 +97,34 @@ class Fence(ABC):
             LinkError, ReplyError: The demotion has failed, or is in doubt.
             LapsedError: The lease is over. The node is still a master.
         """
-        position = self._demote(("REPLICAOF", new_master.host, new_master.port))
-        self._up = False
-        return position
+        client, connection_id = self._spare, self._spare_id
+        if connection_id is None:
+            client, connection_id = self._client, self._client.open_transaction()
+        try:
+            timeout_s = self._time_for_demotion_s()
+        except LapsedError:
+            client.close()
+            raise
+        commands = self._demotion(("REPLICAOF", new_master.host, new_master.port))
+        saving = [("CONFIG", "REWRITE")] if save_role else []
+        results = self._commit(client, connection_id, [*commands, *saving], timeout_s, meanwhile)
+        raise_first_error(results[: len(commands)])
+        self._up, self.demoted = False, True
+        return self._last_position(results)
+
+    def revoke(self) -> None:
+        """Make sure that a transaction that got no answer does not run later: the node closes the connection on which it may still arrive.
+
+        Raises:
+            LinkError, ReplyError: It may still run.
+        """
+        if self._unanswered_id is not None:
+            self._client.ask("CLIENT", "KILL", "ID", self._unanswered_id, timeout_s=REVOKE_ANSWER_S)
+            self._unanswered_id = None
+
+    def close(self) -> None:
+        """Close the second connection. That ends its transaction, if the demotion was not sent."""
+        self._spare.close()
 
     def lift(self) -> None:
         """Let writes go on.
@@ -109,6 +155,28 @@ class Fence(ABC):
         """Note that the fence is gone: the transaction that demoted the node has lifted it."""
         self._up = False
 
+    def _commit(
+        self,
+        client: Client,
+        connection_id: int,
+        commands: list[tuple[object, ...]],
+        timeout_s: float | None = None,
+        meanwhile: Callable[[], None] = lambda: None,
+    ) -> list[Reply]:
+        """Run the transaction that is open on a connection. If no answer comes, remember the connection for ``revoke``."""
+        try:
+            receive = client.commit(*commands, timeout_s=timeout_s)
+            meanwhile()
+            return receive()
+        except LinkError as error:
+            self._unanswered_id = connection_id if error.sent else None
+            raise
+
+    @property
+    @abstractmethod
+    def stands(self) -> bool:
+        """Whether this fence has stood without a break by the clock of this host, and will stand when the next message arrives."""
+
     @abstractmethod
     def has_ended_early(self, final: Position) -> bool:
         """Whether the last position of the demoted node shows that this fence had ended before the demotion."""
@@ -122,8 +190,16 @@ class Fence(ABC):
         """Stop writes, and return ``INFO replication`` of that instant."""
 
     @abstractmethod
-    def _demote(self, follow: tuple[object, ...]) -> Position:
-        """Make the node a replica and lift the fence, in one transaction. Return the last position that it reached as a master."""
+    def _time_for_demotion_s(self) -> float | None:
+        """How long to wait for the answer to a demotion that is sent now. Raises ``LapsedError`` if it is too late to send one."""
+
+    @abstractmethod
+    def _demotion(self, follow: tuple[object, ...]) -> list[tuple[object, ...]]:
+        """The commands that make the node a replica and lift the fence."""
+
+    @abstractmethod
+    def _last_position(self, results: list[Reply]) -> Position:
+        """The last position that the node reached as a master. ``results`` are those of the demotion."""
 
     @abstractmethod
     def _let_writes_go(self) -> None:
@@ -137,15 +213,14 @@ class Fence(ABC):
 class PauseFence(Fence):
     """A fence by ``CLIENT PAUSE ms WRITE``: writes wait. The lease is renewed, but never beyond half of down-after-milliseconds in all."""
 
-    def __init__(self, client: Client, plan: Plan, clock: Clock) -> None:
-        super().__init__(client, plan, clock)
+    def __init__(self, client: Client, spare: Client, plan: Plan, clock: Clock) -> None:
+        super().__init__(client, spare, plan, clock)
         self._renewed_at_s = 0.0
         self._ends_at_s = 0.0
         self._stands_until_s = 0.0
 
     @property
     def stands(self) -> bool:
-        """Whether this fence has stood without a break by the clock of this host, and will stand when the next message arrives."""
         return self._clock.now_s() < self._stands_until_s
 
     def has_ended_early(self, final: Position) -> bool:
@@ -164,27 +239,26 @@ class PauseFence(Fence):
             self._renewed_at_s = now_s
             self._ends_at_s = max(self._ends_at_s, self._clock.now_s() + lease_ms / 1000)
 
-    def _begin_lease(self) -> None:
-        self._stands_until_s = self._clock.now_s() + SURE_PART_OF_LEASE * self._plan.lease_ms / 1000
-
-    def _require_lease(self) -> None:
-        if not self.stands:
-            raise LapsedError
-
     def _stop_writes(self) -> str:
-        _ok, info = self._client.transact(
-            _pause(self._plan.lease_ms), ("INFO", "replication"), before_sending=self._begin_lease
-        )
+        connection_id = self._client.open_transaction()
+        self._stands_until_s = self._clock.now_s() + SURE_PART_OF_LEASE * self._plan.lease_ms / 1000
+        results = self._commit(self._client, connection_id, [_pause(self._plan.lease_ms), ("INFO", "replication")])
+        raise_first_error(results)
         self._renewed_at_s = self._clock.now_s()
         self._ends_at_s = self._renewed_at_s + self._plan.lease_ms / 1000
-        return str(info)
+        return str(results[1])
 
-    def _demote(self, follow: tuple[object, ...]) -> Position:
-        info, _ok, _unpaused = self._client.transact(
-            ("INFO", "replication"), follow, ("CLIENT", "UNPAUSE"), before_sending=self._require_lease
-        )
-        self._up, self.demoted = False, True
-        return _master_position(self.address, info)
+    def _time_for_demotion_s(self) -> float:
+        """The rest of the lease. So a demotion that is held up can be revoked before the node takes writes again."""
+        if not self.stands:
+            raise LapsedError
+        return self._stands_until_s - self._clock.now_s()
+
+    def _demotion(self, follow: tuple[object, ...]) -> list[tuple[object, ...]]:
+        return [("INFO", "replication"), follow, ("CLIENT", "UNPAUSE")]
+
+    def _last_position(self, results: list[Reply]) -> Position:
+        return _master_position(self.address, results[0])
 
     def _let_writes_go(self) -> None:
         self._client.ask("CLIENT", "UNPAUSE")
@@ -202,10 +276,14 @@ class SettingsFence(Fence):
     node's own count of changes is read when the fence is up, and again after the demotion. Writes count in it, pings and expired keys do not.
     """
 
-    def __init__(self, client: Client, plan: Plan, clock: Clock) -> None:
-        super().__init__(client, plan, clock)
+    def __init__(self, client: Client, spare: Client, plan: Plan, clock: Clock) -> None:
+        super().__init__(client, spare, plan, clock)
         self._settings: tuple[tuple[str, int], ...] = ()
         self._changes: tuple[str, ...] = ()
+
+    @property
+    def stands(self) -> bool:
+        return True
 
     def has_ended_early(self, final: Position) -> bool:
         return False
@@ -216,17 +294,22 @@ class SettingsFence(Fence):
     def _stop_writes(self) -> str:
         count, lag = (int(self._client.ask("CONFIG", "GET", name)[1]) for name in FENCE_SETTINGS)
         self._settings = tuple(zip(FENCE_SETTINGS, (count, lag)))
-        self._client.transact(
+        fence: list[tuple[object, ...]] = [
             ("CONFIG", "SET", "min-replicas-max-lag", FENCE_MAX_LAG + lag),
             ("CONFIG", "SET", "min-replicas-to-write", FENCE_MIN_REPLICAS + count),
-        )
+        ]
+        raise_first_error(self._commit(self._client, self._client.open_transaction(), fence))
         self._changes, info = self._changes_and_info()
         return info
 
-    def _demote(self, follow: tuple[object, ...]) -> Position:
+    def _time_for_demotion_s(self) -> None:
+        return None
+
+    def _demotion(self, follow: tuple[object, ...]) -> list[tuple[object, ...]]:
         # On 6.0 an INFO inside MULTI enters the replication stream. The replica would miss it, and this node would have to resynchronise in full.
-        self._client.transact(follow, *_restored(self._settings))
-        self._up, self.demoted = False, True
+        return [follow, *_restored(self._settings)]
+
+    def _last_position(self, results: list[Reply]) -> Position:
         changes, info = self._changes_and_info()
         self.held = changes == self._changes and all(changes)
         return _replication(info).position
@@ -239,6 +322,8 @@ class SettingsFence(Fence):
 
     def _let_writes_go(self) -> None:
         if self._settings:
+            # A fence that is still on its way would stand for good.
+            self.revoke()
             self._client.transact(*_restored(self._settings))
 
     def _not_lifted(self, error: LinkError | ReplyError) -> float:
@@ -259,9 +344,9 @@ class SettingsFence(Fence):
         ) from error
 
 
-def fence_of(client: Client, plan: Plan, clock: Clock) -> Fence:
+def fence_of(client: Client, spare: Client, plan: Plan, clock: Clock) -> Fence:
     """The kind of fence that the plan names. It is not raised yet."""
-    return (PauseFence if plan.fence == PAUSE_FENCE else SettingsFence)(client, plan, clock)
+    return (PauseFence if plan.fence == PAUSE_FENCE else SettingsFence)(client, spare, plan, clock)
 
 
 def _pause(milliseconds: int) -> tuple[object, ...]:

@@ -9,7 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from ..._model.address import Address
 from ..._model.errors import FailoverError, LinkError, ReplyError, failure
@@ -32,9 +32,12 @@ from ..faults.rollback import roll_back
 from ..queries import FAST_ANSWER_S, Look, applied, has_restarted, look, rivals, role
 from .announce import Promotion, by_news, other_sentinels, poll_objections, teach_all, tell_all
 from .demote import Demotion
+from .promote_announced import after_late_hello, end_failover_in_tilt, has_ended_by_hello
 from .trigger import LEADER_SILENCE_S, LOOK_AROUND_S, LedFailover, trigger_failover
 
 POLL_S = 0.004
+HELLO_POLL_S = 0.05
+"""How often a leader is polled that may accept a hello at any moment. From then on nobody but this run promotes."""
 PROMOTING = ("send_slaveof_noone", "wait_promotion")
 """The states of a failover whose leader has chosen a replica, and has not seen it as a master yet."""
 SILENT_S = 1.0
@@ -57,14 +60,15 @@ def by_sentinel(
         plan: What to do.
         leaders: The Sentinels that may lead, the best first.
         seen: The last look at all Sentinels.
-        demotion: The demotion of the old master. ``None`` if the old master was not demoted. If the candidate is a master already and perhaps no
-            Sentinel knows it (``candidate_is_master``), only the master that a Sentinel names counts.
+        demotion: The demotion of the old master. ``None`` if the old master was not demoted. If the run found the candidate as a master that no
+            Sentinel knows (``candidate_is_master``), only the master that a Sentinel names counts.
         led: The failover that is already in progress, if there is one.
 
     Raises:
         AbortedError: No Sentinel promotes. The old master is the master, or the master again.
         UnknownOutcomeError: It is not known how the failover ends, or somebody has made the old master a master again.
     """
+    run.fleet.release_events()
     candidate_is_master = demotion is not None and demotion.candidate_is_master
     holders = demotion.holders if demotion is not None else ()
     told: list[Address] = []
@@ -86,6 +90,7 @@ def by_sentinel(
 
 def without_a_leader(run: Run, plan: Plan, told: Sequence[Address], demotion: Demotion | None) -> Promotion:
     """No Sentinel promotes. Promote another replica if the old master has lost its data. Otherwise raise the error of :func:`_rolled_back`."""
+    run.fleet.release_events()
     was_master = demotion is not None and demotion.candidate_is_master
     dead = plan.strategy == FENCED and (bool(told) or was_master) and is_gone(run, plan)
     if demotion is not None and _has_lost_data(run, plan, demotion):
@@ -126,33 +131,46 @@ def _by_another_holder(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
     return promotion
 
 
+@dataclass
+class _Watch:
+    """The wait for a leader's promotion.
+
+    Attributes:
+        led: The failover.
+        helps_at_s: When the module next tries to promote in the leader's place, in monotonic seconds.
+        helped: Whether it has done so.
+        is_over: Whether the wait is over.
+        promotion: The new master, if the wait is over and there is one.
+    """
+
+    led: LedFailover
+    helps_at_s: float
+    helped: bool = False
+    is_over: bool = False
+    promotion: Promotion | None = None
+
+
 def _wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotion | None) -> Promotion | None:
     """Wait until there is a new master. ``None`` if the leader has certainly given up, perhaps because this run made it."""
-    candidate_is_master = demotion is not None and demotion.candidate_is_master
-    helps_at_s, helped = run.clock.now_s() + LEADER_SILENCE_S, False
+    # In these cases it is not enough that the replica is a master: the leader may not go on with it.
+    by_polls = led.hello_epoch is not None or (demotion is not None and demotion.candidate_is_master)
+    watch = _Watch(led, run.clock.now_s() + LEADER_SILENCE_S)
     deadline_s = run.clock.now_s() + run.request.timeout_s
-    look_around_s = run.clock.now_s() + (0.0 if candidate_is_master else 2 * LOOK_AROUND_S)
+    look_around_s = run.clock.now_s() + (0.0 if by_polls else 2 * LOOK_AROUND_S)
     wait = Wait(run)
     answered = True
     with run.step(PROMOTE):
         while run.clock.now_s() < deadline_s:
             now = role(run, plan.replica_to_promote)
-            if now == "master" and not candidate_is_master and not has_restarted(run, plan.replica_to_promote):
-                return _promoted(run, plan.replica_to_promote, led, helped)
+            if now == "master" and not by_polls and not has_restarted(run, plan.replica_to_promote):
+                return _promoted(run, plan.replica_to_promote, led, watch.helped)
             fell_silent = answered and now is None
             if run.clock.now_s() >= look_around_s or fell_silent:
-                look_around_s = run.clock.now_s() + LOOK_AROUND_S
+                look_around_s = run.clock.now_s() + (LOOK_AROUND_S if led.hello_epoch is None else HELLO_POLL_S)
                 seen = _look_during_promotion(run, plan, guard=fell_silent and demotion is not None)
-                winner = _winner(run, plan, seen)
-                if winner is not None:
-                    return _promoted(run, winner, led, helped)
-                if _gave_up(run, plan, led, seen) or _end_for_dead_replica(run, plan, led, seen, demotion):
-                    return None
-                if demotion is not None and led.leader in seen.silent:
-                    _tell_for_leader(run, plan, led)
-                elif run.clock.now_s() >= helps_at_s:
-                    helps_at_s = run.clock.now_s() + LEADER_SILENCE_S
-                    helped = helped or _promote_for(run, plan, led, seen, demotion)
+                _act_on(run, plan, watch, seen, demotion)
+                if watch.is_over:
+                    return watch.promotion
             answered = now is not None
             wait.tell(lambda: f"Sentinel {led.leader} leads the failover, and nobody names a new master yet")
             run.clock.sleep(POLL_S)
@@ -162,11 +180,31 @@ def _wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demoti
     )
 
 
+def _act_on(run: Run, plan: Plan, watch: _Watch, seen: Look, demotion: Demotion | None) -> None:
+    """End the wait if a look shows how the failover has ended. Otherwise help a leader that does not get on."""
+    led = watch.led
+    if demotion is not None and led.hello_epoch is not None and has_ended_by_hello(run, plan, led, seen):
+        watch.is_over, watch.promotion = True, after_late_hello(run, plan, demotion, led, led.hello_epoch)
+    elif (winner := _winner(run, plan, seen)) is not None:
+        watch.is_over, watch.promotion = True, _promoted(run, winner, led, watch.helped)
+    elif _gave_up(run, plan, led, seen) or _end_for_dead_replica(run, plan, led, seen, demotion):
+        watch.is_over = True
+    elif demotion is None:
+        return
+    elif led.leader in seen.silent:
+        _tell_for_leader(run, plan, led)
+    elif (epoch := end_failover_in_tilt(run, plan, led, seen)) is not None:
+        watch.led = replace(led, hello_epoch=epoch)
+    elif run.clock.now_s() >= watch.helps_at_s:
+        watch.helps_at_s = run.clock.now_s() + LEADER_SILENCE_S
+        watch.helped = watch.helped or _promote_for(run, plan, led, seen, demotion)
+
+
 def _look_during_promotion(run: Run, plan: Plan, guard: bool) -> Look:
     """Look at the Sentinels. With ``guard``, first protect the old master: a slow Sentinel would leave it time to copy a replica that has restarted."""
     if guard:
         keep_data_if_ended(run, plan)
-    return look(run)
+    return look(run, tilt=True)
 
 
 def _chosen(run: Run, led: LedFailover) -> Address | None:
@@ -195,7 +233,7 @@ def _leader_spreads(run: Run, plan: Plan, led: LedFailover, promotion: Promotion
     Returns:
         ``False`` if the leader has given up.
     """
-    if demotion is None:
+    if demotion is None or promotion.named_by:
         return True
     heard_s = run.clock.now_s()
     deadline_s = heard_s + LEADER_SILENCE_S

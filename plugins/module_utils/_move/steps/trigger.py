@@ -10,7 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Callable
 
+from ..._client.connection import raise_first_error
 from ..._model.address import Address
 from ..._model.errors import FailoverError, LinkError, ReplyError, failure
 from ..._model.replies import Replication
@@ -38,11 +40,13 @@ class LedFailover:
         leader: The Sentinel.
         sent_at_s: When the order to fail over was sent to it, in monotonic seconds.
         ours: Whether it is certain that this order began the failover. If not, somebody else may have begun it.
+        hello_epoch: The epoch of the hello that this run has sent to it. ``None`` if it has sent none.
     """
 
     leader: Address
     sent_at_s: float
     ours: bool = True
+    hello_epoch: int | None = None
 
 
 def _recent_look(run: Run, plan: Plan, seen: Look | None, demotion: Demotion | None) -> Look:
@@ -109,17 +113,30 @@ def _nobody_told(why: str) -> FailoverError:
 
 
 def trigger_failover(
-    run: Run, plan: Plan, leaders: Sequence[Address], seen: Look | None, demotion: Demotion | None
+    run: Run,
+    plan: Plan,
+    leaders: Sequence[Address],
+    seen: Look | None,
+    demotion: Demotion | None,
+    meanwhile: Callable[[Address], None] = lambda _leader: None,
 ) -> LedFailover | None:
-    """Tell Sentinels to fail over, one after the other, until one takes the order. ``None`` if certainly none of them has taken it."""
-    led = _tell_to_fail_over(run, plan, leaders, seen, demotion)
+    """Tell Sentinels to fail over, one after the other, until one takes the order. ``None`` if certainly none of them has taken it.
+
+    ``meanwhile`` is called with each of these Sentinels while the order is on its way. It must not ask that Sentinel.
+    """
+    led = _tell_to_fail_over(run, plan, leaders, seen, demotion, meanwhile)
     if led is not None:
         run.record.leader = led.leader
     return led
 
 
 def _tell_to_fail_over(
-    run: Run, plan: Plan, leaders: Sequence[Address], seen: Look | None, demotion: Demotion | None
+    run: Run,
+    plan: Plan,
+    leaders: Sequence[Address],
+    seen: Look | None,
+    demotion: Demotion | None,
+    meanwhile: Callable[[Address], None],
 ) -> LedFailover | None:
     words = ("COORDINATED",) if plan.strategy == COORDINATED else ()
     with run.step(TRIGGER):
@@ -129,9 +146,10 @@ def _tell_to_fail_over(
                 return rival
             sent_at_s = run.clock.now_s()
             try:
-                run.fleet.sentinel(leader).order(
-                    "SENTINEL", "FAILOVER", run.request.master_name, *words, timeout_s=TRIGGER_ANSWER_S
-                )
+                order = ("SENTINEL", "FAILOVER", run.request.master_name, *words)
+                receive = run.fleet.sentinel(leader).send([order], TRIGGER_ANSWER_S, once=True)
+                meanwhile(leader)
+                raise_first_error(receive())
             except ReplyError as error:
                 run.timeline.add(TRIGGER_REFUSED, leader, f"{error.prefix} {error.message}")
                 if error.prefix == "INPROG":

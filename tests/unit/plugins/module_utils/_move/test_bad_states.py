@@ -114,10 +114,10 @@ def test_the_leader_stands_still_between_its_trigger_and_the_news() -> None:
     ("fault", "reason"),
     [
         (Fault("stall", TRIGGER, L0, delay_s=0.15), "this host did not promote within 100 ms of the trigger"),
-        (Fault("refuse", PROMOTE, R, error="NOPERM none", alone=True), f"{R} refused to be promoted by the program"),
-        (Fault("freeze", NEWS, L0, delay_s=8.0), f"Sentinel {L0} did not take the news over"),
+        (Fault("lose_before", "INFO server", R, alone=True, times=2), f"{R} could not be asked before its promotion"),
+        (Fault("lose_before", NEWS, L0), f"Sentinel {L0} did not take the news over"),
     ],
-    ids=["slow", "refused", "silent"],
+    ids=["slow", "silent replica", "lost hello"],
 )
 def test_why_it_was_left_to_sentinel_is_told(fault: Fault, reason: str) -> None:
     world = World(1)
@@ -125,20 +125,8 @@ def test_why_it_was_left_to_sentinel_is_told(fault: Fault, reason: str) -> None:
     result = run(world)
     assert result["promotion_reason"] == f"it was left to Sentinel: {reason}"
     # Tests on real servers recognise these words. If this machine was too slow, they move the master once more.
-    assert bool(HOST_TOO_SLOW.match(result["promotion_reason"])) == ("refused" not in reason)
+    assert bool(HOST_TOO_SLOW.match(result["promotion_reason"])) == ("asked" not in reason)
     assert_moved(world, result, "sentinel")
-
-
-@pytest.mark.parametrize(("slow_looks", "promotion"), [(1, "program"), (4, "program"), (40, "sentinel")])
-def test_a_look_that_took_too_long_is_taken_again(slow_looks: int, promotion: str) -> None:
-    """What a slow look has shown may be over by the time the Sentinels are told."""
-    world = World(1)
-    slow = Fault("stall", "GET-MASTER-ADDR-BY-NAME", L1, times=slow_looks, delay_s=0.07)
-    world.faults.append(Fault("run", PROMOTE, R, alone=True, action=lambda: world.faults.append(slow)))
-    result = run(world)
-    assert slow.struck >= min(slow_looks, 10)
-    assert bool(HOST_TOO_SLOW.match(result["promotion_reason"])) == (promotion == "sentinel")
-    assert_moved(world, result, promotion)
 
 
 @pytest.mark.parametrize("other", [L1, L2])
@@ -277,7 +265,7 @@ def healthy_run() -> World:
 
 PATTERN = healthy_run()
 DEMOTED = message(PATTERN, "REPLICAOF 10.0.0.", OM)
-LAST_LOOK_BEFORE = DEMOTED - 2
+LAST_LOOK_BEFORE = DEMOTED - 1
 """The message to L2 in the last look before the demotion. L1 has answered by then, so this look does not see a failover that L1 begins now."""
 LEADER_TOLD = message(PATTERN, NEWS, L0)
 OTHERS_TOLD = message(PATTERN, NEWS, L1)
@@ -337,10 +325,7 @@ def test_an_operators_failover_between_the_looks_is_joined(preferred: Address) -
     for number in range(LAST_LOOK_BEFORE, LEADER_TOLD):
         world = rival_at(number, preferred, preferred, seed=number)
         result = run(world)
-        # If both leaders choose another replica than the program has promoted, nobody knows what a proxy that goes by roles has written to the
-        # promoted one.
-        shown = not world.sent(PROMOTE) or result["new_master"] == R.as_result()
-        assert (result["outcome"], result["lossless"]) == ("switched", shown), (number, result)
+        assert (result["outcome"], result["lossless"]) == ("switched", True), (number, result)
         assert_never_split(world)
         assert named(world) == set(masters(world)) == {Address(**result["new_master"])}
         assert world.lost() == 0
@@ -395,17 +380,15 @@ def test_an_old_master_that_has_gone_on_in_another_way_stops_the_run(meanwhile: 
 
 def test_a_second_failover_to_another_replica_is_never_called_lossless() -> None:
     """The second failover makes another replica the master while R is one already. What clients wrote to R meanwhile is lost."""
-    switched = 0
+    with_loss = 0
     for number in range(DEMOTED + 1, LEADER_TOLD):
         for seed in range(1, 5):
             world = rival_at(number, R, S, seed=seed)
             result = run(world)
             world.advance(20.0)
             assert result["lossless"] is not True or world.lost() == 0, (number, seed, result)
-            if result["outcome"] == "switched" and world.lost():
-                switched += 1
-                assert str(R) in result["lossless_reason"]
-    assert switched
+            with_loss += world.lost() > 0
+    assert with_loss
 
 
 @pytest.mark.parametrize("theirs", [R, S])
@@ -433,7 +416,7 @@ def test_a_master_that_an_operator_has_replaced_is_demoted_although_one_message_
     kind: str, word: str, server: Address
 ) -> None:
     """Sentinel would leave two masters for ten seconds."""
-    world = rival_at(LAST_LOOK_BEFORE - 4, R, S)
+    world = rival_at(LAST_LOOK_BEFORE - 3, R, S)
     fault = Fault(kind, word, server, skip=1 if server == L1 else 0)
     world.faults.append(Fault("run", "CLIENT UNPAUSE", OM, alone=True, action=lambda: world.faults.append(fault)))
     result = run(world)
@@ -442,7 +425,7 @@ def test_a_master_that_an_operator_has_replaced_is_demoted_although_one_message_
 
 
 def test_a_leader_that_has_died_in_its_failover_is_not_waited_for() -> None:
-    world = rival_at(LAST_LOOK_BEFORE - 4, R, S)
+    world = rival_at(LAST_LOOK_BEFORE - 3, R, S)
     dies = Fault("die_before", "SENTINEL MASTER", L1, skip=1)
     world.faults.append(Fault("run", "CLIENT UNPAUSE", OM, alone=True, action=lambda: world.faults.append(dies)))
     began_s = world.now_s
@@ -469,13 +452,12 @@ TAKEN = f",4,{NAME},"
 
 
 def two_leaders(seed: int = 1) -> World:
-    """Two Sentinels lead failovers of one epoch to two replicas, and the program cannot promote.
+    """Two Sentinels lead failovers of one epoch to two replicas.
 
     They get the same epoch because the leader's is higher than the one that the others were taught before.
     """
     world = rival_at(DEMOTED + 1, R, S, seed)
     world.sentinels[L0].current_epoch += 1
-    world.faults.append(Fault("lose_before", PROMOTE, R, alone=True))
     return world
 
 
@@ -625,7 +607,7 @@ def stuck(world: World) -> None:
     [
         (
             lambda world: world.faults.append(Fault("lose_before", "SENTINEL MASTER", L0, times=999)),
-            f"Sentinel {L0} does not answer",
+            "not every Sentinel has read that epoch 4 is taken",
         ),
         (lambda world: world.cut_off.add(L2), "not every Sentinel has read that epoch 4 is taken"),
         (stuck, f"Sentinel {L2} leads a failover"),

@@ -31,7 +31,7 @@ def test_a_second_master_that_nobody_names_becomes_a_replica_and_what_it_had_tak
     written_bytes: int, modern: bool
 ) -> None:
     """Somebody has promoted a replica by hand, while the Sentinels learned that another one is the master."""
-    world = World(1, modern=modern)
+    world = World(1, modern=modern, proxy=False)
 
     def promoted_by_hand() -> None:
         world.promote(world.nodes[S])
@@ -146,7 +146,7 @@ def test_a_new_master_that_a_second_failover_has_made_a_replica_is_made_a_master
         if refused:
             world.faults.append(Fault("refuse", "REPLICAOF NO ONE", R, error="NOPERM no permission", times=999))
 
-    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=lead_each_to_the_other))
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, alone=True, action=lead_each_to_the_other))
     result = run(world, timeout_s=5.0)
     assert result["lossless"] is False
     assert f"another failover has made {R} a replica of {S}" in result["lossless_reason"]
@@ -167,7 +167,7 @@ def test_a_new_master_that_is_lost_right_after_it_was_made_one_again_has_its_fil
         world.follow(world.nodes[S], R)
         world.faults.append(Fault("lose_before", "CONFIG REWRITE", R, times=9))
 
-    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=lead_each_to_the_other))
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, alone=True, action=lead_each_to_the_other))
     result = run(world, timeout_s=5.0)
     assert (result["outcome"], result["error"], masters(world)) == ("incomplete", "left_to_do", [R])
     assert f"{R}: CONFIG REWRITE" in result["msg"]
@@ -185,7 +185,7 @@ def test_a_new_master_that_has_become_a_replica_is_left_alone_while_another_node
         if not answers:
             world.cut_off.add(S)
 
-    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=hand_over_to_s))
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, alone=True, action=hand_over_to_s))
     result = run(world, timeout_s=5.0)
     assert (result["outcome"], result["error"]) == ("incomplete", "left_to_do")
     assert f"{R}: it is a replica of {S}" in result["msg"]
@@ -202,7 +202,7 @@ def test_the_master_of_a_later_failover_is_left_a_replica_while_the_one_that_it_
             sentinel._reset_to(S)
         world.cut_off.add(R)
 
-    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=move_on))
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, alone=True, action=move_on))
     result = run(world, timeout_s=5.0)
     assert (result["outcome"], result["error"], result["new_master"]) == ("incomplete", "moved_on", S.as_result())
     assert (result["lossless"], masters(world)) == (False, [R])
@@ -229,7 +229,7 @@ def test_sentinels_that_name_two_masters_only_at_the_end_are_brought_together(ma
             world.follow(world.nodes[R], S)
             world.follow(world.nodes[S], R)
 
-    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=disturb))
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, alone=True, action=disturb))
     result = run(world)
     assert (result["outcome"], result["lossless"]) == ("switched", False)
     assert_truthful(world, result)
@@ -245,7 +245,7 @@ def test_a_replica_that_no_leader_leads_any_more_is_told_of_the_master_that_was_
         mislead(world)
         world.follow(world.nodes[third], S)
 
-    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=disturb))
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, alone=True, action=disturb))
     result = run(world, promotion="sentinel", target=R)
     assert (result["outcome"], masters(world)) == ("switched", [R])
     assert world.nodes[third].master == R
@@ -259,7 +259,7 @@ def test_the_only_master_that_a_part_of_the_sentinels_names_at_the_end_is_kept()
         world.promote(world.nodes[S])
         world.follow(world.nodes[R], S)
 
-    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=disturb))
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, alone=True, action=disturb))
     result = run(world)
     assert (result["outcome"], result["lossless"]) == ("switched", False)
     assert (result["new_master"], masters(world)) == (S.as_result(), [S])
@@ -274,7 +274,7 @@ def test_sentinels_that_cannot_be_brought_together_at_the_end_are_told() -> None
         mislead(world)
         world.faults.append(Fault("refuse", HELLO, L1, error="NOPERM no permission", times=999))
 
-    world.faults.append(Fault("run", "CONFIG REWRITE", OM, skip=1, action=disturb))
+    world.faults.append(Fault("run", "CONFIG REWRITE", OM, alone=True, action=disturb))
     result = run(world, timeout_s=15.0)
     assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "sentinels_split", False)
     assert f"Sentinel {L2} names {S}" in result["msg"]

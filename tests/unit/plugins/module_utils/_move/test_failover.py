@@ -317,7 +317,7 @@ STEPS = {
 
 def faulty(step: str, kind: str, seed: int = 1) -> tuple[World, Fault]:
     exchange = STEPS[step]
-    world = World(seed, modern=exchange.modern, proxy=False)
+    world = World(seed, modern=exchange.modern)
     fault = Fault(kind, exchange.word, exchange.server, alone=exchange.alone, skip=exchange.skip, delay_s=4.0)
     world.faults.append(fault)
     return world, fault
@@ -404,7 +404,7 @@ def test_a_run_that_joins_does_not_wait_its_whole_timeout_for_an_old_master_that
         ("fence settings", "refuse", "aborted", "fence_failed"),
         ("demote", "refuse", "aborted", "demotion_refused"),
         ("demote", "lose_before", "aborted", "demotion_lost"),
-        ("demote", "hang_before", "aborted", "demotion_lost"),
+        ("demote", "hang_before", "switched", None),
         ("demote", "lose_after", "switched", None),
         ("demote", "hang_after", "switched", None),
         ("demote", "die_before", "unknown", "demotion_in_doubt"),
@@ -480,7 +480,7 @@ AFTER_THE_TRIGGER = pytest.mark.parametrize(
 @AFTER_THE_TRIGGER
 def test_a_leader_that_dies_after_its_answer(after_s: float, promotion: str) -> None:
     """The leader dies before it has ordered the promotion or has told the others. Only if it had ordered none, another Sentinel is told to lead."""
-    world = World(1, proxy=False)
+    world = World(1)
     died: list[Address] = []
 
     def die(leader: Address) -> None:
@@ -506,7 +506,7 @@ def test_a_leader_that_dies_after_its_answer(after_s: float, promotion: str) -> 
 @AFTER_THE_TRIGGER
 def test_a_leader_that_we_lose_goes_on(after_s: float, promotion: str) -> None:
     """Some Sentinels may know already that R is the master. If one of them were triggered, it would move the master away from R."""
-    world = World(1, proxy=False)
+    world = World(1)
     lose_when_told(world, lambda leader: (leader,), after_s)
     result = run(world, promotion=promotion)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
@@ -518,8 +518,8 @@ def test_a_leader_that_we_lose_goes_on(after_s: float, promotion: str) -> None:
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
 def test_a_replica_that_we_lose_is_a_master_where_its_leader_says_so(promotion: str) -> None:
-    world = World(1, proxy=False)
-    lose_when_told(world, lambda _leader: (R,), 0.0)
+    world = World(1)
+    world.faults.append(Fault("run", TRIGGER, action=lambda: world.cut_off.add(R)))
     result = run(world, promotion=promotion)
     assert (result["outcome"], result["new_master"], result["lossless"]) == ("switched", R.as_result(), True)
     assert result["promotion"] == "sentinel"
@@ -534,7 +534,7 @@ def test_a_host_with_leader_and_replica_that_we_lose_is_not_robbed_of_the_master
     after_s: float, promotion: str
 ) -> None:
     """The other Sentinels name R as soon as the leader has told them. If one of them were triggered, it would move the master away from R."""
-    world = World(1, proxy=False)
+    world = World(1)
     lose_when_told(world, lambda leader: (leader, R), after_s)
     result = run(world, promotion=promotion)
     assert (result["outcome"], result["new_master"], result["lossless"]) == ("incomplete", R.as_result(), True)
@@ -753,7 +753,7 @@ def before_the_fence(world: World, step: str, action: Callable[[], None]) -> Non
 
 @pytest.mark.parametrize("step", BEFORE_THE_FENCE)
 def test_a_failover_by_sentinel_in_the_middle_stops_ours_before_writes_stop(step: str) -> None:
-    world = World(1, proxy=False)
+    world = World(1)
     before_the_fence(world, step, lambda: world.start_failover(world.sentinels[L0]))
     result = run(world)
     assert (result["outcome"], result["error"]) == ("refused", "failover_started")
@@ -763,7 +763,7 @@ def test_a_failover_by_sentinel_in_the_middle_stops_ours_before_writes_stop(step
 
 def test_a_failover_by_sentinel_that_begins_under_the_fence_leaves_no_second_master() -> None:
     """Sentinel would leave the old master writable for eleven seconds."""
-    world = World(1, proxy=False)
+    world = World(1)
     world.faults.append(Fault("run", PAUSE, OM, action=lambda: world.start_failover(world.sentinels[L1])))
     result = run(world, target=S)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "rival_won", False)
@@ -776,7 +776,7 @@ def test_a_failover_by_sentinel_that_begins_under_the_fence_leaves_no_second_mas
 
 
 def test_an_election_that_begins_under_the_fence_and_is_lost_lets_writes_go_on() -> None:
-    world = World(1, proxy=False, quorum=1)
+    world = World(1, quorum=1)
 
     def begin_an_election() -> None:
         world.sentinels[L0].tilt = world.sentinels[L2].tilt = True
@@ -1060,11 +1060,12 @@ def test_steering_stands_as_long_as_the_demotion_may() -> None:
 
 
 @pytest.mark.parametrize("seed", range(4))
-def test_a_master_of_a_killed_run_that_nobody_names_gives_way_to_the_one_that_sentinel_chooses(seed: int) -> None:
+def test_a_master_that_nobody_names_gives_way_to_the_one_that_sentinel_chooses(seed: int) -> None:
     """If the run took that master for the new one, it would demote the one that every Sentinel names."""
     world = World(seed, priorities={R: 100, S: 50}, proxy=False)
-    world.faults.append(Fault("kill_after", "REPLICAOF NO ONE", R, alone=True))
+    world.faults.append(Fault("kill_after", DEMOTE, OM))
     killed(world, target=R)
+    world.promote(world.nodes[R])
     world.sentinels[L0].alive = False
     result = run(world, promotion="sentinel", min_sentinels=2)
     assert result["plan"]["action"] == "finish"
@@ -1078,7 +1079,7 @@ def test_a_master_of_a_killed_run_that_nobody_names_gives_way_to_the_one_that_se
 
 def test_the_old_master_is_not_given_back_once_a_sentinel_names_another() -> None:
     """Every trigger is refused. Between the last look and the end of the run, an operator's failover has begun and ended."""
-    world = World(1, priorities={R: 100, S: 50}, proxy=False)
+    world = World(1, priorities={R: 100, S: 50})
 
     def overtake() -> None:
         world.sentinels[L2].refuses = "NOGOODSLAVE No suitable replica to promote"
@@ -1185,7 +1186,7 @@ def test_a_server_of_another_deployment_that_comes_up_at_a_dead_replicas_address
 
 def test_a_master_that_a_sentinel_names_by_now_is_not_made_a_replica() -> None:
     """This host stands still after the news and before the replicas are told. Meanwhile an operator fails over again."""
-    world = World(1, priorities={R: 100, S: 50}, proxy=False)
+    world = World(1, priorities={R: 100, S: 50})
 
     def overtake() -> None:
         world.at(world.now_s + 0.001, lambda: world.start_failover(world.sentinels[L1]))
@@ -1201,7 +1202,7 @@ def test_a_master_that_a_sentinel_names_by_now_is_not_made_a_replica() -> None:
 
 def test_nobody_is_told_to_follow_a_master_that_was_moved_on_while_a_replica_got_its_copy() -> None:
     """What the run knows of the next replica is minutes old by then."""
-    world = World(1, replicas=(R, S, S2), priorities={R: 100, S: 200, S2: 50}, proxy=False)
+    world = World(1, replicas=(R, S, S2), priorities={R: 100, S: 200, S2: 50})
     for address in (S, S2):
         world.nodes[address].data = [("history-of-its-own", 5.0)]
         world.nodes[address].linked, world.nodes[address].stuck = False, True
@@ -1352,7 +1353,7 @@ def test_the_old_master_is_given_back_though_it_has_closed_our_connection() -> N
 
 def test_a_failover_of_a_later_epoch_while_the_sentinels_agree_is_told_and_not_worked_against() -> None:
     """An operator tells a Sentinel to fail over that has a higher epoch and has not heard of the run. In the end all name another replica."""
-    world = World(1, priorities={R: 100, S: 50}, proxy=False)
+    world = World(1, priorities={R: 100, S: 50})
     rival = world.sentinels[L2]
 
     def overtake() -> None:
@@ -1699,7 +1700,12 @@ def give_back(world: World) -> None:
 
 
 def run_with_a_stuck_leader(world: World, end_tilt: Callable[[FakeSentinel], None], **request: Any) -> dict[str, Any]:
-    """Run with a leader that goes into TILT right after its trigger. After 8 s the old master is a master again. After 10 s the TILT ends."""
+    """Run with a leader that goes into TILT right after its trigger. After 8 s the old master is a master again. After 10 s the TILT ends.
+
+    It refuses hellos, so the run cannot go on in its place.
+    """
+    for sentinel in world.sentinels.values():
+        sentinel.refuses_hello = "NOPERM No permissions to access a channel"
     clock, fleet = FakeClock(world), FakeFleet(world)
     stuck: list[FakeSentinel] = []
 
@@ -1794,8 +1800,8 @@ def test_no_first_trigger_goes_to_it_either_where_this_host_stood_still(promotio
 
 
 def after_the_demotion(world: World, action: Callable[[], None]) -> None:
-    """Call ``action`` when the program looks whether the replica has everything."""
-    looks = Fault("run", "INFO replication", R, alone=True, action=action)
+    """Call ``action`` when the answers to the demotion are on their way."""
+    looks = Fault("run", "INFO replication", R, alone=True, action=lambda: world.at(world.now_s, action))
     world.faults.append(Fault("run", DEMOTE, OM, action=lambda: world.faults.append(looks)))
 
 

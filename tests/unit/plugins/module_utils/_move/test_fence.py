@@ -32,7 +32,8 @@ def fenced(modern: bool, lease_ms: int = 300, budget_ms: int = 1000) -> tuple[Wo
     plan = Plan(
         MOVE, OM, new_master=R, fence=kind, lease_ms=lease_ms, fence_budget_ms=budget_ms, down_after_ms=2 * budget_ms
     )
-    return world, fence_of(FakeFleet(world).node(OM), plan, FakeClock(world))
+    fleet = FakeFleet(world)
+    return world, fence_of(fleet.node(OM), fleet.spare(OM), plan, FakeClock(world))
 
 
 def written(world: World, seconds: float) -> float:
@@ -79,9 +80,10 @@ def test_demoted_in_the_same_transaction_that_lifts_it(modern: bool) -> None:
     world, fence = fenced(modern)
     fence.raise_up()
     world.advance(0.05)
-    final = fence.demote(R)
+    final = fence.demote(R, save_role=True)
     om = world.nodes[OM]
-    assert om.master == R
+    assert om.master == om.rewritten_master == R
+    assert om.rewritten["min-replicas-to-write"] == "1"
     assert final.offset == int(om.offset)
     assert om.pause_until_s <= world.now_s
     assert om.settings["min-replicas-to-write"] == "1"

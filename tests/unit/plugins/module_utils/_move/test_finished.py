@@ -153,6 +153,7 @@ def test_one_that_becomes_a_master_after_the_plan_is_told_of_as_well() -> None:
     world = promoted_already()
     world.nodes[R].has_writers = False
     world.follow(world.nodes[R], OM)
+    world.follow(world.nodes[S], OM)
     world.advance(1.0)
 
     def promote() -> None:

@@ -308,16 +308,13 @@ def test_it_goes_on_once_only() -> None:
 
 def test_what_may_have_lost_writes_is_moved_on_and_not_called_lossless() -> None:
     """R was a master, too, when Sentinel named another replica. Nobody can show what a proxy has written to R."""
-    world = World(2)
-
-    def rival() -> None:
-        prefer(world, S)
-        world.start_failover(world.sentinels[L1])
-
-    world.faults.append(Fault("run", PROMOTE, R, alone=True, action=rival))
-    result = run(world, target=R)
+    world = World(2, priorities={R: 100, S: 50}, proxy=False)
+    world.faults.append(Fault("kill_after", DEMOTE, OM))
+    killed(world, target=R)
+    world.promote(world.nodes[R])
+    result = run(world, target=R, promotion="sentinel")
     assert (result["outcome"], result["new_master"], result["lossless"]) == ("switched", R.as_result(), False)
-    assert f"{R} was made a master too" in result["lossless_reason"]
+    assert f"Sentinel chose {S}" in result["lossless_reason"]
     assert_never_split(world)
 
 

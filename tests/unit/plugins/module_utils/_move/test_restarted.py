@@ -184,7 +184,8 @@ def world_whose_replica_dies(
         replicas: All replicas.
         then: Faults that strike only after its death.
     """
-    world = World(replicas=replicas)
+    # What direct clients write to a master that dies, or comes back empty, cannot be saved.
+    world = World(replicas=replicas, proxy=False)
     world.nodes[OM].settings["min-replicas-to-write"] = "0"
 
     def die_once_it_is_waited_for() -> None:
@@ -360,7 +361,7 @@ def test_a_master_that_has_copied_an_empty_replica_at_its_demotion_is_not_called
 
 
 def test_a_replica_that_came_back_as_an_empty_master_is_not_taken_for_promoted() -> None:
-    world = World()
+    world = World(proxy=False)
     world.faults.append(Fault("run", TRIGGER, action=lambda: world.restart(world.nodes[R], None, NOTHING)))
     result = run(world)
     assert result["new_master"] == S.as_result(), result
@@ -388,9 +389,9 @@ def kill_leader(world: World) -> None:
     next(it for it in world.sentinels.values() if it.state).alive = False
 
 
-def test_where_the_leader_dies_as_the_program_promotes_the_others_are_told_at_once() -> None:
+def test_where_the_leader_dies_before_the_hello_the_replica_is_promoted_at_once() -> None:
     world = World()
-    world.faults.append(Fault("run", "REPLICAOF NO ONE", R, alone=True, action=lambda: kill_leader(world)))
+    world.faults.append(Fault("run", f",{NAME},{R.host},{R.port},", action=lambda: kill_leader(world)))
     result = run(world)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
     assert world.writes_refused_s < 1
@@ -437,7 +438,8 @@ def test_where_the_old_master_has_copied_an_empty_replica_the_other_replica_beco
     replicas: tuple[Address, ...],
 ) -> None:
     """The replica came back as a master too quickly for the run to notice."""
-    world = World(replicas=replicas)
+    # What direct clients write to a master that dies, or comes back empty, cannot be saved.
+    world = World(replicas=replicas, proxy=False)
     world.nodes[OM].settings["min-replicas-to-write"] = "0"
 
     def restart_once_it_is_a_master() -> None:
@@ -461,7 +463,7 @@ def test_where_the_old_master_has_copied_an_empty_replica_the_other_replica_beco
 
 
 def test_where_the_leader_may_not_be_made_to_give_up_the_result_says_so_and_an_empty_replica_is_not_promoted() -> None:
-    world = World(replicas=(R,))
+    world = World(replicas=(R,), proxy=False)
     world.nodes[OM].settings["min-replicas-to-write"] = "0"
     world.faults.append(Fault("refuse", "SENTINEL SET", error="NOPERM no permission", times=999))
 
@@ -610,6 +612,6 @@ def test_a_replica_that_only_stands_still_counts_as_a_master_that_it_may_yet_bec
             sentinel.refuses = "NOGOODSLAVE No suitable replica to promote"
 
     world.faults.append(Fault("run", "REPLICAOF NO ONE", R, alone=True, action=stand_still))
-    result = run(world)
-    assert result["outcome"] != "aborted"
+    result = run(world, timeout_s=20.0)
+    assert (result["outcome"], result["error"]) == ("unknown", "promotion_timeout")
     assert OM not in masters(world)

@@ -128,7 +128,7 @@ def test_clients_of_a_replaced_master_that_cannot_be_sent_away_are_told() -> Non
 
 
 def test_clients_of_a_replaced_master_stay_while_a_sentinel_would_lead_them_back() -> None:
-    world = World(1, proxy=False)
+    world = World(1)
     still_named = []
 
     def note() -> None:
@@ -206,7 +206,7 @@ def test_an_election_that_nobody_wins_does_not_prevent_the_roll_back() -> None:
     ("modern", "message", "error"),
     [
         (True, "SENTINEL MASTER", "rival_won"),
-        (True, "MULTI", "promotion_in_doubt"),
+        (True, "INFO replication", "promotion_in_doubt"),
         (False, "SENTINEL MASTER", "rival_won"),
     ],
 )

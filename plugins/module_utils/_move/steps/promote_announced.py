@@ -1,0 +1,246 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Ends the state in which a Sentinel names the replica to promote, and that is not known to be a master.
+
+The hello has ended the leader's failover, so no Sentinel will promote anybody for half a minute. The state arises if the promotion fails, if the
+leader accepts the hello late, or if a run is killed between the two.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ..._model.address import Address
+from ..._model.errors import LinkError, ReplyError, failure
+from ..._model.hello import PROGRAM, SENTINEL, epoch_of, routes
+from ..._model.replies import Replication
+from ..._model.steps import PROMOTED
+from ..._plan.plan import Plan
+from ..context import Run, Wait
+from ..faults.crash import has_ended, has_sentinel_ended, keep_data_if_ended
+from ..queries import FAST_ANSWER_S, SENTINEL_ANSWER_S, Look, applied, has_restarted, look
+from .announce import Promotion, announce_anew, other_sentinels, poll_objections, reserve_epoch, tell_all
+from .demote import Demotion
+from .trigger import LedFailover
+
+POLL_S = 0.02
+EVENTS_WAIT_S = 1.0
+"""How long to wait for the events that show what a leader did before it accepted the hello. Without them, the roles of the nodes decide."""
+MOST_REFUSALS = 2
+
+
+@dataclass
+class _Attempts:
+    """The attempts to make one node a master.
+
+    Attributes:
+        node: The node.
+        may_have_arrived: Whether an order to promote it may have reached it.
+        refusals: How often it has refused.
+    """
+
+    node: Address
+    may_have_arrived: bool
+    refusals: int = 0
+
+
+def after_late_hello(run: Run, plan: Plan, demotion: Demotion, led: LedFailover, epoch: int) -> Promotion | None:
+    """As :func:`promote_announced`, if the leader may have ordered a promotion before its failover ended.
+
+    Such an order may still be on its way. So the replica that it went to is the one to promote.
+    """
+    ordered = _ordered_by(run, led)
+    if ordered is None:
+        run.record.promotion_reason = f"Sentinel {led.leader} was slow to accept the hello, and had promoted no replica"
+    return promote_announced(run, plan, demotion, led.leader, epoch, ordered)
+
+
+def has_ended_by_hello(run: Run, plan: Plan, led: LedFailover, seen: Look) -> bool:
+    """Whether the failover of a leader that was sent the hello is over: a Sentinel shows the hello as accepted, or the leader has crashed."""
+    at_rest = [said for said in seen.said.values() if not said.entry.failover_in_progress]
+    if any(run.same_now(said.named, plan.replica_to_promote) for said in at_rest):
+        return True
+    return led.leader in seen.silent and has_sentinel_ended(run, led.leader)
+
+
+def end_failover_in_tilt(run: Run, plan: Plan, led: LedFailover, seen: Look) -> int | None:
+    """Send the hello to a leader that is in TILT. It would do nothing for 30 s, but it reads hellos. Return the epoch, or ``None`` if none was sent."""
+    if led.leader not in seen.undecided() or not seen.said[led.leader].tilt:
+        return None
+    epoch = epoch_of(run.timeline.events_of(led.leader, led.sent_at_s), run.request.master_name)
+    ways = routes(run.snapshot, plan.replica_to_promote, led.leader)
+    if epoch is None or any(isinstance(way, str) for way in ways.values()):
+        return None
+    if poll_objections(run, plan, led.leader, epoch, reserve_epoch(run, other_sentinels(ways, led.leader), epoch)):
+        return None
+    run.note(f"Sentinel {led.leader} went into TILT while it led the failover; this run went on in its place")
+    tell_all(run, {led.leader: ways[led.leader]}, epoch, plan.replica_to_promote)
+    return epoch
+
+
+def _ordered_by(run: Run, led: LedFailover) -> Address | None:
+    """The replica whose promotion the leader has ordered. Events come in order, so none is missing before the one that ends its failover."""
+    deadline_s = run.clock.now_s() + EVENTS_WAIT_S
+    while not _events(run, led, "+switch-master") and run.clock.now_s() < deadline_s:
+        if has_sentinel_ended(run, led.leader):
+            break
+        run.timeline.wait_for_news(POLL_S)
+    return next(iter(_events(run, led, "+failover-state-wait-promotion")), None)
+
+
+def _events(run: Run, led: LedFailover, channel: str) -> list[Address | None]:
+    events = run.timeline.events(led.sent_at_s, channel, run.request.master_name)
+    return [event.instance for sentinel, event in events if sentinel == led.leader]
+
+
+def promote_announced(
+    run: Run,
+    plan: Plan,
+    demotion: Demotion,
+    leader: Address,
+    epoch: int,
+    ordered: Address | None = None,
+    tried: bool = False,
+) -> Promotion | None:
+    """See that exactly one replica is a master, and that the Sentinels name it.
+
+    Args:
+        run: The run.
+        plan: What to do.
+        demotion: The demotion of the old master.
+        leader: The Sentinel that was sent the hello. Its failover is over.
+        epoch: The epoch of that hello.
+        ordered: The replica whose promotion the leader had ordered, if any.
+        tried: Whether this run has sent the order to promote already.
+
+    Returns:
+        ``None`` if the replica cannot become a master. The Sentinels name the old master again then, which is still a replica.
+
+    Raises:
+        UnknownOutcomeError: The replica does not answer, so it may be a master. Or the Sentinels could not be corrected.
+    """
+    run.fleet.release_events()
+    attempts = _Attempts(_as_planned(run, plan, ordered), may_have_arrived=tried or ordered is not None)
+    deadline_s = run.clock.now_s() + run.request.timeout_s
+    wait = Wait(run)
+    while run.clock.now_s() < deadline_s:
+        gone = has_ended(run, attempts.node) and not _is_followed(run, plan, demotion, attempts.node)
+        if gone or attempts.refusals >= MOST_REFUSALS:
+            _withdraw(run, plan, attempts, epoch, gone)
+            return None
+        seen = look(run)
+        if (later := _later_master(run, plan, seen, epoch)) is not None:
+            return Promotion(later, SENTINEL, leader)
+        master = None if seen.undecided() else _one_master(run, plan, demotion, attempts)
+        if master is not None:
+            if master != plan.replica_to_promote and not tried:
+                run.named_in_vain = plan.replica_to_promote
+            by = PROGRAM if ordered is None and master == plan.replica_to_promote else SENTINEL
+            return Promotion(master, by, leader, *_name_everywhere(run, plan, master, epoch, seen), for_leader=True)
+        wait.tell(lambda: f"a Sentinel names {plan.replica_to_promote}, and no node is seen to be a master")
+        run.clock.sleep(POLL_S)
+    raise failure(
+        "promotion_timeout",
+        f"a Sentinel names {plan.replica_to_promote}, and {attempts.node} was not seen as a master within {run.request.timeout_s:g} s",
+    )
+
+
+def _as_planned(run: Run, plan: Plan, ordered: Address | None) -> Address:
+    """The node to promote, spelled as in the plan."""
+    known = (it for it in (plan.replica_to_promote, *plan.others) if run.same_now(it, ordered))
+    return next(known, ordered or plan.replica_to_promote)
+
+
+def _is_followed(run: Run, plan: Plan, demotion: Demotion, node: Address) -> bool:
+    """Whether the old master shows that a node is a master, although this host may not reach it: it gets that node's new history."""
+    old = applied(run, (plan.old_master,), FAST_ANSWER_S)[plan.old_master]
+    linked = isinstance(old, Replication) and old.link_up and run.same_now(old.master, node)
+    return linked and isinstance(old, Replication) and old.continues(demotion.final) and not has_restarted(run, node)
+
+
+def _later_master(run: Run, plan: Plan, seen: Look, epoch: int) -> Address | None:
+    """The master of another failover that has replaced the hello. ``None`` if there is none.
+
+    Raises:
+        UnknownOutcomeError: That failover has led back to the old master.
+    """
+    others = [
+        (said.entry.config_epoch, said.named)
+        for said in seen.said.values()
+        if said.entry.config_epoch >= epoch + run.same_now(said.named, plan.replica_to_promote)
+    ]
+    _epoch, named = max(others, key=lambda it: it[0], default=(0, None))
+    if run.same_now(named, plan.old_master):
+        raise failure(
+            "promotion_in_doubt",
+            f"{plan.replica_to_promote} was not seen as a master, and Sentinel has failed over to {plan.old_master}",
+        )
+    return named
+
+
+def _one_master(run: Run, plan: Plan, demotion: Demotion, attempts: _Attempts) -> Address | None:
+    """The replica that is a master. If there is none, promote the node of ``attempts``. ``None`` if no replica is known to be a master.
+
+    Raises:
+        UnknownOutcomeError: The old master is a master again.
+    """
+    node = attempts.node
+    nodes = tuple(dict.fromkeys((node, plan.replica_to_promote, *plan.others, plan.old_master)))
+    answers = {it: said for it, said in applied(run, nodes, FAST_ANSWER_S).items() if isinstance(said, Replication)}
+    masters = [it for it, said in answers.items() if said.is_master and _is_ours(run, demotion, it, said)]
+    if masters[:1] == [plan.old_master]:
+        raise failure(
+            "promotion_in_doubt",
+            f"a Sentinel names {node}, and {plan.old_master} is a master again; {node} was not promoted",
+        )
+    if not masters and (_promote(run, attempts) if node in answers else _is_followed(run, plan, demotion, node)):
+        masters = [node]
+    if masters:
+        run.timeline.add(PROMOTED, masters[0], f"{masters[0]} is a master")
+    return masters[0] if masters else None
+
+
+def _is_ours(run: Run, demotion: Demotion, address: Address, master: Replication) -> bool:
+    """Whether a master was promoted from this deployment's data. One that has restarted, or a stranger at a dead replica's address, was not."""
+    return master.replid2 == demotion.final.replid or has_restarted(run, address) is False
+
+
+def _promote(run: Run, attempts: _Attempts) -> bool:
+    """Promote a node, unless it has restarted. To repeat this order does no harm."""
+    if has_restarted(run, attempts.node) is not False:
+        return False
+    attempts.may_have_arrived = True
+    try:
+        run.fleet.node(attempts.node).order("REPLICAOF", "NO", "ONE", timeout_s=SENTINEL_ANSWER_S)
+    except (LinkError, ReplyError) as error:
+        attempts.refusals += isinstance(error, ReplyError)
+        run.note(f"{attempts.node} did not confirm its promotion: {error.message}")
+        return False
+    return True
+
+
+def _name_everywhere(run: Run, plan: Plan, master: Address, epoch: int, seen: Look) -> tuple[int, tuple[Address, ...]]:
+    """Tell the Sentinels of the master. Return its epoch, and the Sentinels that name it."""
+    if master == plan.replica_to_promote:
+        named = [address for address, said in seen.said.items() if run.same_now(said.named, master)]
+        ways = {it: way for it, way in routes(run.snapshot, master).items() if it in seen.said and it not in named}
+        return epoch, (*named, *tell_all(run, ways, epoch, master))
+    epoch, told = announce_anew(run, master, epoch)
+    if not told:
+        raise failure("promotion_in_doubt", f"{master} is a master, and a Sentinel names {plan.replica_to_promote}")
+    return epoch, told
+
+
+def _withdraw(run: Run, plan: Plan, attempts: _Attempts, epoch: int, gone: bool) -> None:
+    """Let the Sentinels name the old master again, because a node cannot be promoted."""
+    keep_data_if_ended(run, plan)
+    node = attempts.node
+    why = f"{node} has ended as it was promoted" if gone else f"{node} refuses to be promoted"
+    if not announce_anew(run, plan.old_master, epoch)[1]:
+        raise failure("promotion_in_doubt", f"{why}, and a Sentinel names {plan.replica_to_promote}")
+    run.note(f"{why}, so the Sentinels were told of {plan.old_master} again")
+    if gone and attempts.may_have_arrived:
+        run.record.loss = f"{why}: if it took writes in that moment, they may be lost"

@@ -1,0 +1,257 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The order of the critical section, with direct clients and a leader that would promote another replica: never two masters, and few round trips."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Iterable
+from typing import Any
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from unit.builders import L0, L1, L2, NAME, OM, R, S
+from unit.fake_connection import FakeFleet
+from unit.faults import Fault, Killed, text
+from unit.runs import assert_never_split, assert_truthful, killed, masters, named, prefer, run
+from unit.world import World
+
+PAUSE = "CLIENT PAUSE 1250"
+DEMOTE = "REPLICAOF 10."
+TRIGGER = f"SENTINEL FAILOVER {NAME}"
+HELLO = f",{NAME},{R.host},{R.port},"
+PROMOTE = "REPLICAOF NO ONE"
+ROUND_TRIP_S = 0.01
+
+
+def contested(seed: int = 1, **options: Any) -> World:
+    """A deployment whose Sentinels would promote S. The runs here are told to promote R."""
+    world = World(seed, priorities={R: 110, S: 100}, **options)
+    prefer(world, S)
+    return world
+
+
+def number_of(world: World, word: str, server: Address) -> int:
+    """The number of the first message with this word to a server. Commands that are only tried do not count."""
+    return next(
+        number
+        for number, (_at_s, to, commands) in enumerate(world.exchanges)
+        if to == server and ("DISCARD",) not in commands and any(word in text(it) for it in commands)
+    )
+
+
+def critical_section(world: World, fence: str = PAUSE) -> range:
+    """Move the master. Return the numbers of the messages from the fence to the last Sentinel."""
+    assert run(world, target=R)["promotion"] == "program"
+    return range(number_of(world, fence, OM), number_of(world, HELLO, L2) + 1)
+
+
+def in_sequence(world: World, numbers: Iterable[int]) -> int:
+    """In how many round trips these messages were sent."""
+    return len({world.exchanges[number][0] for number in numbers})
+
+
+@pytest.mark.parametrize(("ahead", "round_trips"), [(0, 6), (3, 7)], ids=["usual", "shared epochs"])
+def test_messages_in_sequence_from_the_fence_to_the_last_sentinel(ahead: int, round_trips: int) -> None:
+    world = contested()
+    world.latency_s = ROUND_TRIP_S
+    world.sentinels[L0].current_epoch += ahead
+    assert in_sequence(world, critical_section(world)) == round_trips
+    # Writes stop with the first message, and go on with the last.
+    assert world.writes_refused_s == pytest.approx((round_trips - 1) * ROUND_TRIP_S)
+
+
+def test_no_thread_is_used_under_the_fence(monkeypatch: pytest.MonkeyPatch) -> None:
+    world, in_threads = contested(), []
+    gather = FakeFleet.gather
+
+    def noted(fleet: FakeFleet, keys: Iterable[Any], ask: Callable[[Any], Any]) -> dict[Any, Any]:
+        before = len(world.exchanges)
+        answers = gather(fleet, keys, ask)
+        in_threads.extend(range(before, len(world.exchanges)))
+        return answers
+
+    monkeypatch.setattr(FakeFleet, "gather", noted)
+    section = critical_section(world)
+    assert in_threads
+    assert not set(section) & set(in_threads)
+
+
+def test_a_kill_leaves_no_master_in_two_round_trips_only() -> None:
+    pattern, stranded = contested(), []
+    for number in critical_section(pattern):
+        world = contested()
+        world.faults.append(Fault("kill_before", "", skip=number))
+        killed(world, target=R)
+        world.advance(3.0)
+        # A kill before the first message of a round trip stands for the whole wait before it.
+        if not masters(world) and pattern.exchanges[number][0] > pattern.exchanges[number - 1][0]:
+            stranded.append(text(pattern.exchanges[number][2][0]))
+    assert stranded == [TRIGGER, PROMOTE]
+
+
+FAULTS = [
+    *((kind, 0.0) for kind in ("refuse", "lose_before", "lose_after", "hang_before", "hang_after")),
+    *((kind, 0.0) for kind in ("die_before", "die_after", "kill_after")),
+    *((kind, delay_s) for kind in ("stall", "late", "freeze") for delay_s in (0.3, 2.4)),
+]
+
+
+@pytest.mark.parametrize(("kind", "delay_s"), FAULTS)
+@pytest.mark.parametrize("modern", [True, False], ids=["pause", "min_replicas"])
+def test_one_fault_at_any_message_loses_nothing_and_makes_no_second_master(
+    modern: bool, kind: str, delay_s: float
+) -> None:
+    for number in critical_section(contested(modern=modern), PAUSE if modern else "min-replicas-to-write 2000"):
+        world = contested(modern=modern)
+        world.faults.append(Fault(kind, "", skip=number, delay_s=delay_s))
+        with contextlib.suppress(Killed):
+            result = run(world, target=R)
+            assert result["lossless"] is not True or not masters(world) or world.lost() == 0, (number, result["msg"])
+            if not kind.startswith("die"):
+                assert_truthful(world, result)
+        assert_never_split(world)
+        # What only a dying master had is lost, with or without a move.
+        assert world.lost() <= (100 if kind.startswith("die") else 0), number
+
+
+# ---- killed between the hello and the promotion ----------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("request_of", [{"target": R}, {"expected_master": OM}, {"avoid": (OM.host,)}])
+@pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
+@pytest.mark.parametrize("after_s", [0.0, 3.0, 15.0], ids=["the leader knows", "all know", "all see a replica"])
+@pytest.mark.parametrize("modern", [True, False], ids=["7.0", "6.0"])
+def test_the_next_run_promotes_the_replica_that_the_sentinels_name_at_once(
+    modern: bool, after_s: float, replicas: tuple[Address, ...], request_of: dict[str, Any]
+) -> None:
+    world = World(1, replicas=replicas, modern=modern)
+    world.faults.append(Fault("kill_before", PROMOTE, R, alone=True))
+    killed(world, target=R)
+    world.advance(after_s)
+    assert (masters(world), named(world)) == ([], {R} if after_s else {OM, R})
+    refused_s = world.writes_refused_s
+    result = run(world, **request_of)
+    assert (result["outcome"], result["plan"]["action"], result["lossless"]) == ("switched", "finish", True), result
+    assert (result["old_master"], result["new_master"]) == (OM.as_result(), R.as_result())
+    assert world.writes_refused_s - refused_s < 0.1
+    assert len(world.sent(TRIGGER)) == 1
+    assert [node.rewritten_master for node in world.nodes.values()] == [node.master for node in world.nodes.values()]
+    assert_truthful(world, result)
+    assert_never_split(world)
+    assert world.lost() == 0
+
+
+def test_the_next_run_keeps_a_replica_that_has_become_a_master_meanwhile() -> None:
+    world = contested()
+    world.faults.append(Fault("kill_before", PROMOTE, R, alone=True))
+    killed(world, target=R)
+    world.promote(world.nodes[S])
+    result = run(world, expected_master=OM)
+    assert (result["outcome"], masters(world), named(world)) == ("switched", [S], {S})
+    assert_never_split(world)
+    assert world.lost() == 0
+
+
+# ---- messages that are held up ---------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("delay_s", [0.11, 0.15, 0.2, 0.3, 0.6, 1.0, 1.9])
+@pytest.mark.parametrize("kind", ["stall", "late"])
+def test_after_a_late_hello_the_replica_that_the_leader_has_promoted_is_kept(kind: str, delay_s: float) -> None:
+    for seed in range(4):
+        world = contested(seed)
+        world.faults.append(Fault(kind, HELLO, L0, delay_s=delay_s))
+        result = run(world, target=R)
+        assert (result["outcome"], result["lossless"], masters(world)) == ("switched", True, [R]), result
+        assert world.writes_refused_s < 5
+        assert_never_split(world)
+        assert world.lost() == 0
+
+
+@pytest.mark.parametrize(("modern", "word"), [(True, DEMOTE), (False, DEMOTE), (False, "min-replicas-to-write 2000")])
+def test_a_transaction_that_is_held_up_does_not_run_after_the_run_has_given_it_up(modern: bool, word: str) -> None:
+    world = World(1, modern=modern)
+    world.faults.append(Fault("late", word, OM, delay_s=8.0, times=3))
+    result = run(world)
+    assert result["outcome"] == "aborted"
+    world.advance(10.0)
+    assert (masters(world), world.demotions, world.nodes[OM].fenced) == ([OM], [], False)
+
+
+def test_a_demotion_that_is_held_up_is_revoked_within_the_lease_and_tried_again() -> None:
+    world = World(1)
+    world.faults.append(Fault("late", DEMOTE, OM, delay_s=1.5))
+    result = run(world)
+    assert (result["outcome"], result["lossless"], len(world.demotions)) == ("switched", True, 1)
+    assert world.writes_refused_s < 1.25
+
+
+def test_a_demotion_that_cannot_be_revoked_is_in_doubt() -> None:
+    world = World(1)
+    world.faults += [Fault("late", DEMOTE, OM, delay_s=8.0), Fault("refuse", "CLIENT KILL ID", OM, times=999)]
+    result = run(world)
+    assert (result["outcome"], result["error"]) == ("unknown", "demotion_in_doubt")
+
+
+@pytest.mark.parametrize("promotion", ["program", "sentinel"])
+@pytest.mark.parametrize("after_s", [0.0, 0.0001, 0.0003, 0.1, 0.2, 0.4])
+def test_a_leader_that_stands_still_and_goes_into_tilt_costs_a_few_seconds(after_s: float, promotion: str) -> None:
+    world = contested()
+
+    def stand_still() -> None:
+        leader = world.sentinels[L0 if promotion == "program" else L1]
+        leader.frozen = leader.tilt = True
+        world.at(world.now_s + 2.5, leader.thaw)
+
+    world.faults.append(Fault("run", TRIGGER, action=lambda: world.at(world.now_s + after_s, stand_still)))
+    result = run(world, promotion=promotion)
+    assert (result["outcome"], result["lossless"]) == ("switched", True), result
+    assert (result["write_gap_ms"] or 0) < 5000
+    assert_never_split(world)
+    assert world.lost() == 0
+
+
+# ---- the replica fails when the leader names it already --------------------------------------------------------------
+
+
+@pytest.mark.parametrize("kind", ["refuse", "die_before"])
+def test_if_the_replica_cannot_be_promoted_the_old_master_is_the_master_again(kind: str) -> None:
+    world = contested()
+    world.faults.append(Fault(kind, PROMOTE, R, alone=True, times=9))
+    result = run(world, target=R)
+    assert (result["outcome"], masters(world), named(world)) == ("aborted", [OM], {OM})
+    assert world.nodes[OM].rewritten_master is None
+    assert world.writes_refused_s < 1
+    assert_never_split(world)
+    assert world.lost() == 0
+
+
+def test_no_other_node_is_promoted_beside_a_replica_that_does_not_answer() -> None:
+    world = contested()
+    world.faults.append(Fault("run", PROMOTE, R, alone=True, action=lambda: world.cut_off.add(R)))
+    result = run(world, target=R)
+    assert (result["outcome"], result["error"]) == ("unknown", "promotion_in_doubt")
+    assert [to for _s, to, commands in world.exchanges if commands == [("REPLICAOF", "NO", "ONE")]] == [R]
+    assert_never_split(world)
+    assert world.lost() == 0
+
+
+# ---- the files -------------------------------------------------------------------------------------------------------
+
+
+def test_the_role_of_the_old_master_is_saved_with_its_demotion() -> None:
+    world = World(1)
+    world.faults.append(Fault("kill_after", DEMOTE, OM))
+    killed(world, target=R)
+    assert world.nodes[OM].rewritten_master == R
+
+
+@pytest.mark.parametrize("refusals", [0, 9], ids=["moved", "rolled back"])
+def test_no_file_is_rewritten_if_the_caller_says_so(refusals: int) -> None:
+    world = World(1)
+    world.faults.append(Fault("refuse", TRIGGER, times=refusals))
+    result = run(world, rewrite_config=False)
+    assert result["outcome"] == ("aborted" if refusals else "switched")
+    assert not [it for _s, _to, it in world.exchanges if ("CONFIG", "REWRITE") in it and ("DISCARD",) not in it]
