@@ -53,9 +53,9 @@ class NodeAnswers:
         "CLIENT LIST": lambda it, _words: it._client_list(),
         "CLIENT PAUSE": lambda it, words: it._pause(words),
         "CLIENT UNPAUSE": lambda it, _words: it._unpause(),
-        "CLIENT KILL": lambda it, _words: it._kill(),
         "CONFIG GET": lambda it, words: it._get(words[2]),
         "ACL LIST": lambda _it, _words: ["user default on nopass ~* &* +@all"],
+        "CLIENT KILL": lambda it, words: it._kill_one(int(words[3])) if words[2] == "ID" else it._kill(),
         "CONFIG SET": lambda it, words: it._set(words),
         "CONFIG REWRITE": lambda it, _words: it._rewrite(),
         "REPLICAOF": lambda it, words: it._replicaof(words),
@@ -88,6 +88,13 @@ class NodeAnswers:
     def _unpause(self) -> str:
         self._node.pause_until_s = self._world.now_s
         return "OK"
+
+    def _kill_one(self, connection_id: int) -> int:
+        found = [connection for connection in self._node.connections if connection.id == connection_id]
+        for connection in found:
+            connection.lost = True
+            self._node.connections.remove(connection)
+        return len(found)
 
     def _kill(self) -> int:
         self._world.kill_clients(self._node, spare=self._connection)

@@ -220,6 +220,9 @@ def _steps_of_the_promotion(plan: Plan) -> list[str]:
             f"tell the Sentinels that {plan.new_master} is the master, and see every one name it",
             *_steps_after(plan),
         ]
+    if plan.epoch is not None:
+        # A Sentinel names the replica already, so no failover is needed.
+        return [f"make {plan.new_master} the master, and tell the Sentinels", *_steps_after(plan)]
     coordinated = plan.strategy == COORDINATED
     word = " COORDINATED" if coordinated else ""
     found = ["lower failover-timeout on the leading Sentinel for the time of the failover"] if coordinated else []
