@@ -321,7 +321,8 @@ def _look_for_a_second_master(run: Run, master: Address, seen: Look) -> None:
     named = [said.named for said in seen.said.values()]
     for channel in ("+promoted-slave", "+switch-master"):
         events = run.timeline.events(since_s, channel, run.request.master_name)
-        named += [event.instance for _sentinel, event in events]
+        in_vain = run.named_in_vain if channel == "+switch-master" else None
+        named += [event.instance for _sentinel, event in events if not run.same_now(event.instance, in_vain)]
     others = [it for it in named if names_a_third(run, it, master)]
     # Sentinel does this only to a node that was a master beside the one that it names. That may be the old master, too.
     converted = run.timeline.events(since_s, "+convert-to-slave", run.request.master_name)
