@@ -199,15 +199,26 @@ def named_by(sentinel: Process) -> str:
 
 
 def test_a_joined_failover_keeps_mapped_addresses_to_itself_and_saves_the_roles() -> None:
-    def second_address(place: Any) -> list[str]:
-        return [f"bind {place.host} 127.0.1.{place.index + 1}"]
+    def config(place: Any) -> list[str]:
+        priority = 0 if place.index == 2 else 100
+        user = "user watcher on >watching ~* &* +@all"
+        return [f"bind {place.host} 127.0.1.{place.index + 1}", user, f"replica-priority {priority}"]
 
-    with Deployment("redis-7.0", host=HOSTS, node_config=second_address) as deployment:
-        mapped = {node.address: f"127.0.1.{index + 1}:{node.port}" for index, node in enumerate(deployment.nodes())}
-        new, other = begin_failover_that_lingers(deployment, deployment.sentinels[0])
-        result = disturbed(
-            deployment, {"join": lambda: other.command("REPLICAOF", new.host, new.port)}, address_map=mapped
-        )
+    login = ["sentinel auth-user {name} watcher", "sentinel auth-pass {name} watching"]
+    with Deployment("redis-7.0", host=HOSTS, node_config=config, sentinel_master_config=login) as deployment:
+        old, new, _other = nodes = deployment.nodes()
+        mapped = {node.address: f"127.0.1.{index + 1}:{node.port}" for index, node in enumerate(nodes)}
+        old.command("SET", "key", "1")
+        # The run begins while the promoted node is a master that no Sentinel has seen yet.
+        new.command("ACL", "SETUSER", "watcher", "-info")
+        deployment.sentinels[0].command("SENTINEL", "FAILOVER", "mymaster")
+        deployment.wait_for(lambda: new.command("ROLE")[0] == "master", 30, "the promotion")
+
+        def go_on() -> None:
+            new.command("ACL", "SETUSER", "watcher", "+info")
+            old.command("REPLICAOF", new.host, new.port)
+
+        result = disturbed(deployment, {"join": go_on}, address_map=mapped)
         assert (result["outcome"], result["plan"]["action"]) == ("switched", "join"), result
         assert result["new_master"] == {"host": new.host, "port": new.port}
         assert "127.0.1." not in str({**result, "request": None})
