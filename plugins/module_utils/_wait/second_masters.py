@@ -1,0 +1,46 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Nodes that came back from a restart as masters, and may be demoted at once. Their files were reset, or never got the new role.
+
+Sentinel would do the same, but only after 8 s or more. Until then clients behind a proxy write there, and those writes are lost. Pure. This module
+is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from .._model.address import Address
+from .._model.snapshot import NodeView, Snapshot
+
+CHANGES_OF_ROLE = frozenset({"slaveof", "replicaof", "failover"})
+"""A node that has run one of these commands since its start may have been promoted, and is left alone."""
+
+
+def second_masters(snapshot: Snapshot, expected: Iterable[Address]) -> dict[Address, Address]:
+    """Each of the expected nodes that has started as a second master, with the master that it should follow."""
+    named = _master_of_the_majority(snapshot)
+    master = snapshot.node(named)
+    if named is None or master is None or not master.is_master:
+        return {}
+    nodes = (snapshot.node(address) for address in expected)
+    return {node.address: named for node in nodes if node is not None and _came_back_beside(node, master)}
+
+
+def _master_of_the_majority(snapshot: Snapshot) -> Address | None:
+    """The master of the highest epoch, if most Sentinels name it and none fails over. A Sentinel whose file was reset still names the first master."""
+    entries = [(view.master, view.current) for view in snapshot.informed_sentinels if view.master is not None]
+    if not entries or any(entry.failover_in_progress for entry, _named in entries):
+        return None
+    epoch = max(entry.config_epoch for entry, _named in entries)
+    named = [address for entry, address in entries if entry.config_epoch == epoch]
+    agree = all(snapshot.same(named[0], other) for other in named)
+    return named[0] if agree and 2 * len(named) > len(snapshot.present_sentinels) else None
+
+
+def _came_back_beside(node: NodeView, master: NodeView) -> bool:
+    """Whether a node is a master that nobody follows, and the real one has run since before its start. Otherwise it may have the last copy."""
+    if node is master or not node.is_master or not node.was_never_followed:
+        return False
+    return node.uptime_s is not None and master.uptime_s is not None and node.uptime_s < master.uptime_s
