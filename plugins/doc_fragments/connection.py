@@ -78,6 +78,8 @@ options:
   connect_timeout:
     description:
       - How many seconds a connection, and an answer, may take. From 0.1 to 60.
+      - The time holds for the whole answer. An answer is also refused if it is garbled, or beyond a limit. The limits are 64 MiB for a text,
+        64 KiB for a line, and 8 MiB, 200,000 elements and 16 levels for a list.
     type: float
     default: 3.0
   address_map:

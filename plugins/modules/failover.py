@@ -143,7 +143,9 @@ remedy:
   type: str
   sample: Wait until it has caught up, or raise max_lag_bytes.
 seen:
-  description: What was seen last, for example every reason for a refusal under C(reasons).
+  description:
+    - What was seen last, for example every reason for a refusal under C(reasons).
+    - C(unwritable) lists the nodes that could not write their configuration files. C(outage) says why no write succeeds, if none does.
   returned: when the task fails
   type: dict
   sample: {}

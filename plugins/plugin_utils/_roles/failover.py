@@ -164,8 +164,12 @@ def is_interrupted(move: Result) -> bool:
 
 
 def is_late(move: Result) -> bool:
-    """Whether the master was moved and the module has left something to do, as a rule a replica that is still on its way."""
-    return bool(move.get("outcome") == "incomplete" and move.get("error") == "left_to_do")
+    """Whether the master was moved and the module has left something to do, as a rule a replica that is still on its way.
+
+    A file that cannot be written is not late: time does not mend it, and the check afterwards does not see it.
+    """
+    is_left = move.get("outcome") == "incomplete" and move.get("error") == "left_to_do"
+    return is_left and not (move.get("seen") or {}).get("unwritable")
 
 
 def second_request(request: Mapping[str, Any], before: Result, now: Result) -> dict[str, Any]:
