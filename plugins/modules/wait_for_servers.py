@@ -16,7 +16,7 @@ description:
     all of them.
   - For many masters at once, as after a host with many servers was away. M(redis_ha.sentinel.wait_for_replicas) tells more of one master.
   - While it waits it tells what is missing, as it changes.
-  - Changes nothing on any server.
+  - Changes nothing on any server, except with O(demote).
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -30,7 +30,7 @@ attributes:
     description: Whether the task can run in the background.
     support: none
   check_mode:
-    description: Changes nothing, so it does the same in check mode.
+    description: In check mode it waits, and demotes nobody.
     support: full
   diff_mode:
     description: There is nothing to compare.
@@ -43,6 +43,18 @@ options:
       - If empty, every server that the Sentinels list now, of every master. If none of the named Sentinels answers yet, this is waited for, too.
     type: dict
     default: {}
+  demote:
+    description:
+      - Whether a node of O(expected) that has started as a second master is made a replica as soon as it is seen. That happens where configuration files are
+        reset at each start. Sentinel needs 8 s or more for it, and what clients write there meanwhile is lost.
+      - A node is left alone if it has a replica, was promoted, or has run for longer than the master.
+    type: bool
+    default: false
+  rewrite_config:
+    description:
+      - Whether a node that O(demote) has made a replica saves that role in its file; see O(redis_ha.sentinel.failover#module:rewrite_config).
+    type: bool
+    default: true
   max_lag_bytes:
     description:
       - How far behind the master a replica may be, in bytes. At least 0.
@@ -141,11 +153,13 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.argspec import SERVERS, addresses, invalid
 from ..module_utils._ansible.module import run_module
+from ..module_utils._client.demotion import demote
 from ..module_utils._client.pool import Fleet
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
 from ..module_utils._model.errors import LinkError, RefusedError
 from ..module_utils._model.snapshot import Snapshot
-from ..module_utils._wait.servers import Expected, Missing, everything, mark, missing, no_sentinel
+from ..module_utils._wait.second_masters import CHANGES_OF_ROLE, second_masters
+from ..module_utils._wait.servers import TIME, Expected, Missing, everything, mark, missing, no_sentinel
 
 PASSING = ("unreachable", "clients")
 """Why a Sentinel cannot be asked, where that may end by itself. A refused login does not."""
@@ -192,7 +206,15 @@ def look(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
         for name, snapshot in snapshots.items()
         for row in missing(snapshot, expected.get(name) or everything(snapshot), module.params["max_lag_bytes"])
     ]
-    return seen(snapshots, rows)
+    if module.check_mode or not module.params["demote"]:
+        return seen(snapshots, rows)
+    demoted = [
+        Missing(name, str(node), f"came back as a master, and was made a replica of {master}", TIME)
+        for name, servers in expected.items()
+        for node, master in second_masters(snapshots[name], servers.nodes).items()
+        if demote(fleet.node(node), master, CHANGES_OF_ROLE, module.params["rewrite_config"])
+    ]
+    return {**seen(snapshots, [*demoted, *rows]), "changed": bool(demoted)}
 
 
 def seen(snapshots: Mapping[str, Snapshot], rows: list[Missing]) -> dict[str, Any]:

@@ -114,6 +114,8 @@ TOPOLOGY: dict[str, dict[str, Any]] = {"master_name": {"type": "str"}}
 
 SERVERS: dict[str, dict[str, Any]] = {
     "expected": {"type": "dict", "default": {}},
+    "demote": {"type": "bool", "default": False},
+    "rewrite_config": {"type": "bool", "default": True},
     "max_lag_bytes": {"type": "int", "default": 10 * 1024 * 1024},
     "timeout": {"type": "float", "default": 3600.0},
     "stall_timeout": {"type": "float", "default": 300.0},

@@ -50,8 +50,12 @@ class RepeatingAction(ActionBase):
         del tmp
         watch: Watch | None = None
         shown: list[str] = []
+        changed: dict[str, bool] = {}
         while True:
             seen = self._execute_module(module_name=self.module_name, task_vars=task_vars)
+            # A later look does not undo what an earlier one has changed.
+            changed = {"changed": True} if seen.get("changed") else changed
+            seen = {**seen, **changed}
             if self.is_end(seen, first=watch is None):
                 return {**result, **seen}
             # The module has already checked the types and the ranges of the options.

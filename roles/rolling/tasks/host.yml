@@ -100,6 +100,8 @@
     - name: Wait until every server is back, in sync, and seen by every Sentinel
       redis_ha.sentinel.wait_for_servers:
         expected: "{{ __rolling_course.step.expected }}"
+        demote: true
+        rewrite_config: "{{ __rolling_options.rewrite_config }}"
         max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
         timeout: "{{ __rolling_options.timeout }}"
         stall_timeout: "{{ __rolling_options.stall_timeout }}"

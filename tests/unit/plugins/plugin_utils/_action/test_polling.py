@@ -126,3 +126,8 @@ def test_a_module_that_was_killed_is_no_look(passing: Time) -> None:
     result = waiting([replicas(1), {"failed": True, "msg": "MODULE FAILURE"}], WaitForReplicas).run()
     assert result["msg"] == "MODULE FAILURE"
     assert len(passing.slept) == 1
+
+
+def test_what_an_earlier_look_has_changed_is_reported(passing: Time) -> None:
+    assert waiting([look(1, changed=True), look(2, missing=False)]).run()["changed"] is True
+    assert waiting([look(1), look(2, missing=False)]).run()["changed"] is False
