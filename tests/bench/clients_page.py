@@ -153,8 +153,7 @@ def _circumstances(lines: Sequence[Line]) -> list[str]:
     loads = [run["machine_load"] for run in runs]
     sessions = _sessions(lines)
     return [
-        f"- {_each(run['at'][:10] for run in runs)}, version {_each(it['version'] for it in sessions)} of the plugins, "
-        f"{_each(run['server_version'] for run in runs)}; one master, two replicas, three Sentinels on loopback, "
+        f"- {_each(run['server_version'] for run in runs)}; one master, two replicas, three Sentinels on loopback, "
         f"{_each(it['cores'] for it in sessions)} cores.",
         "- Four applications, a process each, write one key after another, 2 ms apart; an application that sees "
         "an error goes on with the next key 10 ms later.",

@@ -9,7 +9,7 @@ Sentinels to declare the new one down. Pure. This module is private to the colle
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from .._model.address import Address
 from .._model.replies import MasterEntry
@@ -28,18 +28,27 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
         if entry.failover_state != "reconf_slaves":
             continue
         others = {it: row for it, (row, _master) in replies.items() if snapshot.same(row.address, master)}
-        rows = list(others.values())
-        if rows and len(rows) < rows[0].quorum and all("s_down" in row.flags for row in rows):
+        if _are_too_few(list(others.values())):
             return Check(
                 "no_failover",
                 CRITICAL,
                 f"No node takes writes: the new master {master} is down, and Sentinel {leader} stays in the state reconf_slaves until it is back."
-                " Without this Sentinel the others have no quorum to replace it",
+                " Without this Sentinel the others are too few to replace it",
                 f"Waiting does not help. Start {master} again if it has its data. Otherwise send SENTINEL FAILOVER {entry.name} to"
                 f" Sentinel {next(iter(others))}: it promotes another replica, and writes that only {master} had are lost."
                 f" If it has promoted {entry.address}, send SENTINEL RESET {entry.name} to Sentinel {leader} right after that.",
             )
     return None
+
+
+def _are_too_few(rows: Sequence[MasterEntry]) -> bool:
+    """Whether these Sentinels all see their master down, and are no quorum or no majority."""
+    if not rows or not all("s_down" in row.flags for row in rows):
+        return False
+    if len(rows) < rows[0].quorum:
+        # If they have a quorum all the same, a further Sentinel is alive and only this host does not reach it.
+        return not any(row.objectively_down for row in rows)
+    return len(rows) <= (rows[0].known_peers + 1) // 2
 
 
 def stuck_leader_in(snapshot: Snapshot) -> Check | None:

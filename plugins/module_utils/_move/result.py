@@ -232,7 +232,8 @@ def _with_causes(record: Record, error: FailoverError) -> FailoverError:
         seen["unwritable"] = sorted(map(str, record.unwritable))
         only_files = is_general and len(record.left) == len(record.unwritable)
         remedy = UNWRITABLE_REMEDY if only_files else f"{remedy} {UNWRITABLE_REMEDY}"
-    if outage := record.stuck or record.refusal:
+    # With any other error, the node that refused writes may not be the master any more.
+    if outage := record.stuck or (record.refusal if error.code in NAME_WHAT_IS_LEFT else None):
         seen["outage"] = outage.message
         message = f"{outage.message}; {message}"
         remedy = outage.remedy if is_general else f"{outage.remedy} {remedy}"

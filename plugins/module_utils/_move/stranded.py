@@ -84,6 +84,9 @@ class Stranded:
         refusals: What it had refused when all its connections were closed.
         wait_s: How long to wait for the first client to come back.
         longest_s: When to give up, counted from now.
+
+    Attributes:
+        closed: How many connections it has closed.
     """
 
     def __init__(self, address: Address, clock: Clock, refusals: Refusals, wait_s: float, longest_s: float) -> None:
@@ -94,7 +97,7 @@ class Stranded:
         self._poll_at_s = self._began_s + POLL_S
         self._quiet_at_s = self._began_s + wait_s
         self._latest_s = self._began_s + min(longest_s, LONGEST_S)
-        self._closed = self._unexplained = 0
+        self.closed = self._unexplained = 0
         self._last: Sequence[ClientRow] = ()
         self._is_refusing = self._is_master = self._has_ended = False
 
@@ -134,12 +137,12 @@ class Stranded:
         rows = [] if new.writes == 0 else self._refused(client, new)
         if rows:
             client.ask_many([("CLIENT", "KILL", "ID", row.id) for row in rows], ANSWER_S, keep_errors=True)
-            self._closed += len(rows)
+            self.closed += len(rows)
             self._last = rows
         if rows or self._unexplained:
             self._refused_at_s = self._clock.now_s()
             self._quiet_at_s = self._refused_at_s + QUIET_S
-        self._is_refusing = bool(self._closed) and self._polled_at_s < self._quiet_at_s
+        self._is_refusing = bool(self.closed) and self._polled_at_s < self._quiet_at_s
 
     def _refused(self, client: Client, new: Refusals) -> list[ClientRow]:
         own, listing = client.ask_many([("CLIENT", "ID"), ("CLIENT", "LIST")], timeout_s=ANSWER_S)
@@ -156,15 +159,15 @@ class Stranded:
     def _note(self) -> str:
         if self._is_master:
             return f"{self.address} was a master again while its clients were sent away"
-        if not self._closed:
+        if not self.closed:
             return ""
         took_s = self._refused_at_s - self._began_s
         if self._is_refusing:
             return (
-                f"{self.address} still refused writes {took_s:.1f} s after the move, of {clients_in_words(self._last)}:"
+                f"{self.address} still refused writes after {took_s:.1f} s, of {clients_in_words(self._last)}:"
                 " closing their connections did not help; lead these clients to the new master"
             )
         return (
-            f"clients came back to {self.address} and could not write until {took_s:.1f} s after the move ({clients_in_words(self._last)}); their"
+            f"clients came back to {self.address} and could not write for {took_s:.1f} s ({clients_in_words(self._last)}); their"
             " connections were closed again. A proxy that checks more often shortens this (docs/clients.md)"
         )

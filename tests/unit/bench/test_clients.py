@@ -122,12 +122,11 @@ def test_the_page_has_advice_for_every_library_and_names_what_is_left_out() -> N
     assert "Left out: redis-rb, needs ruby-redis" in text
 
 
-def test_the_page_names_the_version_and_the_cores_of_every_session_that_has_runs_left() -> None:
-    again, in_vain = ({**SESSION, "version": version, "cores": 4} for version in ("def5678", "fff0000"))
+def test_the_page_names_the_server_and_the_cores_of_every_session_that_has_runs_left() -> None:
+    again, in_vain = ({**SESSION, "cores": cores} for cores in (4, 8))
     later = {**run("ioredis", "as it comes"), "at": "2026-11-29T02:00:00+00:00"}
     text = page([SESSION, run("redis-py", "as it comes"), in_vain, again, later])
-    told = "- 2026-11-27, 2026-11-29, version abc1234, def5678 of the plugins, redis-7.0.15; "
-    assert told + "one master, two replicas, three Sentinels on loopback, 2, 4 cores.\n" in text
+    assert "- redis-7.0.15; one master, two replicas, three Sentinels on loopback, 2, 4 cores.\n" in text
 
 
 def test_what_was_measured_of_other_libraries_is_kept(tmp_path: Path) -> None:

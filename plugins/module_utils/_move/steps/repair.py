@@ -12,11 +12,16 @@ from collections.abc import Sequence
 
 from ..._model.address import Address
 from ..._model.errors import LinkError, ReplyError, failure
-from ..._model.replies import parse_role
+from ..._model.identity import own_nodes
+from ..._model.replies import parse_info, parse_role
 from ..._model.steps import REPAIR, REPAIRED
 from ..._plan.plan import Repair
-from ..config_files import rewrite
+from ..config_files import rewrite, save_other_roles
 from ..context import Run
+from ..disconnect import watch_old_master
+
+ROLE_COMMANDS = ("cmdstat_replicaof", "cmdstat_failover")
+"""Sentinel sends SLAVEOF instead. In the same transaction it rewrites the file and closes the connections."""
 
 
 def repair(run: Run, repairs: Sequence[Repair]) -> None:
@@ -46,6 +51,33 @@ def repair(run: Run, repairs: Sequence[Repair]) -> None:
                 raise failure(
                     "repair_left" if run.record.moved else "repair_failed", f"{it}: {error.message}"
                 ) from error
+
+
+def complete_role_changes(run: Run) -> None:
+    """In a run that moves nothing, do what follows a change of role: save the role, and send stranded writers away.
+
+    An earlier run may have been killed before that. No server shows what its file says, so each node counts that was told to change its role
+    since its start.
+    """
+    nodes = {node.address: node for node in own_nodes(run.snapshot) if node.reachable}
+    calls = run.fleet.gather(nodes, lambda address: parse_info(run.fleet.node(address).ask("INFO", "commandstats")))
+    changed = [it for it, info in calls.items() if isinstance(info, dict) and any(map(info.get, ROLE_COMMANDS))]
+    if run.request.rewrite_config:
+        save_other_roles(run, changed)
+    for address in changed:
+        if not nodes[address].is_master:
+            _send_stranded_away(run, address)
+
+
+def _send_stranded_away(run: Run, replica: Address) -> None:
+    watch_old_master(run, replica)
+    stranded, run.stranded = run.stranded, None
+    if stranded is None:
+        return
+    if note := stranded.wait(run.fleet.node(replica), run.stop_requested, lambda: None):
+        run.note(note)
+    if stranded.closed:
+        run.record.repaired.append(f"{replica}: the connections of clients whose writes it refused were closed")
 
 
 def _repair_sentinel(run: Run, repair: Repair) -> None:

@@ -43,3 +43,29 @@ def test_the_new_master_of_a_move_that_came_to_nothing_is_the_master(word: str, 
     result = run(world, target=R)
     assert (result["outcome"], masters(world)) == (outcome, [OM])
     assert (result["new_master"], result["plan"]["new_master"]) == (OM.as_result(), R.as_result())
+
+
+def test_a_file_that_could_not_be_written_at_first_is_not_left_to_do_once_it_is() -> None:
+    world = World(1)
+    lost = Fault("lose_before", "CONFIG REWRITE", R, alone=True, times=2)
+    world.faults.append(lost)
+    result = run(world, target=R)
+    assert (result["outcome"], lost.struck, world.nodes[R].rewritten_master) == ("switched", 2, None)
+
+
+def test_a_node_that_refuses_to_write_its_file_gets_a_remedy_of_its_own() -> None:
+    world = World(1)
+    world.faults.append(Fault("refuse", "CONFIG REWRITE", R, alone=True, times=9))
+    result = run(world, target=R)
+    assert (result["error"], result["seen"]) == ("left_to_do", {"unwritable": [str(R)]})
+    assert result["remedy"].endswith("set rewrite_config to false.")
+
+
+def test_an_old_master_that_comes_back_as_a_master_is_demoted_at_once() -> None:
+    world = World(1)
+    old = world.nodes[OM]
+    world.faults.append(Fault("run", "CLIENT KILL", OM, skip=1, action=lambda: world.restart(old, None, old.data)))
+    result = run(world, target=R)
+    assert (result["outcome"], result["lossless"], masters(world)) == ("switched", False, [R])
+    assert result["phases_ms"]["settle"] < 1000
+    assert old.rewritten_master == R

@@ -1,0 +1,35 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""When a Sentinel that waits for a dead new master leaves the others unable to replace it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.stuck_leader import stuck_leader
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
+from unit.builders import L0, L1, L2, NAME, OM, R, master_entry
+
+
+@pytest.mark.parametrize(
+    ("state", "others", "flags", "quorum", "is_stuck"),
+    [
+        ("reconf_slaves", [L1], {"s_down"}, 2, True),
+        ("reconf_slaves", [L1], {"s_down", "o_down"}, 1, True),
+        ("reconf_slaves", [L1], {"s_down", "o_down"}, 2, False),
+        ("reconf_slaves", [L1, L2], {"s_down"}, 2, False),
+        ("reconf_slaves", [L1], set(), 2, False),
+        ("wait_promotion", [L1], {"s_down"}, 2, False),
+    ],
+    ids=["no quorum", "no majority", "one is only hidden", "enough", "the node lives", "nobody is promoted"],
+)
+def test_it_is_named_only_if_waiting_does_not_help(
+    state: str, others: list, flags: set[str], quorum: int, is_stuck: bool
+) -> None:
+    entry = replace(master_entry(), quorum=quorum, known_peers=2)
+    replies = {it: (replace(entry, address=R, flags=frozenset(flags)), R) for it in others}
+    check = stuck_leader(Snapshot(NAME, (), ()), {L0: (replace(entry, address=OM, failover_state=state), R), **replies})
+    assert (check is not None) is is_stuck
+    assert check is None or f"send SENTINEL FAILOVER {NAME} to Sentinel {L1}" in check.remedy

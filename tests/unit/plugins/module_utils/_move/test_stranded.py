@@ -1,0 +1,130 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whom a run sends away from the old master, and for how long, with a clock of its own."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.refusals import Refusals
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import ClientRow
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.stranded import (
+    COMES_BACK_S,
+    LONGEST_S,
+    QUIET_S,
+    Stranded,
+    time_to_wait_s,
+)
+from unit.builders import OM
+
+OWN, READER, WRITER, SENTINEL = 1, 2, 3, 4
+
+
+@dataclass
+class OldMaster(Clock):
+    """A replica, the connection to it, and the time. A reader stays there, and a writer is refused every 10 ms until `leaves_at_s`."""
+
+    leaves_at_s: float
+    last_command: str | None = "bitop"
+    """That of the writer. With `None` it connects for each write, and is never listed."""
+    is_master: bool = False
+    at_s: float = 0.0
+    closed: list[Any] = field(default_factory=list)
+
+    def now_s(self) -> float:
+        return self.at_s
+
+    def sleep(self, seconds: float) -> None:
+        self.at_s += seconds
+
+    def ask_many(self, commands: list[Sequence[object]], *_more: object, **_options: object) -> list[Any]:
+        return [self.answer(command) for command in commands]
+
+    def answer(self, command: Sequence[object]) -> Any:
+        refused = int(100 * min(self.at_s, self.leaves_at_s))
+        if command[0] == "INFO":
+            return (
+                f"role:{'master' if self.is_master else 'slave'}\ntotal_error_replies:{refused}\nerrorstat_READONLY:count={refused}\n"
+                f"total_connections_received:{0 if self.last_command else refused}\ncmdstat_bitop:calls=0,rejected_calls={refused}\n"
+                "cmdstat_get:calls=9,rejected_calls=0,failed_calls=5"
+            )
+        if command[1] == "KILL":
+            self.closed.append(command[3])
+        rows = [(OWN, "", "client|list"), (READER, "", "get"), (SENTINEL, "sentinel-0123abcd-cmd", "publish")]
+        if self.last_command and self.at_s < self.leaves_at_s:
+            rows.append((WRITER, "shop", self.last_command))
+        listing = "\n".join(f"id={it} addr=10.0.0.7:1 name={name} idle=0 flags=N cmd={last}" for it, name, last in rows)
+        return OWN if command[1] == "ID" else listing
+
+    def send_away(self, stop: bool = False) -> str:
+        stranded = Stranded(OM, self, Refusals(0), COMES_BACK_S, 120)
+        return stranded.wait(self, lambda: stop, lambda: None)
+
+
+def test_only_the_writer_is_closed_until_it_stays_away() -> None:
+    node = OldMaster(leaves_at_s=2)
+    assert node.send_away().startswith(f"clients came back to {OM} and could not write for 1.9 s (1 connection from")
+    assert set(node.closed) == {WRITER}
+    assert node.at_s == pytest.approx(2 + QUIET_S, abs=0.15)
+
+
+def test_a_writer_that_never_leaves_is_given_up() -> None:
+    node = OldMaster(leaves_at_s=999)
+    assert "1 connection from 10.0.0.7 (shop): closing their connections did not help" in node.send_away()
+    assert LONGEST_S <= node.at_s <= LONGEST_S + 0.5
+
+
+def test_a_writer_whose_last_command_is_a_read_is_closed_with_the_readers() -> None:
+    node = OldMaster(leaves_at_s=1, last_command="get")
+    node.send_away()
+    assert set(node.closed) == {READER, WRITER}
+
+
+@pytest.mark.parametrize("node", [OldMaster(0), OldMaster(9, last_command=None)], ids=["nobody", "for each write"])
+def test_nobody_is_closed_if_no_writer_stays(node: OldMaster) -> None:
+    assert (node.send_away(), node.closed) == ("", [])
+    assert node.at_s == pytest.approx(COMES_BACK_S, abs=0.11)
+
+
+def test_the_writers_of_a_master_are_never_closed() -> None:
+    node = OldMaster(9, is_master=True)
+    assert (node.send_away(), node.closed) == (f"{OM} was a master again while its clients were sent away", [])
+
+
+def test_a_run_that_is_asked_to_end_does_not_wait() -> None:
+    node = OldMaster(9)
+    node.send_away(stop=True)
+    assert node.at_s == 0
+
+
+@pytest.mark.parametrize(
+    ("command", "idle_s", "now", "wait_s"),
+    [
+        ("get", 0, Refusals(0, quits=5), 0),
+        ("set", 0, Refusals(0), 0),
+        ("set", 30, Refusals(4, quits=5), 0),
+        ("get", 0, Refusals(4, connections=9), 0),
+        ("set", 0, Refusals(4, connections=9), COMES_BACK_S),
+        ("get", 0, Refusals(40, connections=9), COMES_BACK_S),
+        ("set", 0, Refusals(None), COMES_BACK_S),
+        ("set", 0, Refusals(0, quits=5), QUIET_S),
+    ],
+    ids=[
+        "a reader behind a proxy",
+        "nobody was refused",
+        "an idle connection",
+        "the refused have left",
+        "a writer has stayed",
+        "somebody is refused again and again",
+        "Redis 6.0",
+        "a writer behind a proxy",
+    ],
+)
+def test_the_run_waits_only_if_a_writer_may_come_back(command: str, idle_s: int, now: Refusals, wait_s: float) -> None:
+    rows = [ClientRow(7, "", "10.0.0.7:1", flags="N", command=command, idle_s=idle_s)]
+    assert time_to_wait_s(rows, now, Refusals(0)) == wait_s
