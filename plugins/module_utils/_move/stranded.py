@@ -134,6 +134,8 @@ class Stranded:
         if is_master:
             self._is_master = True
             return
+        if new.writes == 0:
+            self._unexplained = 0
         rows = [] if new.writes == 0 else self._refused(client, new)
         if rows:
             client.ask_many([("CLIENT", "KILL", "ID", row.id) for row in rows], ANSWER_S, keep_errors=True)
