@@ -99,7 +99,7 @@ def _attempt_once(plan: Plan, modules: ModuleServer, evidence: Path) -> Verdict:
             trial = _Trial(plan, servers, proxy, writers, modules)
             trial.disturb_and_repair()
         trial.sum_up()
-        if trial.verdict.findings:
+        if trial.verdict.seen:
             trial.keep(evidence)
         return trial.verdict
 
