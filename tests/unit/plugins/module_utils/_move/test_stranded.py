@@ -68,7 +68,7 @@ class OldMaster(Clock):
 
 def test_only_the_writer_is_closed_until_it_stays_away() -> None:
     node = OldMaster(leaves_at_s=2)
-    assert node.send_away().startswith(f"clients came back to {OM} and could not write for 1.9 s (1 connection from")
+    assert node.send_away().startswith(f"clients came back to {OM} and could not write for 2.0 s (1 connection from")
     assert set(node.closed) == {WRITER}
     assert node.at_s == pytest.approx(2 + QUIET_S, abs=0.15)
 
