@@ -159,11 +159,12 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
         strict = (address for address, value in zip((master, replica), serves) if value == "no")
         yield Difference(
             REPLICATION,
-            Weight.CRITICAL,
+            # Redis 6.0 connects only once a second, which is usually after the promotion.
+            Weight.CRITICAL if pair.master.compatible_version >= (6, 2, 0) else Weight.HARMFUL,
             "replica-serve-stale-data",
             shown(serves[0]),
             shown(serves[1]),
-            "before Redis 7.0 a node with no refuses its replicas during the move, and they would need full synchronisations",
+            "before Redis 7.0 a node with no refuses its replicas during the move, and they may need full synchronisations",
             " ".join(f"On {it}, for the time of the move: CONFIG SET replica-serve-stale-data yes." for it in strict),
         )
 

@@ -348,10 +348,14 @@ def test_a_master_that_adds_vectors_is_not_paused(server: str) -> None:
         assert {it for writer in writers for it in writer.acknowledged} <= elements
 
 
-@pytest.mark.parametrize("server", specs_to_test("redis-6.2", "redis-7.0"))
+@pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-6.2", "redis-7.0"))
 def test_a_replica_that_serves_no_stale_data(server: str) -> None:
     with Deployment(server, node_config=["replica-serve-stale-data no"]) as deployment:
-        if deployment.server.family == "redis" and deployment.server.version < (7, 0, 0):
+        if deployment.server.version < (6, 2, 0):
+            (warning, _of_the_other) = (it for it in checks(deployment) if it["status"] != "ok")
+            assert (warning["name"], warning["status"]) == ("takeover_replication", "warning")
+            follow(deployment, warning["remedy"])
+        elif deployment.server.version < (7, 0, 0):
             result = refused(deployment, "takeover_replication")
             assert "replica-serve-stale-data" in result["msg"]
             follow(deployment, result["remedy"])
@@ -405,11 +409,12 @@ def test_what_sentinels_user_needs_for_a_coordinated_failover() -> None:
         assert [entry for node in deployment.nodes() for entry in node.command("ACL", "LOG")] == []
 
 
-def test_nodes_that_log_in_by_certificate(tmp_path: Path) -> None:
+@pytest.mark.parametrize("server", [it for it in specs_to_test("valkey-9.1") if it in ("valkey-9.1", "redis-8.8")])
+def test_nodes_that_log_in_by_certificate(server: str, tmp_path: Path) -> None:
     certificates = make_certificates(tmp_path)
     lines = ["tls-auth-clients-user CN", "user server on allchannels +@all", "requirepass secret"]
     with Deployment(
-        "valkey-9.1", replicas=1, sentinels=1, tls=certificates, node_config=lines, node_auth=(None, "secret")
+        server, replicas=1, sentinels=1, tls=certificates, node_config=lines, node_auth=(None, "secret")
     ) as deployment:
         options = {**tls_options(certificates), "redis_password": "secret"}
         assert found(deployment, **options) == set()
