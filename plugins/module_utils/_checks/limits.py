@@ -1,0 +1,49 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The limits on the size of a deployment. Beyond them a run is refused before it asks the servers that are too many.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.errors import RefusedError
+from .access import RESET
+
+MOST_MASTERS = 2000
+"""In one run. A run for one master does not count the others."""
+MOST_REPLICAS = 500
+MOST_SENTINELS = 200
+"""For each master, as for replicas. Servers that are gone count as long as a Sentinel lists them."""
+
+
+def require_few_masters(count: int) -> None:
+    """Require that one run can look at so many masters.
+
+    Raises:
+        RefusedError: They are too many.
+    """
+    if count > MOST_MASTERS:
+        raise RefusedError(
+            "too_many_servers",
+            f"{count} masters are more than the {MOST_MASTERS} that one run can look at",
+            "Name the masters, or only the Sentinels that watch a part of them.",
+            "check",
+        )
+
+
+def require_few_servers(master_name: str, replicas: int = 0, sentinels: int = 0) -> None:
+    """Require that a master has no more replicas and Sentinels than a run asks.
+
+    Raises:
+        RefusedError: They are too many.
+    """
+    for count, most, kind in ((replicas, MOST_REPLICAS, "replicas"), (sentinels, MOST_SENTINELS, "Sentinels")):
+        if count > most:
+            raise RefusedError(
+                "too_many_servers",
+                f"{count} {kind} are listed for {master_name}, and the limit is {most}",
+                f"Sentinel never forgets a server by itself. If some are gone for good, let it forget them: {RESET}.",
+                "check",
+            )
