@@ -163,7 +163,6 @@ class StayingClient:
     Attributes:
         succeeded_s: When each attempt without an error was answered, in monotonic seconds.
         refused: How many attempts were answered with an error.
-        refused_at_s: When that happened last.
         closed_at_s: When its connection was last closed.
         connections: How often it has connected and got an answer.
     """
@@ -172,7 +171,7 @@ class StayingClient:
         self.key = f"staying-{os.getpid()}-{id(self)}"
         self.succeeded_s: list[float] = []
         self.refused = self.connections = 0
-        self.refused_at_s = self.closed_at_s = 0.0
+        self.closed_at_s = 0.0
         self._address = (host, port)
         self._commands = commands or (f"INCR {self.key}",)
         self._every_s = every_s
@@ -213,7 +212,7 @@ class StayingClient:
                     return
                 self.connections, is_new = self.connections + is_new, False
                 if any(line.startswith(b"-") for line in lines):
-                    self.refused, self.refused_at_s = self.refused + 1, time.monotonic()
+                    self.refused += 1
                 else:
                     self.succeeded_s.append(time.monotonic())
                 self._stop.wait(self._every_s)
