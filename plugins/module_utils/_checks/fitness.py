@@ -108,12 +108,7 @@ def _assess_hidden(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> Fi
 
 
 def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Fitness:
-    entries = [
-        (view, entry)
-        for view in snapshot.informed_sentinels
-        for entry in view.replicas
-        if snapshot.same(entry.address, address) and view.master is not None
-    ]
+    entries = snapshot.rows(address)
     node = snapshot.node(address)
     objections = [
         sentinel_objections(view.address, entry, view.master.link_down_limit_ms)

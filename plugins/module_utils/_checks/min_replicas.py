@@ -54,7 +54,7 @@ def check_writes_after(snapshot: Snapshot, target: Address) -> list[Check]:
 def too_few_after(snapshot: Snapshot, promoted: Address) -> str:
     """Say that a promoted node would have too few replicas for its ``min-replicas-to-write``; empty if it would have enough."""
     node = snapshot.node(promoted)
-    if node is None or not node.reachable:
+    if node is None or not node.reachable or not wanted_replicas(node):
         return ""
     wanted, followers = wanted_replicas(node), len(followers_after(snapshot, node))
     return f"{node.address} demands {wanted} and would have {followers}" if followers < wanted else ""

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from functools import lru_cache
 from typing import Callable, NamedTuple
 
 Harm = Callable[[str, str], bool]
@@ -157,6 +158,7 @@ HIDDEN = "\0"
 """How a fingerprint begins. No value of a setting does."""
 
 
+@lru_cache(maxsize=4096)
 def one_name(name: str) -> str:
     """The name of a setting in this table. Servers show many settings under two names."""
     for old, new in _OLD_WORDS:
@@ -171,6 +173,11 @@ def consequence_within_a_version(name: str) -> str:
 
 def may_be_secret(name: str, value: str) -> bool:
     """Whether a value must not be shown. Modules add settings of their own, so any text counts as secret unless the table knows its setting."""
-    if _SECRET.search(name.lower()):
-        return bool(value)
-    return not (name in MATTERS or _PLAIN.fullmatch(value) or consequence_within_a_version(name))
+    is_secret, is_known = _kind_of(name)
+    return bool(value) if is_secret else not (is_known or _PLAIN.fullmatch(value))
+
+
+@lru_cache(maxsize=4096)
+def _kind_of(name: str) -> tuple[bool, bool]:
+    """Whether a name is that of a secret, and whether the table knows it. Every node has the same few hundred names."""
+    return bool(_SECRET.search(name.lower())), name in MATTERS or bool(consequence_within_a_version(name))

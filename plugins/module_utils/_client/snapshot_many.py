@@ -14,6 +14,7 @@ from dataclasses import replace
 from typing import Callable
 
 from .._checks.access import access_check
+from .._checks.limits import require_few_masters, require_few_servers
 from .._checks.result import refuse
 from .._model.address import Address, parse_address
 from .._model.errors import LinkError, ReplyError
@@ -89,15 +90,18 @@ def take_snapshots(
         probe: Also find out, by harmless commands, what the Sentinels permit, and which masters each of them watches.
         hosts: Host names to resolve.
         targets: A further address to resolve for each of these masters: where the user wants it.
+
+    Raises:
+        RefusedError: There are more masters or servers than the limits allow.
     """
     resolved = {host: fleet.resolve(fleet.options.reachable_host(host)) for host in hosts}
     views = ask_sentinels(fleet, master_names, probe)
     members = {name: _named_addresses(of_master) for name, of_master in views.items()}
     asked: dict[Address, NodeView] = {}
-    _ask_those_not_asked(fleet, asked, members.values())
+    _ask_those_not_asked(fleet, asked, members)
     for name, of_master in views.items():
         members[name] += _attached(fleet, of_master, asked)
-    _ask_those_not_asked(fleet, asked, members.values())
+    _ask_those_not_asked(fleet, asked, members)
     watched = Watched(fleet, views.values())
     snapshots = {}
     for name, of_master in views.items():
@@ -162,6 +166,7 @@ def ask_sentinels(
         probe: Also find out, by harmless commands, what the Sentinels permit, and which masters each of them watches.
     """
     views: dict[str, list[SentinelView]] = {name: [] for name in master_names}
+    require_few_masters(len(views))
     asked: dict[str, set[Address]] = {name: set() for name in views}
     to_ask = {address: list(views) for address in _first_of_each(fleet, fleet.options.sentinels)}
     while views and to_ask:
@@ -171,7 +176,9 @@ def ask_sentinels(
                 _add_view(views[name], _view_of(address, answer, name))
         to_ask = {}
         for name, of_master in views.items():
-            for address in _unasked_peers(fleet, of_master, asked[name]):
+            unasked = _unasked_peers(fleet, of_master, asked[name])
+            require_few_servers(name, sentinels=len(asked[name]) + len(unasked))
+            for address in unasked:
                 to_ask.setdefault(address, []).append(name)
     return {name: tuple(of_master) for name, of_master in views.items()}
 
@@ -274,9 +281,13 @@ def _resolve(fleet: Fleet, hosts: Iterable[str]) -> None:
     fleet.gather({fleet.options.reachable(Address(host, 1)).host for host in hosts}, fleet.resolve)
 
 
-def _ask_those_not_asked(fleet: Fleet, asked: dict[Address, NodeView], members: Iterable[Iterable[Address]]) -> None:
+def _ask_those_not_asked(
+    fleet: Fleet, asked: dict[Address, NodeView], members: Mapping[str, Sequence[Address]]
+) -> None:
     """Ask the members that were not asked yet, and add their answers to ``asked``, by the address at which each node is reached."""
-    addresses = [address for of_master in members for address in of_master]
+    for name, of_master in members.items():
+        require_few_servers(name, replicas=len(set(of_master)) - 1)
+    addresses = [address for of_master in members.values() for address in of_master]
     _resolve(fleet, {address.host for address in addresses})
     seen: dict[Address, Address] = {}
     for address in addresses:

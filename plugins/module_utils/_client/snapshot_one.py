@@ -14,6 +14,7 @@ from dataclasses import replace
 from typing import Any, Callable
 
 from .._checks.access import IS_A_DATA_NODE
+from .._checks.limits import require_few_servers
 from .._model.address import Address
 from .._model.errors import LinkError, ReplyError
 from .._model.identity import ID_DIGITS, foreign_nodes, one_server_once, unexplained_watchers
@@ -285,9 +286,12 @@ def take_snapshot(
         also: Further addresses to resolve: those that the user named. Their host may be the run id of a server.
         hosts: Host names to resolve.
         listen: Whether to listen for hellos, up to 2.5 s, on nodes with ``unexplained_watchers``. ``None`` means: if ``probe`` is given.
+
+    Raises:
+        RefusedError: More servers are listed than the limits allow.
     """
     sentinels = _ask_all_sentinels(fleet, master_name, probe is not None)
-    answered = _ask_all_nodes(fleet, sentinels)
+    answered = _ask_all_nodes(fleet, master_name, sentinels)
     resolved = {host: fleet.resolve(fleet.options.reachable_host(host)) for host in hosts}
     snapshot = _with_settings(fleet, snapshot_of(fleet, master_name, sentinels, answered, also, resolved), probe)
     return with_hellos(fleet, snapshot) if listen or (listen is None and probe is not None) else snapshot
@@ -318,13 +322,14 @@ def snapshot_of(
     )
 
 
-def _ask_all_nodes(fleet: Fleet, sentinels: Iterable[SentinelView]) -> list[NodeView]:
+def _ask_all_nodes(fleet: Fleet, master_name: str, sentinels: Iterable[SentinelView]) -> list[NodeView]:
     """Ask the nodes that the Sentinels list, and the replicas attached to the master. Sentinel may know a replica and not list it."""
     seen: dict[Address, Address] = {}
     for view in sentinels:
         for address in (view.current, *(entry.address for entry in view.replicas)):
             if address is not None:
                 seen.setdefault(fleet.endpoint(address), address)
+    require_few_servers(master_name, replicas=len(seen) - 1)
     nodes = _ask_each(fleet, seen.values(), lambda address: ask_node(fleet.node(address)))
     named = {fleet.endpoint(view.current) for view in sentinels if view.current is not None}
     attached = {
@@ -336,6 +341,7 @@ def _ask_all_nodes(fleet: Fleet, sentinels: Iterable[SentinelView]) -> list[Node
         if replica.address.port
     }
     unlisted = [address for endpoint, address in attached.items() if endpoint not in seen]
+    require_few_servers(master_name, replicas=len(seen) + len(unlisted) - 1)
     return nodes + _ask_each(fleet, unlisted, lambda address: ask_node(fleet.node(address)))
 
 
@@ -413,6 +419,7 @@ def _ask_all_sentinels(fleet: Fleet, master_name: str, probe: bool) -> tuple[Sen
     while frontier:
         asked_now = frontier
         asked |= asked_now.keys()
+        require_few_servers(master_name, sentinels=len(asked))
         answers = fleet.gather(
             asked_now.values(), lambda address: ask_sentinel(fleet.sentinel(address), master_name, probe)
         )

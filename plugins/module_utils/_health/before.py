@@ -28,9 +28,10 @@ from .._checks.replicas import check_hidden_replicas, check_replicas_exist
 from .._checks.result import CRITICAL, OK, WARNING, Check
 from .._model.address import Address
 from .._model.errors import RefusedError
+from .._model.identity import own_nodes
 from .._model.replies import NEVER_MS
 from .._model.request import COORDINATED, Request
-from .._model.snapshot import NodeView
+from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
 from .._plan.decide import decide
 from .._plan.plan import MOVE, Plan
 from .context import UNKNOWN, Situation, counted, listed, named
@@ -254,6 +255,13 @@ def _reservations(s: Situation, node: NodeView) -> list[tuple[str, str]]:
     return reservations
 
 
+@once_per_snapshot
+def _answering(snapshot: Snapshot) -> tuple[tuple[NodeView, ...], int]:
+    """The nodes of this deployment that can be asked, and the lowest offset that a replica among them has applied."""
+    nodes = tuple(node for node in own_nodes(snapshot) if node.reachable)
+    return nodes, min((it.replication.applied_offset for it in nodes if it.replication and not it.is_master), default=0)
+
+
 def _backlog_reservations(s: Situation, node: NodeView, master: NodeView) -> list[tuple[str, str]]:
     """Why other replicas may need a full synchronisation once this replica is the master."""
     replication = node.replication
@@ -261,9 +269,10 @@ def _backlog_reservations(s: Situation, node: NodeView, master: NodeView) -> lis
         return []
     if not replication.backlog_active:
         return [("full_resync", "it keeps no backlog: the others would need a full synchronisation with it")]
+    nodes, lowest_offset = _answering(s.snapshot)
     too_old = [
         other.address
-        for other in s.nodes
+        for other in (nodes if lowest_offset + 1 < replication.backlog_first_offset else ())
         if other.replication is not None
         and other is not node
         and not other.is_master
@@ -280,7 +289,7 @@ def _backlog_reservations(s: Situation, node: NodeView, master: NodeView) -> lis
             )
         )
     rate = s.evidence.write_rate_bytes_s
-    followers = len(s.nodes) - 2
+    followers = len(nodes) - 2
     at_once = min((view.master.parallel_syncs for view in s.snapshot.informed_sentinels if view.master), default=1)
     needed = int((rate or 0) * RECONNECT_S * (1 + -(-followers // max(1, at_once))))
     if replication.backlog_size and needed > replication.backlog_size:

@@ -26,7 +26,7 @@ from .._checks.sentinels import (
 from .._checks.stuck_leader import stuck_leader_in
 from .._model.address import Address
 from .._model.replies import ReplicaEntry
-from .._model.snapshot import Snapshot
+from .._model.snapshot import Snapshot, once_per_snapshot
 from .context import UNKNOWN, Situation, counted, listed, named
 
 FIRST_WITH_SAVE_ERRORS = (7, 0, 0)
@@ -276,6 +276,7 @@ def check_known_replicas(s: Situation) -> list[Check]:
     return checks or [Check("known_replicas", OK, f"every Sentinel lists the same {counted(count, 'replica')}")]
 
 
+@once_per_snapshot
 def replica_entries(snapshot: Snapshot) -> dict[Address, dict[Address, ReplicaEntry]]:
     """The rows of each replica in the tables of the Sentinels, by the identity of the replica and by Sentinel."""
     entries: dict[Address, dict[Address, ReplicaEntry]] = {}

@@ -12,12 +12,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from .address import Address
 from .replies import MasterEntry, Replication
-from .snapshot import NodeView, SentinelView, Snapshot
+from .snapshot import NodeView, SentinelView, Snapshot, once_per_snapshot
 
 NO_HISTORY = "0" * 40
 """``master_replid2`` of a server without an earlier history."""
@@ -68,6 +69,7 @@ def twins(snapshot: Snapshot) -> list[Twins]:
 # ---- one deployment, one history --------------------------------------------------------------------------------------
 
 
+@once_per_snapshot
 def foreign_nodes(snapshot: Snapshot) -> tuple[NodeView, ...]:
     """Nodes that our Sentinels list, but that belong to another deployment.
 
@@ -124,12 +126,7 @@ def _is_foreign(snapshot: Snapshot, node: NodeView, ours: set[Address], live: se
 
 def _follows_a_stranger(snapshot: Snapshot, node: NodeView, ours: set[Address]) -> bool:
     """Whether a node that cannot be asked follows a master of another deployment. Every Sentinel that lists the node must say so, and see it up."""
-    rows = [
-        entry
-        for view in snapshot.informed_sentinels
-        for entry in view.replicas
-        if snapshot.same(entry.address, node.address)
-    ]
+    rows = [entry for _view, entry in snapshot.rows(node.address)]
     return bool(rows) and all(
         not row.down and row.link_up and row.master.port and snapshot.identity(row.master) not in ours for row in rows
     )
@@ -142,9 +139,15 @@ def holds_data(node: NodeView) -> bool:
 
 def is_foreign(snapshot: Snapshot, address: Address) -> bool:
     """Whether the node at an address belongs to another deployment."""
-    return any(snapshot.same(node.address, address) for node in foreign_nodes(snapshot))
+    return snapshot.identity(address) in _foreign_identities(snapshot)
 
 
+@once_per_snapshot
+def _foreign_identities(snapshot: Snapshot) -> frozenset[Address]:
+    return frozenset(snapshot.identity(node.address) for node in foreign_nodes(snapshot))
+
+
+@once_per_snapshot
 def own_nodes(snapshot: Snapshot) -> tuple[NodeView, ...]:
     """The nodes of this deployment: those that may be told anything."""
     foreign = {node.address for node in foreign_nodes(snapshot)}
@@ -176,6 +179,7 @@ def has_copied(old_master: Replication, backlog_first_offset: int = 1) -> bool:
 # ---- replicas that Sentinel does not show -----------------------------------------------------------------------------
 
 
+@once_per_snapshot
 def unlisted_replicas(snapshot: Snapshot) -> tuple[NodeView, ...]:
     """Replicas that are attached to the master and that no Sentinel lists. They are new, or have ``replica-announced no``.
 
@@ -189,11 +193,12 @@ def unlisted_replicas(snapshot: Snapshot) -> tuple[NodeView, ...]:
     ids = {entry.run_id for entry in rows if entry.run_id}
     # A program that only reads the stream of changes attaches with port 0.
     shown = {snapshot.identity(it.address) for it in master.replication.attached if it.address.port}
+    only_shown, only_listed = shown - listed, listed - shown
     found = tuple(
-        node for node in snapshot.nodes if snapshot.identity(node.address) in shown - listed and node.run_id not in ids
+        node for node in snapshot.nodes if snapshot.identity(node.address) in only_shown and node.run_id not in ids
     )
     names = [node for node in found if not node.reachable and is_name(node.address)]
-    followers = [node for node in snapshot.nodes if snapshot.identity(node.address) in listed - shown]
+    followers = [node for node in snapshot.nodes if snapshot.identity(node.address) in only_listed]
     if len(names) > sum(_follows(snapshot, node, master.address) for node in followers):
         return found
     # The master shows some replicas by names that cannot be resolved here. Sentinel lists the same replicas by address.
@@ -248,21 +253,25 @@ class OtherName:
 
 def other_names(snapshot: Snapshot) -> list[OtherName]:
     """Every other name of a server of this deployment, from the tables of the Sentinels and from the hellos on the nodes."""
-    servers = own_nodes(snapshot)
     found = {
         OtherName(entry.name, str(view.address), server.address)
         for view in snapshot.reachable_sentinels
         for entry in view.masters
-        if entry.name != snapshot.master_name and (server := _server_of(snapshot, servers, entry)) is not None
+        if entry.name != snapshot.master_name and (server := _server_of(snapshot, entry)) is not None
     }
     return sorted(found | _said_on_nodes(snapshot))
 
 
-def _server_of(snapshot: Snapshot, servers: Iterable[NodeView], entry: MasterEntry) -> NodeView | None:
-    for server in servers:
-        if (entry.run_id and entry.run_id == server.run_id) or snapshot.same(entry.address, server.address):
-            return server
-    return None
+def _server_of(snapshot: Snapshot, entry: MasterEntry) -> NodeView | None:
+    servers = _own_servers(snapshot)
+    return servers.get(entry.run_id) or servers.get(snapshot.identity(entry.address))
+
+
+@once_per_snapshot
+def _own_servers(snapshot: Snapshot) -> dict[Address | str, NodeView]:
+    """The nodes of this deployment, by their run ids and by their identities."""
+    nodes = reversed(own_nodes(snapshot))
+    return {key: node for node in nodes for key in (node.run_id, snapshot.identity(node.address)) if key}
 
 
 def _said_on_nodes(snapshot: Snapshot) -> set[OtherName]:
@@ -323,16 +332,21 @@ def _subscriptions(snapshot: Snapshot, node: NodeView) -> dict[str, int]:
 
     The keys are the beginnings of their run ids. The key of a Sentinel without a known run id is empty.
     """
-    servers = own_nodes(snapshot)
-    found = {}
+    return {beginning: names + max(1, rows[node.run_id]) for beginning, names, rows in _watching(snapshot)}
+
+
+@once_per_snapshot
+def _watching(snapshot: Snapshot) -> list[tuple[str, int, Counter[str]]]:
+    """For each Sentinel: the beginning of its run id, how many other names it has for these servers, and how often it lists each run id."""
+    found = []
     for view in snapshot.reachable_sentinels:
         names = {
             entry.name
             for entry in view.masters
-            if entry.name != snapshot.master_name and _server_of(snapshot, servers, entry) is not None
+            if entry.name != snapshot.master_name and _server_of(snapshot, entry) is not None
         }
-        rows = [row for row in (view.master, *view.replicas) if row is not None and row.run_id == node.run_id]
-        found[_id_of(snapshot, view)[:ID_DIGITS]] = len(names) + max(1, len(rows))
+        rows = Counter(row.run_id for row in (view.master, *view.replicas) if row is not None)
+        found.append((_id_of(snapshot, view)[:ID_DIGITS], len(names), rows))
     return found
 
 

@@ -10,11 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, wraps
+from typing import Callable, TypeVar
 
 from .address import Address
 from .profile import Profile
 from .replies import Hello, MasterEntry, PeerEntry, ReplicaEntry, Replication, Role
+
+Found = TypeVar("Found")
 
 
 @dataclass(frozen=True)
@@ -183,7 +186,26 @@ class Snapshot:
     def aliases(self, address: Address) -> set[Address]:
         """Every address at which this server was seen."""
         identity = self.identity(address)
-        return {address, identity} | {name for name, known in self.identities.items() if known == identity}
+        return {address, identity, *self._aliases.get(identity, ())}
+
+    @cached_property
+    def _aliases(self) -> dict[Address, list[Address]]:
+        found: dict[Address, list[Address]] = {}
+        for name, identity in self.identities.items():
+            found.setdefault(identity, []).append(name)
+        return found
+
+    def rows(self, address: Address) -> list[tuple[SentinelView, ReplicaEntry]]:
+        """The rows of a replica in the tables of the Sentinels that know this master, each with its Sentinel."""
+        return self._rows.get(self.identity(address), [])
+
+    @cached_property
+    def _rows(self) -> dict[Address, list[tuple[SentinelView, ReplicaEntry]]]:
+        found: dict[Address, list[tuple[SentinelView, ReplicaEntry]]] = {}
+        for view in self.informed_sentinels:
+            for entry in view.replicas:
+                found.setdefault(self.identity(entry.address), []).append((view, entry))
+        return found
 
     def on_host(self, address: Address, hosts: Iterable[str]) -> bool:
         """Whether a server is on one of these hosts, each given by name or by IP address.
@@ -242,7 +264,7 @@ class Snapshot:
         """The Sentinels that answer and know this master."""
         return tuple(view for view in self.sentinels if view.master is not None)
 
-    @property
+    @cached_property
     def master_address(self) -> Address | None:
         """The address that every Sentinel names, spelled as the first of them spells it; ``None`` if they disagree."""
         named = [view.current for view in self.informed_sentinels if view.current is not None]
@@ -254,7 +276,11 @@ class Snapshot:
         return all(view.master is not None and view.master.objectively_down for view in self.informed_sentinels)
 
     def node(self, address: Address | None) -> NodeView | None:
-        return next((node for node in self.nodes if self.same(node.address, address)), None)
+        return None if address is None else self._nodes.get(self.identity(address))
+
+    @cached_property
+    def _nodes(self) -> dict[Address, NodeView]:
+        return {self.identity(node.address): node for node in reversed(self.nodes)}
 
     @property
     def down_after_ms(self) -> int:
@@ -265,6 +291,20 @@ class Snapshot:
     def link_down_limit_ms(self) -> int:
         """For how long the link of a replica may have been down if any of the Sentinels is to choose the replica."""
         return max(view.master.link_down_limit_ms for view in self.informed_sentinels if view.master)
+
+
+def once_per_snapshot(find: Callable[[Snapshot], Found]) -> Callable[[Snapshot], Found]:
+    """Keep what a function finds with its snapshot, which never changes. Asked anew for each replica, it would take quadratic time."""
+    key = f"{find.__module__}.{find.__name__}"
+
+    @wraps(find)
+    def kept(snapshot: Snapshot) -> Found:
+        if key not in vars(snapshot):
+            vars(snapshot)[key] = find(snapshot)
+        found: Found = vars(snapshot)[key]
+        return found
+
+    return kept
 
 
 def runs_older_version(snapshot: Snapshot, node: Address | None, other: Address | None) -> bool:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 
 from .._checks.access import check_failover_permitted
 from .._checks.commands import is_asked
@@ -71,10 +72,11 @@ class Move:
         suited = (it for it in self.electable if it.address not in self.unsuited)
         return tuple(it for it in suited if it.in_step and is_asked(self.snapshot, it.address))
 
-    @property
+    @cached_property
     def lagging(self) -> tuple[Address, ...]:
         """The other electable replicas. Sentinel must not choose one of them."""
-        return tuple(it.address for it in self.electable if it not in self.waited)
+        waited = {it.address for it in self.waited}
+        return tuple(it.address for it in self.electable if it.address not in waited)
 
     @property
     def rivals(self) -> tuple[Fitness, ...]:
@@ -219,7 +221,9 @@ def _suited(
     passed_over = [
         compared[it.address]
         for it in fit
-        if it not in able or compared[it.address].harm > best.harm or (it is suited[0] and it is not chosen)
+        if _obstacles(request, compared[it.address])
+        or compared[it.address].harm > best.harm
+        or (it is suited[0] and it is not chosen)
     ]
     return [chosen, *(it for it in suited if it is not chosen)], (
         *notes,
