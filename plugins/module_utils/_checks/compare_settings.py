@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from .._model.snapshot import NodeView
 from .difference import Difference, Pair, Weight, counter, shown
 from .fitness import NEARLY_FULL, NO_EVICTION
 from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
@@ -18,6 +19,9 @@ from .names import MODULES, REPLICATION, SETTINGS
 from .settings_table import HIDDEN, MATTERS, MAY_DIFFER, NEEDS_RESTART, ON_OR_OFF, consequence_within_a_version
 
 FENCED_BY = {"min-replicas-to-write": FENCE_MIN_REPLICAS, "min-replicas-max-lag": FENCE_MAX_LAG}
+
+NEEDED_TO_FOLLOW = ("masterauth", "masteruser", "tls-replication")
+"""Settings that a master works without. Taken from a replica, they would cut its link."""
 
 BUILT_IN_MODULES = frozenset({"vectorset", "lua"})
 """Modules that come with some versions of the server."""
@@ -41,7 +45,7 @@ def compare_settings(pair: Pair) -> Iterator[Difference]:
         master, replica = (_compared(name, it) for it in (ours[name], theirs[name]))
         weight, consequence = _weighed(pair, name, master, replica) if master != replica else (None, "")
         if weight is not None:
-            remedy = _remedy(pair, name, _unfenced(name, ours[name]))
+            remedy = _remedy(pair, name)
             yield Difference(SETTINGS, weight, shown(name), *_shown_values(name, pair), consequence, remedy)
 
 
@@ -117,21 +121,35 @@ def _evidence(pair: Pair, name: str) -> str:
     return f"the master {text.format(carried)}" if limit_text.isdecimal() and carried > int(limit_text) else ""
 
 
-def _remedy(pair: Pair, name: str, value: str) -> str:
-    replica = pair.replica.address
+def _remedy(pair: Pair, name: str) -> str:
+    """How to make a setting equal. The node that is worse off gets the value of the other, so no remedy takes anything away."""
     if name in ("port", "tls-port"):
         return f"Give both nodes a {name}, or neither."
+    master, replica = (_unfenced(name, it) for it in pair.values(name))
+    node, value, whose = (
+        (pair.master, replica, "replica") if _master_lacks(name, master, replica) else (pair.replica, master, "master")
+    )
     # A value that would need escapes is not put into a command.
     plain = re.fullmatch(r"[\w $%.:,+@!-]{0,120}", value, re.ASCII)
-    word = "<the master's value>" if not plain else value if re.fullmatch(r"[\w.-]+", value) else f"'{value}'"
+    word = f"<the {whose}'s value>" if not plain else value if re.fullmatch(r"[\w.-]+", value) else f"'{value}'"
     if name in NEEDS_RESTART:
-        return f"Put {name} {word} into the configuration file of {replica}, and restart it."
-    return f"On {replica}: CONFIG SET {shown(_as_called(pair, name))} {word}, and CONFIG REWRITE."
+        when = ", and restart it" if node is pair.replica else "; restart it only once it is a replica"
+        return f"Put {name} {word} into the configuration file of {node.address}{when}."
+    return f"On {node.address}: CONFIG SET {shown(_as_called(node, name))} {word}, and CONFIG REWRITE."
 
 
-def _as_called(pair: Pair, name: str) -> str:
-    """The name of a setting that the replica understands."""
-    if pair.replica.compatible_version >= (7, 0, 0):
+def _master_lacks(name: str, master: str, replica: str) -> bool:
+    """Whether it is the master that should change."""
+    if name in NEEDED_TO_FOLLOW:
+        return master in ("", "no")
+    setting = MATTERS.get(name)
+    ours, theirs = _compared(name, master), _compared(name, replica)
+    return setting is not None and setting.harms(theirs, ours) and not setting.harms(ours, theirs)
+
+
+def _as_called(node: NodeView, name: str) -> str:
+    """The name of a setting that a node understands."""
+    if node.compatible_version >= (7, 0, 0):
         return name
     return "lua-time-limit" if name == "busy-reply-threshold" else name.replace("listpack", "ziplist")
 

@@ -122,6 +122,23 @@ def test_a_limit_below_what_the_master_carries_is_critical(
     assert weights({"settings": {name: master}, "info": info}, theirs) == [CRITICAL]
 
 
+@pytest.mark.parametrize(
+    ("name", "master", "replica", "remedy"),
+    [
+        ("appendonly", "yes", "no", f"On {R}: CONFIG SET appendonly yes,"),
+        ("appendonly", "no", "yes", f"On {OM}: CONFIG SET appendonly yes,"),
+        ("save", "", "60 1", f"On {OM}: CONFIG SET save '60 1',"),
+        ("maxmemory", "10", "20", f"On {OM}: CONFIG SET maxmemory 20,"),
+        ("masterauth", "", "secret", f"On {OM}: CONFIG SET masterauth <the replica's value>,"),
+        ("databases", "16", "32", f"Put databases 32 into the configuration file of {OM}; restart it only once"),
+        ("hz", "10", "50", f"On {R}: CONFIG SET hz 10,"),
+    ],
+)
+def test_no_remedy_takes_away_what_a_node_has(name: str, master: str, replica: str, remedy: str) -> None:
+    (difference,) = compared({"settings": {name: master}}, {"settings": {name: replica}}).differences
+    assert difference.remedy.startswith(remedy)
+
+
 def test_a_setting_with_two_names_stands_once_by_the_name_that_the_replica_knows() -> None:
     old = {"version": (6, 2, 6), "compatible_version": (6, 2, 6)}
     ours, theirs = ({"settings": {"lua-time-limit": it, "busy-reply-threshold": it}} for it in ("1", "2"))
