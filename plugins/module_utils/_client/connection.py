@@ -490,6 +490,9 @@ class Client:
             refused = _reply_error(self.address, self._user, error)
             if refused.prefix == "NOAUTH":
                 raise redis_errors.AuthenticationError(refused.message) from error
+            if refused.prefix == "DENIED" and "protected mode" in refused.message:
+                # The server closes the connection next, and that error would hide the cause.
+                raise redis_errors.AuthenticationError("it is in protected mode") from error
             return refused
         if isinstance(reply, list):
             return [
