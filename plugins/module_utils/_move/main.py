@@ -26,7 +26,6 @@ from .._model.steps import FINISH as FINISH_STEP
 from .._plan.decide import decide
 from .._plan.plan import FINISH, JOIN, MOVE, NOTHING, REPAIR, Plan
 from .._plan.recovery import begun_by_a_run
-from .config_files import save_changed_roles
 from .context import Run, Wait
 from .join import join
 from .outage import notice_stuck_leader
@@ -34,7 +33,7 @@ from .result import Record, failed_result, result_of, result_of_both_moves
 from .resume import finish
 from .steps.discover import ask_everybody, prepare
 from .steps.lock import lock
-from .steps.repair import repair
+from .steps.repair import complete_role_changes, repair
 from .steps.settle import moved_on_since
 from .strategies import coordinated, fenced, plain
 
@@ -110,7 +109,7 @@ def _carry_out(run: Run, plan: Plan) -> None:
         repair(run, plan.repairs)
     if plan.action in (NOTHING, REPAIR):
         run.record.new_master = plan.old_master
-        save_changed_roles(run)
+        complete_role_changes(run)
         return
     move(run, plan)
 
