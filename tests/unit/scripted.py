@@ -12,6 +12,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connecti
     Access,
     Client,
     ConnectionOptions,
+    Receive,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
@@ -40,11 +41,12 @@ class ScriptedClient(Client):
         self._exchanges = exchanges
         self._closed = closed
 
-    def _exchange(self, commands: list[tuple[object, ...]], timeout_s: float | None, once: bool = True) -> list[Any]:
+    def _send(self, commands: list[tuple[object, ...]], deadline_s: float | None, once: bool) -> Receive:
         if self._answer is None:
             raise LinkError(str(self.address), "Connection refused", sent=False)
         self._exchanges.append((self.address, commands))
-        return [self._answer(command) for command in commands]
+        replies = [self._answer(command) for command in commands]
+        return lambda: replies
 
     def close(self) -> None:
         self._closed.append(self.address)
