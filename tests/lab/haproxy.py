@@ -30,8 +30,6 @@ AS_IN_CHARTS = "check inter 1s fall 1 rise 1"
 
 A check of a replica waits in vain for `role:master` for one interval. So HAProxy needs up to two seconds to follow a move.
 """
-WITH_DEFAULT_COUNTS = "check inter 1s"
-"""It takes two checks to mark a node up, which are up to three seconds, and three to mark it down."""
 AS_ADVISED = "check inter 100ms fall 1 rise 1 on-marked-down shutdown-sessions"
 
 _CONFIG = """\

@@ -34,9 +34,9 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
                 CRITICAL,
                 f"No node takes writes: the new master {master} is down, and Sentinel {leader} stays in the state reconf_slaves until it is back."
                 " Without this Sentinel the others are too few to replace it",
-                f"Waiting does not help. Start {master} again if it has its data. Otherwise send SENTINEL FAILOVER {entry.name} to"
-                f" Sentinel {next(iter(others))}: it promotes another replica, and writes that only {master} had are lost."
-                f" If it has promoted {entry.address}, send SENTINEL RESET {entry.name} to Sentinel {leader} right after that.",
+                f"Waiting does not help, and do not start it yet: the replicas would copy what it had saved last. Send SENTINEL FAILOVER {entry.name}"
+                f" to Sentinel {next(iter(others))}: it promotes another replica, and writes that only {master} had are lost. Only if it then"
+                f" names {entry.address}, which the leader still watches, send SENTINEL RESET {entry.name} to Sentinel {leader} at once.",
             )
     return None
 

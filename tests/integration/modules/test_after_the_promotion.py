@@ -243,9 +243,10 @@ def test_a_leader_that_waits_for_a_dead_new_master_is_named_with_a_way_out_that_
         later = ask(deployment)
         for result in (joined, later):
             assert result["msg"].startswith(f"No node takes writes: the new master {new.address} is down"), result
-            assert f"send SENTINEL FAILOVER mymaster to Sentinel {last.address}" in result["remedy"]
+            assert f"Send SENTINEL FAILOVER mymaster to Sentinel {last.address}" in result["remedy"]
             assert (
-                f"promoted {old.address}, send SENTINEL RESET mymaster to Sentinel {leader.address}" in result["remedy"]
+                f"{old.address}, which the leader still watches, send SENTINEL RESET mymaster to Sentinel {leader.address}"
+                in result["remedy"]
             )
         master = old if back_to_old else other
         last.command("SENTINEL", "FAILOVER", "mymaster")
