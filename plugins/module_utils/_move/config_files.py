@@ -14,13 +14,9 @@ from .._checks.commands import may
 from .._client.connection import Client
 from .._model.address import Address
 from .._model.errors import LinkError, ReplyError
-from .._model.identity import own_nodes
-from .._model.replies import parse_info
 from .context import Run
 
 NOT_REWRITTEN = "rewrite_config is false, so this run has rewritten no node's configuration file: a node that restarts takes the role that its file has"
-ROLE_COMMANDS = ("cmdstat_replicaof", "cmdstat_failover")
-"""Sentinel sends SLAVEOF instead, and rewrites the file in the same transaction."""
 
 
 def rewrite(run: Run, client: Client) -> None:
@@ -61,16 +57,3 @@ def save_other_roles(run: Run, addresses: Iterable[Address]) -> None:
     permitted = [it for it in unsaved if may(run.snapshot.node(it), ("CONFIG REWRITE",))]
     for address in permitted:
         save_role(run, address)
-
-
-def save_changed_roles(run: Run) -> None:
-    """Save the role of each node that was told to change it since its start. This is for a run that moves nothing.
-
-    An earlier run may have been killed before it saved a role, and no server shows what its file says.
-    """
-    if not run.request.rewrite_config:
-        return
-    nodes = [node.address for node in own_nodes(run.snapshot) if node.reachable]
-    calls = run.fleet.gather(nodes, lambda address: parse_info(run.fleet.node(address).ask("INFO", "commandstats")))
-    changed = [it for it, info in calls.items() if isinstance(info, dict) and any(map(info.get, ROLE_COMMANDS))]
-    save_other_roles(run, changed)

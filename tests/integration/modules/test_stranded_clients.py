@@ -13,11 +13,10 @@ from typing import Any
 import pytest
 
 from lab import Deployment
+from lab.disturbed_run import run_with
 from lab.haproxy import Haproxy, StayingClient
 from lab.modules import run_module
 from lab.servers import specs_to_test
-
-CAME_BACK = "clients came back to"
 
 
 @pytest.fixture(scope="module")
@@ -55,7 +54,6 @@ def test_a_writer_behind_haproxy_writes_again_and_a_reader_is_closed_only_once(s
             wait_for_success(deployment, writer, reader)
         assert (result["outcome"], result["lossless"]) == ("switched", True), result
         assert int(deployment.master().command("GET", writer.key)) >= len(writer.succeeded_s)
-    assert any(CAME_BACK in note for note in result["notes"])
     assert reader.connections == 2
 
 
@@ -78,13 +76,32 @@ def test_a_writer_that_was_not_refused_before_its_connection_closed_writes_again
         wait_for_success(deployment, writer)
 
 
+def test_the_next_run_sends_away_the_writers_that_a_killed_one_has_left(deployment: Deployment) -> None:
+    def kill(_run: object) -> None:
+        raise SystemExit
+
+    options = {"target": deployment.replicas()[0].address}
+    with Haproxy(deployment) as proxy, StayingClient(proxy.host, proxy.port) as writer:
+        wait_for_success(deployment, writer)
+        with pytest.raises(SystemExit):
+            run_with(
+                {"disconnect": kill}, {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options}
+            )
+        deployment.wait_ready()
+        result = ask(deployment, **options)
+        wait_for_success(deployment, writer)
+        again = ask(deployment, **options)
+    assert [(it["outcome"], it["changed"]) for it in (result, again)] == [("unchanged", True), ("unchanged", False)]
+
+
 def test_nothing_is_waited_for_where_nobody_is_refused(deployment: Deployment) -> None:
     old = deployment.master()
     with Haproxy(deployment) as proxy, StayingClient(proxy.host, proxy.port, ["EXISTS nothing"]) as reader:
         wait_for_success(deployment, reader)
         old.command("CONFIG", "RESETSTAT")
         result = ask(deployment)
-    assert (result["outcome"], result["notes"]) == ("switched", [])
+    assert result["outcome"] == "switched"
+    assert not [entry for entry in result["timeline"] if "sent away" in entry["detail"]]
     assert old.command("INFO", "commandstats")["cmdstat_client|kill"]["calls"] == 2, "normal clients and subscribers"
 
 
@@ -112,16 +129,13 @@ def test_a_drain_sends_the_clients_of_all_masters_away_at_the_same_time() -> Non
         deployment = stack.enter_context(
             Deployment("redis-7.0", masters=names, replicas=1, host=("127.0.0.2", "127.0.0.3"))
         )
+        # Each client knows only its old master, and keeps it busy for the whole time that is allowed.
         old = [deployment.master(name) for name in names]
-        proxy = stack.enter_context(Haproxy(deployment, name="second"))
-        # This one keeps its old master busy for the whole time that is allowed.
-        stays = stack.enter_context(StayingClient(old[0].host, old[0].port, every_s=0.002))
-        writer = stack.enter_context(StayingClient(proxy.host, proxy.port))
-        wait_for_success(deployment, stays, writer)
+        clients = [stack.enter_context(StayingClient(it.host, it.port, every_s=0.002)) for it in old]
+        wait_for_success(deployment, *clients)
         result = run_module("drain", sentinels=deployment.sentinel_addresses, hosts=["127.0.0.2"], max_parallel=1)
-        wait_for_success(deployment, writer)
-    first, second = result["masters"]
-    assert (first["outcome"], second["outcome"]) == ("switched", "switched"), result
-    assert any("still refused writes" in note for note in first["notes"])
-    assert any(CAME_BACK in note for note in second["notes"])
-    assert stays.closed_at_s > min(at_s for at_s in writer.succeeded_s if at_s > writer.refused_at_s)
+    for master in result["masters"]:
+        assert master["outcome"] == "switched", result
+        assert any("still refused writes" in note for note in master["notes"])
+    last_move_s = max(client.succeeded_s[-1] for client in clients)
+    assert all(client.closed_at_s > last_move_s for client in clients), "one master had to wait for the other"
