@@ -1,0 +1,163 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The short answers of the modules: one sentence for a run that has not failed, and what the option ``brief`` keeps of a result.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Callable, NamedTuple
+
+from .._model.address import Address
+
+Result = Mapping[str, Any]
+
+BRIEF: dict[str, dict[str, Any]] = {"brief": {"type": "bool", "default": False}}
+"""The option that doc_fragments/brief.py documents."""
+
+_ALWAYS = ("changed", "failed", "msg", "error", "remedy", "diff")
+_OF_A_MOVE = ("outcome", "old_master", "new_master", "lossless", "write_gap_ms", "way_back", "notes", "repaired")
+MOST_NAMED = 3
+
+
+class Answer(NamedTuple):
+    """How a module answers.
+
+    Attributes:
+        sentence: Makes ``msg`` from a result that has none, and from the options.
+        shortened: Makes the result for ``brief``. Without it the module does not have that option.
+    """
+
+    sentence: Callable[[Result, Result], str] | None = None
+    shortened: Callable[[Result], dict[str, Any]] | None = None
+
+    def of(self, result: Result, params: Result) -> dict[str, Any]:
+        """The result as the module returns it."""
+        whole = dict(result)
+        if self.sentence and not whole.get("msg"):
+            whole["msg"] = f"{self.sentence(whole, params).rstrip('.')}."
+        return self.shortened(whole) if self.shortened and params["brief"] else whole
+
+
+def _only(result: Result, *keys: str) -> dict[str, Any]:
+    return {key: value for key, value in result.items() if key in keys or key in _ALWAYS}
+
+
+def _at(node: Result | None) -> str:
+    return str(Address(node["host"], node["port"])) if node else "a node that is not known"
+
+
+def _counted(number: int, noun: str) -> str:
+    return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
+
+
+def _some(texts: list[str]) -> str:
+    more = len(texts) - MOST_NAMED
+    return ", ".join(texts[:MOST_NAMED]) + (f" and {more} more" if more > 0 else "")
+
+
+def _pause(result: Result) -> str:
+    return "" if result["write_gap_ms"] is None else f"; writes stood still for {result['write_gap_ms']:g} ms"
+
+
+def _moved(result: Result, params: Result) -> str:
+    name, old, new = params["master_name"], _at(result["old_master"]), _at(result["new_master"])
+    if result["outcome"] == "planned":
+        return _planned(result["plan"], name, old, new)
+    loss = {True: "; no write was lost", False: f"; writes may be lost: {result['lossless_reason']}", None: ""}
+    if result["outcome"] == "switched":
+        return f"{name} was moved from {old} to {new}{_pause(result)}{loss[result['lossless']]}"
+    repaired = "; what an earlier run had left was put right" if result["repaired"] else ""
+    return f"{name} stays on {_at(result['new_master'] or result['old_master'])}{repaired}{loss[result['lossless']]}"
+
+
+def _planned(plan: Result, name: str, old: str, new: str) -> str:
+    if plan["action"] != "move":
+        return f"A run for {name} would {plan['action']}: {'; '.join(plan['notes'] or plan['repairs'])}".rstrip(": ")
+    stop_ms = plan["expected_write_stop_ms"]
+    pause = f"; writes would stand still for about {stop_ms:g} ms" if stop_ms else ""
+    return f"{name} would be moved from {old} to {new}, with the strategy {plan['strategy']}{pause}"
+
+
+def _brief_move(result: Result, *more: str) -> dict[str, Any]:
+    """Why a move has failed, or may have lost something, is never left out."""
+    why = [*(["lossless_reason"] if result.get("lossless") is False else []), *(["phase"] if result["error"] else [])]
+    return _only(result, *_OF_A_MOVE, *why, *more)
+
+
+def _brief_drain(result: Result) -> dict[str, Any]:
+    """A master that was not on the hosts is left out, unless something is said about it beyond that."""
+    told = [
+        _brief_move(it, "name", "planned_master")
+        for it in result["masters"]
+        if it["outcome"] != "unchanged" or it["changed"] or it["lossless"] is False
+    ]
+    return {**_only(result, "counts", "unknown_hosts", "longest_write_gap_ms", "way_back"), "masters": told}
+
+
+def _health(result: Result, params: Result) -> str:
+    names = {
+        status: list(dict.fromkeys(check["name"] for check in result["checks"] if check["status"] == status))
+        for status in ("critical", "warning", "ok")
+    }
+    found = "; ".join(f"{status}: {_some(names[status])}" for status in ("critical", "warning") if names[status])
+    state = "healthy" if result["healthy"] else "not healthy"
+    return f"{params['master_name']} is {state}; {found or _counted(len(names['ok']), 'check') + ' passed'}"
+
+
+def _brief_health(result: Result) -> dict[str, Any]:
+    wrong = {"checks": [it for it in result["checks"] if it["status"] != "ok"]} if "checks" in result else {}
+    return {**_only(result, "healthy"), **wrong}
+
+
+def _brief_status(result: Result) -> dict[str, Any]:
+    rows = result.get("masters", {}).items()
+    unwell = {name: _only(row, "status", "master", "findings") for name, row in rows if row["findings"]}
+    return {**_only(result, "status"), **({"masters": unwell} if "masters" in result else {})}
+
+
+def _topology(result: Result, _params: Result) -> str:
+    masters = result["masters"]
+    places = [f"{name} on {it['master']}" if it["master"] else f"{name} not agreed on" for name, it in masters.items()]
+    return f"{_counted(len(masters), 'master')}: {_some(places)}" if masters else "The Sentinels watch no master"
+
+
+def _marked(result: Result, _params: Result) -> str:
+    master = _at(result["master"])
+    if not result["arrived"]:
+        return f"A key would be written on {master}"
+    return f"A key that was written on {master} has arrived on {_counted(len(result['replicas']), 'replica')}"
+
+
+def _replicas(result: Result, params: Result) -> str:
+    name = params["master_name"]
+    if not result["settled"]:
+        return f"{name} has not settled: {_some([check['detail'] for check in result['unsettled']])}"
+    return f"{name} has settled: every replica that is not excused is in sync, and the Sentinels agree"
+
+
+def _servers(result: Result, _params: Result) -> str:
+    if result["settled"]:
+        return "Every server is there, in sync, and seen by every Sentinel"
+    return f"Not every server is back: {_counted(len(result['missing']), 'finding')} under missing"
+
+
+def _watched(result: Result, params: Result) -> str:
+    name, old = params["master_name"], _at(result["old_master"])
+    if result["new_master"] is None:
+        return f"{name} would be watched on {old}"
+    return f"Sentinel has moved {name} from {old} to {_at(result['new_master'])}{_pause(result)}"
+
+
+OF_FAILOVER = Answer(_moved, _brief_move)
+OF_DRAIN = Answer(None, _brief_drain)
+OF_HEALTH = Answer(_health, _brief_health)
+OF_STATUS = Answer(None, _brief_status)
+OF_TOPOLOGY = Answer(_topology)
+OF_MARKER = Answer(_marked)
+OF_REPLICAS = Answer(_replicas)
+OF_SERVERS = Answer(_servers)
+OF_WATCH = Answer(_watched)

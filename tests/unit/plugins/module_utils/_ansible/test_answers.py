@@ -1,0 +1,99 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The sentence of each module says what its result says, and `brief` hides nothing that is wrong."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import answers
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.result import nothing_done
+
+ONE, TWO = {"host": "::1", "port": 1}, {"host": "b", "port": 2}
+MOVED = {**nothing_done(), "outcome": "switched", "old_master": ONE, "new_master": TWO, "lossless": True}
+LOSSY = {**MOVED, "lossless": False, "lossless_reason": "no fence"}
+STAYS = {**MOVED, "outcome": "unchanged", "new_master": ONE, "lossless": None}
+PLANNED = {**MOVED, "outcome": "planned"}
+MOVE = {"action": "move", "strategy": "fenced", "expected_write_stop_ms": 50}
+FINE, WARNED, BAD = ({"name": it[0], "status": it} for it in ("ok", "warning", "critical"))
+LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief": True}
+
+
+@pytest.mark.parametrize(
+    ("answer", "result", "sentence"),
+    [
+        (
+            answers.OF_FAILOVER,
+            {**MOVED, "write_gap_ms": 4.5},
+            "m was moved from [::1]:1 to b:2; writes stood still for 4.5 ms; no write was lost.",
+        ),
+        (answers.OF_FAILOVER, LOSSY, "m was moved from [::1]:1 to b:2; writes may be lost: no fence."),
+        (answers.OF_FAILOVER, STAYS, "m stays on [::1]:1."),
+        (
+            answers.OF_FAILOVER,
+            {**STAYS, "repaired": ["x"]},
+            "m stays on [::1]:1; what an earlier run had left was put right.",
+        ),
+        (
+            answers.OF_FAILOVER,
+            {**PLANNED, "plan": MOVE},
+            "m would be moved from [::1]:1 to b:2, with the strategy fenced; writes would stand still for about 50 ms.",
+        ),
+        (
+            answers.OF_FAILOVER,
+            {**PLANNED, "plan": {"action": "join", "notes": ["L leads"]}},
+            "A run for m would join: L leads.",
+        ),
+        (answers.OF_FAILOVER, {**MOVED, "failed": True, "msg": "As it was"}, "As it was"),
+        (answers.OF_HEALTH, {"healthy": True, "checks": [FINE, FINE]}, "m is healthy; 1 check passed."),
+        (
+            answers.OF_HEALTH,
+            {"healthy": False, "checks": [FINE, WARNED, BAD]},
+            "m is not healthy; critical: c; warning: w.",
+        ),
+        (
+            answers.OF_TOPOLOGY,
+            {"masters": {"a": {"master": None}, **{it: {"master": "h:1"} for it in "bcd"}}},
+            "4 masters: a not agreed on, b on h:1, c on h:1 and 1 more.",
+        ),
+        (answers.OF_MARKER, {"master": TWO, "arrived": False}, "A key would be written on b:2."),
+        (
+            answers.OF_MARKER,
+            {"master": TWO, "arrived": True, "replicas": [{}]},
+            "A key that was written on b:2 has arrived on 1 replica.",
+        ),
+        (answers.OF_REPLICAS, {"settled": False, "unsettled": [{"detail": "r loads"}]}, "m has not settled: r loads."),
+        (answers.OF_SERVERS, {"settled": False, "missing": [{}]}, "Not every server is back: 1 finding under missing."),
+        (
+            answers.OF_WATCH,
+            {**MOVED, "write_gap_ms": 7},
+            "Sentinel has moved m from [::1]:1 to b:2; writes stood still for 7 ms.",
+        ),
+        (answers.OF_WATCH, {**MOVED, "new_master": None}, "m would be watched on [::1]:1."),
+    ],
+)
+def test_the_default_result_keeps_its_keys_and_gets_a_sentence(
+    answer: answers.Answer, result: dict[str, Any], sentence: str
+) -> None:
+    assert answer.of(result, LONG) == {**result, "msg": sentence}
+
+
+def test_a_brief_move_keeps_a_loss_and_an_error() -> None:
+    short = answers.OF_FAILOVER.of({**LOSSY, "failed": True, "error": "e", "msg": "m", "remedy": "r"}, SHORT)
+    assert {"lossless_reason", "failed", "error", "phase", "remedy", "notes", "way_back"} <= set(short)
+    assert not {"timeline", "plan"} & set(short)
+
+
+def test_a_brief_drain_leaves_out_only_masters_that_nothing_is_said_about() -> None:
+    rows = {"moved": MOVED, "elsewhere": STAYS, "doubtful": {**STAYS, "lossless": False}}
+    whole = {"msg": "m", "plan": [], "masters": [{**row, "name": name} for name, row in rows.items()]}
+    short = answers.OF_DRAIN.of(whole, SHORT)
+    assert ([it["name"] for it in short["masters"]], "plan" in short) == (["moved", "doubtful"], False)
+
+
+def test_a_brief_check_keeps_what_is_not_ok() -> None:
+    short = answers.OF_HEALTH.of({"healthy": False, "checks": [FINE, WARNED, BAD], "snapshot": {}}, SHORT)
+    assert (short["checks"], "snapshot" in short) == ([WARNED, BAD], False)
+    assert answers.OF_HEALTH.of({"msg": "m", "error": "e", "phase": "check"}, SHORT)["error"] == "e"
