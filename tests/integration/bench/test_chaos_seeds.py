@@ -1,0 +1,42 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Some seeds of `make chaos`: after one fault nothing is lost, no two nodes take writes, and the results are true."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from bench.chaos.__main__ import said
+from bench.chaos.plans import plan_of
+from bench.chaos.trial import try_plan
+from lab import find_server
+from lab.module_server import ModuleServer
+from lab.modules import COLLECTIONS, PYTHON, environment_of_modules
+
+SEEDS = {
+    4: "kill_module after order 6",
+    13: "stop_module 1.5 s after order 3+2",
+    16: "cut after order 3",
+    43: "kill_module before order 3",
+    113: "kill_module before order 5",
+    149: "kill_module after order 4",
+}
+_DOWN_AFTER_MS = 30_000
+"""So long that a busy machine adds no fault of its own."""
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_seed_keeps_the_promise(seed: int, tmp_path: Path) -> None:
+    plan = replace(plan_of(seed), sibling_preferred=True, unattended=False, down_after_ms=_DOWN_AFTER_MS, tilt=False)
+    assert [str(fault) for fault in plan.faults] == [SEEDS[seed]]
+
+    with ModuleServer(PYTHON, environment_of_modules(COLLECTIONS)) as modules:
+        verdict = try_plan(replace(plan, server=find_server().name), modules, tmp_path)
+
+    assert verdict.seen == [], said(verdict)
+    assert verdict.fired
+    assert verdict.acknowledged
