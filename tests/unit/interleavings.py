@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every order in which things can happen while the program promotes a replica and carries the news.
+"""Every order in which things can happen while the module publishes the hello and promotes a replica.
 
 A state holds three Sentinels, three nodes and the program, but only what makes a difference between harm and none. A move
 is one step of one of them. ``search`` takes every move in every state that can be reached, so the program may stand still
@@ -16,6 +16,9 @@ A scene may allow more:
 - The hellos of the Sentinels come at any time or never.
 - Each leader chooses any replica.
 - Somebody else tells the rival to fail over.
+
+Clients write to every master, as behind a proxy. With a rival they write only to a master that a Sentinel names: two leaders make two masters,
+whatever the module does.
 
 Two things are left out. Sentinel may begin a failover by itself half a minute later: ``harm`` judges these by where they
 could end. And Sentinels' own hellos never arrive after newer ones.
@@ -76,6 +79,8 @@ class Sentinel(NamedTuple):
     """The message in its socket while it stands still; ``None`` if it does not stand still."""
     ghosts: bool = False
     """Whether it has added a Sentinel that does not exist."""
+    ordered: int = R
+    """The replica whose promotion it has ordered, as its events show; R if it has ordered none."""
 
     @property
     def named(self) -> int:
@@ -98,6 +103,8 @@ class Program(NamedTuple):
 
     at: str = "look"
     epoch: int = 0
+    master: int = R
+    """The node that its hello names."""
     taught_ahead: int = 0
     """The epoch that all other Sentinels have learned before the demotion; 0 if one of them has not."""
     look_age: int = 0
@@ -119,6 +126,7 @@ class State(NamedTuple):
     """Whether the rival was told to fail over when it knew the leader's epoch already. Then somebody has asked for a second move, away from R."""
     copy: tuple[int, Hello] | None = None
     """A message that will arrive a second time."""
+    direct_clients: bool = False
 
 
 @dataclass(frozen=True)
@@ -129,13 +137,16 @@ class Protocol:
     steers_laggards: bool = True
     teaches_leader: bool = True
     """Whether a leader whose epoch is lower than the others' learns theirs before it is triggered."""
-    reads_own_event: bool = True
     teaches_others: bool = True
     """Whether the others learn the leader's epoch, and nothing else, before any Sentinel learns of R."""
     compares_what_was_taught_ahead: bool = True
     """Whether an epoch that the others learned before the demotion counts only if the leader's epoch is not higher."""
     looks_before_news: bool = True
     leader_first: bool = True
+    promotes_last: bool = True
+    """Whether R is promoted only after the leader has accepted the hello."""
+    reads_what_was_ordered: bool = True
+    """Whether a replica whose promotion the leader had ordered before it accepted the hello becomes the master in place of R."""
     checks_leader: bool = True
     known_run_id: bool = True
     triggers_another: bool = False
@@ -184,9 +195,10 @@ def at(state: State, place: str, **changes: Any) -> State:
 
 
 def flow(state: State) -> State:
-    """Let clients write to each master that a Sentinel names, and let replicas copy what their master has."""
+    """Let clients write to each master that they reach, and let replicas copy what their master has."""
     one, other, third = state.sentinels
-    nodes, acknowledged = _flown(state.nodes, one.named, other.named, third.named, state.acknowledged)
+    reached = (OM, R, C) if state.direct_clients else (one.named, other.named, third.named)
+    nodes, acknowledged = _flown(state.nodes, *reached, state.acknowledged)
     if nodes == state.nodes and acknowledged == state.acknowledged:
         return state
     return state._replace(nodes=nodes, acknowledged=acknowledged)
@@ -197,7 +209,7 @@ def flow(state: State) -> State:
 def _flown(
     nodes_before: tuple[Node, ...], one: int, other: int, third: int, acknowledged: int
 ) -> tuple[tuple[Node, ...], int]:
-    """The nodes and the acknowledged writes, if the Sentinels name these three masters."""
+    """The nodes and the acknowledged writes, if clients reach these three nodes."""
     nodes, named = list(nodes_before), {one, other, third}
     for index in (R, C):
         if nodes[index].master == MASTER and index in named:
@@ -220,8 +232,8 @@ def plain(state: State) -> State:
     if program.look_age and program.at != "tell leader":
         program = program._replace(look_age=0)
     if program.epoch and (program.at not in STEPS or program.at == "wait"):
-        program = program._replace(epoch=0, call_failed=False)
-    if program.taught_ahead and program.at not in BEFORE_PROMOTION:
+        program = program._replace(epoch=0, master=R, call_failed=False)
+    if program.taught_ahead and program.at not in BEFORE_RESERVATION:
         program = program._replace(taught_ahead=0)
     return state if program is state.program else state._replace(program=program)
 
@@ -296,7 +308,9 @@ def lead(state: State, index: int, may_choose: tuple[int, ...], only_r: bool) ->
     if one.stage == TWO_TICKS and not one.ticked:
         for chosen in may_choose:
             if chosen == R or not only_r:
-                yield follow(with_sentinel(state, index, stage=ORDERED, chosen=chosen, ticked=True), chosen, MASTER)
+                shown = chosen if index == LEADER else R
+                after = with_sentinel(state, index, stage=ORDERED, chosen=chosen, ticked=True, ordered=shown)
+                yield follow(after, chosen, MASTER)
     elif one.stage in TIMED and not one.ticked:
         yield with_sentinel(state, index, stage=one.stage + 1, ticked=True)
     elif one.stage == ORDERED and state.nodes[one.chosen].master == MASTER:
@@ -385,13 +399,14 @@ def trigger(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
         own = after.sentinels[LEADER].epoch
         if scene.other_master:
             after = with_sentinel(after, LEADER, current=own + 1)
-        yield at(after, "promote", epoch=own if protocol.reads_own_event else own + 1)
+        yield at(after, "compare epochs", epoch=own)
 
 
-def promote(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
+def compare_epochs(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     ahead = state.program.taught_ahead
     taught = ahead >= state.program.epoch or (ahead > 0 and not protocol.compares_what_was_taught_ahead)
-    yield at(follow(state, R, MASTER), "look again" if taught or not protocol.teaches_others else "teach third")
+    state = state if protocol.promotes_last else follow(state, R, MASTER)
+    yield at(state, "look again" if taught or not protocol.teaches_others else "teach third")
 
 
 def teach(index: int, then: str) -> Step:
@@ -410,7 +425,7 @@ def look_again(state: State, scene: Scene, protocol: Protocol) -> Iterator[State
     elif not quiet(state, RIVAL, THIRD) or leader.waiting is not None:
         yield at(state, "wait")
     elif leader.named == R:
-        yield at(state, "tell rival")
+        yield at(state, "promote")
     elif leader.named == OM and leader.busy:
         yield at(state, then, look_age=0)
     else:
@@ -418,7 +433,7 @@ def look_again(state: State, scene: Scene, protocol: Protocol) -> Iterator[State
 
 
 def news(state: State, protocol: Protocol) -> Hello:
-    return Hello(state.program.epoch, state.program.epoch, R, protocol.known_run_id)
+    return Hello(state.program.epoch, state.program.epoch, state.program.master, protocol.known_run_id)
 
 
 def tell_leader(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
@@ -426,19 +441,42 @@ def tell_leader(state: State, scene: Scene, protocol: Protocol) -> Iterator[Stat
         yield at(state, "look again")
         return
     for after, answered in call(state, scene, LEADER, news(state, protocol)):
-        yield at(after, "check leader" if protocol.leader_first else "check", call_failed=not answered)
+        yield at(after, "check leader" if protocol.leader_first else "promote", call_failed=not answered)
 
 
 def check_leader(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     leader = state.sentinels[LEADER]
     if not protocol.checks_leader or (leader.named == R and leader.waiting is None):
-        yield at(state, "tell rival", call_failed=False)
+        yield at(state, "promote", call_failed=False)
     elif state.program.call_failed and protocol.triggers_another:
         for after, _answered in call(state, scene, RIVAL, FAILOVER):
             yield at(after, "wait", call_failed=False)
     else:
         again = leader.waiting is None and leader.named == OM
         yield at(state, "look again" if again else "wait", call_failed=False)
+
+
+def promote(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
+    """Promote R, unless the leader has ordered the promotion of C. The next run has no events, and goes by the roles."""
+    ordered = state.sentinels[LEADER].ordered == C if state.program.first_run else state.nodes[C].master == MASTER
+    if ordered and protocol.reads_what_was_ordered and protocol.leader_first:
+        yield at(state, "reserve next", epoch=state.program.epoch + 1, master=C)
+    else:
+        yield at(follow(state, R, MASTER), "tell rival" if protocol.leader_first else "check")
+
+
+def reserve_next(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
+    """Reserve the next epoch and poll in one write. The hello that corrects goes out only if no failover is seen."""
+    epoch = state.program.epoch
+    message = Hello(epoch, 0, OM)
+    for after, _answered in call(hear(state, THIRD, message), scene, RIVAL, message):
+        objection = any(one.busy or one.config >= epoch for one in after.sentinels if one.waiting is None)
+        yield at(after, "wait" if objection else "correct leader")
+
+
+def correct_leader(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
+    for after, _answered in call(state, scene, LEADER, news(state, protocol)):
+        yield at(after, "tell rival")
 
 
 def tell_rival(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
@@ -453,9 +491,9 @@ def tell_third(state: State, scene: Scene, protocol: Protocol) -> Iterator[State
 
 def check(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     named = {one.named for one in state.sentinels}
-    if C in named:
+    if C in named and state.program.master != C:
         yield at(state, "unknown")
-    elif OM in named or any(one.waiting for one in state.sentinels):
+    elif named != {state.program.master} or any(one.waiting for one in state.sentinels):
         yield at(state, "tell rival")
         yield at(state, "incomplete")
     else:
@@ -463,14 +501,16 @@ def check(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
 
 
 def let_follow(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
-    yield at(follow(follow(state, C, R), OM, R), "switched")
+    master = state.program.master
+    yield at(follow(follow(state, C if master == R else R, master), OM, master), "switched")
 
 
 def wait(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     """Tell nobody. Everything follows the master that Sentinel names in its own time."""
     yield at(state, "unknown")
     named = {one.named for one in state.sentinels} - {OM}
-    if len(named) == 1 and not any(one.busy or one.waiting for one in state.sentinels):
+    at_rest = not any(one.busy or one.waiting for one in state.sentinels)
+    if len(named) == 1 and at_rest and state.nodes[min(named)].master == MASTER:
         winner = named.pop()
         for node in {OM, R, C} - {winner}:
             state = follow(state, node, winner)
@@ -480,12 +520,12 @@ def wait(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
 def next_run(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     """Let the next run go on with what a killed run has left."""
     named = {one.named for one in state.sentinels} - {OM}
-    if protocol.guesses_epoch and not named and state.nodes[R].master == MASTER:
-        yield at(state, "tell rival", epoch=1 + max(one.config for one in state.sentinels))
+    if protocol.guesses_epoch and not named and state.nodes[OM].master != MASTER:
+        yield at(follow(state, R, MASTER), "tell rival", epoch=1 + max(one.config for one in state.sentinels))
     elif named - {R} or any(one.waiting or one.busy for one in state.sentinels):
         yield at(state, "wait")
     elif named:
-        yield at(state, "tell rival", epoch=max(one.config for one in state.sentinels if one.named == R))
+        yield at(state, "promote", epoch=max(one.config for one in state.sentinels if one.named == R))
     else:
         yield at(state, "teach leader" if state.nodes[OM].master != MASTER else "lifted")
 
@@ -496,12 +536,15 @@ STEPS: dict[str, Step] = {
     "demote": demote,
     "teach leader": teach_leader,
     "trigger": trigger,
-    "promote": promote,
+    "compare epochs": compare_epochs,
     "teach third": teach(THIRD, "teach rival"),
     "teach rival": teach(RIVAL, "look again"),
     "look again": look_again,
     "tell leader": tell_leader,
     "check leader": check_leader,
+    "promote": promote,
+    "reserve next": reserve_next,
+    "correct leader": correct_leader,
     "tell rival": tell_rival,
     "tell third": tell_third,
     "check": check,
@@ -511,7 +554,7 @@ STEPS: dict[str, Step] = {
 }
 """What the program does at each place. Every other place is an end: the program was killed, or has reported an outcome."""
 BEFORE_TRIGGER = ("look", "teach ahead", "demote", "teach leader", "trigger")
-BEFORE_PROMOTION = (*BEFORE_TRIGGER, "promote")
+BEFORE_RESERVATION = (*BEFORE_TRIGGER, "compare epochs")
 
 
 # ---- the search ----------------------------------------------------------------------------------------------------
@@ -597,7 +640,7 @@ def start(scene: Scene) -> State:
     others = Sentinel(epoch, epoch)
     nodes = (Node(MASTER, BEFORE), Node(OM, BEFORE), Node(OM, 0 if scene.laggard else BEFORE))
     leader = Sentinel(current=2) if scene.leader_ahead else Sentinel()
-    state = State((leader, others, others), nodes)
+    state = State((leader, others, others), nodes, direct_clients=not scene.rivals)
     return trigger_rival(state) if scene.rival_is_first else state
 
 

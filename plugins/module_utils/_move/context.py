@@ -72,6 +72,7 @@ class Run:
         shared: What this run shares with runs that move other masters.
         deaf: The Sentinels that send no events. ``None`` before the run has subscribed.
         stranded: The clients that may come back to the old master. ``None`` before its connections are closed.
+        run_ids: The run id of each candidate when it was seen to have caught up. A restart before that has cost it nothing.
         named_in_vain: A replica that a hello of this move named, and that was not promoted. Sentinel's ``+switch-master`` to it shows no master.
     """
 
@@ -85,6 +86,7 @@ class Run:
     shared: Shared = field(default_factory=Shared)
     deaf: tuple[Address, ...] | None = None
     stranded: Stranded | None = None
+    run_ids: dict[Address, str] = field(default_factory=dict)
     named_in_vain: Address | None = None
 
     @contextmanager
@@ -126,6 +128,12 @@ class Run:
         if one is None or other is None:
             return False
         return self.snapshot.same(one, other) or self.fleet.endpoint(one) == self.fleet.endpoint(other)
+
+    def run_id_of(self, address: Address) -> str:
+        """The run id of a node when it caught up, or else when the run began. Empty if it is not known."""
+        known = self.snapshot.node(address)
+        caught_up = (run_id for it, run_id in self.run_ids.items() if self.snapshot.same(it, address))
+        return next(caught_up, known.run_id if known is not None else "")
 
     @property
     def sentinels(self) -> list[Address]:

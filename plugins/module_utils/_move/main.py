@@ -190,6 +190,7 @@ def _go_on(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
         record=Record(asked=run.record.asked),
         stranded=None,
         shared=replace(run.shared, snapshot=None),
+        run_ids={},
         named_in_vain=None,
     )
     second = _result_of_move(further, lambda: _decided_anew(further))

@@ -13,7 +13,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .._client.connection import Client, Value
+from .._client.connection import Value
 from .._client.pool import Message
 from .._model.address import Address
 from .._model.errors import FailoverError, LinkError, ReplyError, failure
@@ -56,13 +56,13 @@ def role(run: Run, address: Address, default: str | None = None) -> str | None:
 
 
 def has_restarted(run: Run, address: Address) -> bool | None:
-    """Whether a node is another process than when the run began. Such a node may have lost data. ``None`` if that is not known."""
-    known = run.snapshot.node(address)
+    """Whether a node is another process than when it caught up, or than when the run began. Such a node may have lost data. ``None`` if that is not known."""
+    known = run.run_id_of(address)
     try:
         info = parse_info(run.fleet.node(address).ask("INFO", "server", timeout_s=FAST_ANSWER_S))
     except (LinkError, ReplyError):
         return None
-    return info.get("run_id") != known.run_id if known is not None and known.run_id else None
+    return info.get("run_id") != known if known else None
 
 
 def replicas_shown(run: Run, sentinels: Collection[Address]) -> dict[Address, tuple[ReplicaEntry, ...]]:
@@ -253,18 +253,12 @@ def applied(
     run: Run, addresses: Sequence[Address], timeout_s: float
 ) -> dict[Address, Replication | LinkError | ReplyError]:
     """``INFO replication`` of several nodes, which are asked side by side."""
-    return run.fleet.exchange(replication_questions(run, addresses, timeout_s))
-
-
-def replication_questions(
-    run: Run, addresses: Iterable[Address], timeout_s: float
-) -> dict[Address, Message[Replication]]:
-    """The messages that ask nodes for ``INFO replication``."""
 
     def parse(replies: Sequence[Any]) -> Replication:
         return parse_replication(parse_info(replies[0]))
 
-    return {it: Message(run.fleet.node(it), [("INFO", "replication")], parse, timeout_s) for it in addresses}
+    question: list[tuple[object, ...]] = [("INFO", "replication")]
+    return run.fleet.exchange({it: Message(run.fleet.node(it), question, parse, timeout_s) for it in addresses})
 
 
 def why_behind(answer: Replication | LinkError | ReplyError, wanted: Position) -> str:
@@ -276,27 +270,6 @@ def why_behind(answer: Replication | LinkError | ReplyError, wanted: Position) -
     if answer.replid != wanted.replid:
         return "it follows another history of writes: its master has restarted, or is another one"
     return f"applied {answer.applied_offset} of {wanted}, link {'up' if answer.link_up else 'down'}"
-
-
-def rewrite(run: Run, client: Client) -> None:
-    """Send CONFIG REWRITE to a node. If the node refuses, the result says so.
-
-    A server that was started without a configuration file has none to rewrite. That is only a note.
-
-    Raises:
-        LinkError: The node cannot be asked.
-    """
-    if not run.request.rewrite_config:
-        return
-    try:
-        client.ask("CONFIG", "REWRITE")
-    except ReplyError as error:
-        if "without a config file" in error.message:
-            run.note(f"{client.address} has no configuration file: after a restart it does not know its role")
-        else:
-            run.left(
-                f"{client.address}: CONFIG REWRITE failed ({error.message}); after a restart it has its old settings and role"
-            )
 
 
 def names_everywhere(run: Run, master: Address, sentinels: Sequence[Address]) -> dict[Address, str]:

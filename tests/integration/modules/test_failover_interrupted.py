@@ -11,6 +11,7 @@ import re
 import signal
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -20,6 +21,7 @@ import pytest
 import redis
 
 from lab import Deployment, Process
+from lab.disturbed_run import Disturbance, run_with
 from lab.machine import times_slower
 from lab.modules import CHECKOUT, COLLECTIONS, RunningModule, quick_python_of_lab, run_module
 from lab.recorder import Recorder, Recording
@@ -31,7 +33,7 @@ FINISHED_S = 30
 """How long a run may take that finishes an interrupted one, in seconds.
 
 It waits for nobody, so even on a busy machine it needs only a small part of its `timeout` of 120 s.
-`python -m bench.killed` measures it."""
+`make chaos CHAOS_ARGS=--kills` measures it."""
 PAUSE_MS = 20.0
 """The pause of each of the four writers between two writes. So one of them writes every five milliseconds."""
 BACKOFF_MS = 100.0
@@ -119,7 +121,7 @@ def assert_nothing_left(deployment: Deployment) -> None:
         assert row_of(sentinel)["failover-timeout"] == str(FAILOVER_TIMEOUT_MS)
 
 
-# One step for each state in which the servers can be left. `python -m bench.killed` kills the program at every message that changes something.
+# One step for each state in which the servers can be left. `make chaos CHAOS_ARGS=--kills` kills the program at every message that changes something.
 @pytest.mark.parametrize("step", ["lock", "fence", "demote"])
 def test_killed_before_the_demotion_nothing_is_lost_and_the_next_run_cleans_up(
     deployment: Deployment, step: str
@@ -156,7 +158,7 @@ def test_killed_with_a_raised_priority_the_next_run_puts_it_back(deployment: Dep
     assert_nothing_left(deployment)
 
 
-@pytest.mark.parametrize("step", ["demoted", "promote", "promoted", "announced", "follow", "disconnect"])
+@pytest.mark.parametrize("step", ["demoted", "announce", "announced", "promoted", "follow", "disconnect"])
 def test_killed_after_the_demotion_the_next_run_finishes_and_does_not_move_back(
     deployment: Deployment, step: str
 ) -> None:
@@ -179,7 +181,7 @@ def finished_by_the_next_run(deployment: Deployment, step: str, **more: Any) -> 
         # A repeated command names the master that it means to move. If that master was moved already, the new one stays where it is.
         result = run_module("failover", **options(deployment, expected_master=old_master, **more))
         took_s = time.monotonic() - began_s
-        if step in ("demoted", "trigger"):
+        if step in ("demoted", "trigger", "announced"):
             assert result["outcome"] == "switched", str(result)
         else:
             finished = result["outcome"] in {"switched", "unchanged"} or result["error"] == "expected_master_mismatch"
@@ -205,7 +207,7 @@ def test_where_the_leader_was_left_alone_and_prefers_another_replica_everybody_f
     prefer(deployment, preferred)
     with writers(deployment) as recorder:
         with disturbed_run(
-            deployment, {"step": "promoted", "signal": "KILL"}, target=target.address, promotion="program"
+            deployment, {"step": "triggered", "signal": "KILL"}, target=target.address, promotion="program"
         ) as process:
             assert process.wait(timeout=240) == -signal.SIGKILL
         deployment.wait_for(lambda: any(_is_leading(it) for it in deployment.sentinels), 10, "the leader to go on")
@@ -353,7 +355,7 @@ def sentinels_by_pid(deployment: Deployment) -> dict[str, int]:
     return {sentinel.address: sentinel.pid for sentinel in deployment.sentinels}
 
 
-@pytest.mark.parametrize(("name", "step"), [("KILL", "promote"), ("KILL", "announce"), ("STOP", "promoted")])
+@pytest.mark.parametrize(("name", "step"), [("KILL", "announce"), ("STOP", "announce")])
 @pytest.mark.timeout(400)
 def test_the_leading_sentinel_is_lost_before_it_has_heard(deployment: Deployment, name: str, step: str) -> None:
     """If its process has ended, the program tells the others in its place, and writes go on.
@@ -439,6 +441,29 @@ def test_the_leading_sentinel_crashes_while_it_promotes(moment: str) -> None:
             recording = recording_after(deployment, recorder)
     assert deployment_moved(result, old_master)
     assert recording.writes_lost == 0
+
+
+@pytest.mark.parametrize("promotion", ["program", "sentinel"])
+def test_a_leader_that_stands_still_and_goes_into_tilt_does_not_hold_up_writes_until_that_ends(promotion: str) -> None:
+    with Deployment(replicas=2, sentinels=3, down_after_ms=10_000) as deployment:
+
+        def stand_still(run: Any) -> None:
+            leader = next(it for it in deployment.sentinels if it.address == str(run.record.leader))
+            leader.pause()
+            # A Sentinel goes into TILT if two of its ticks are more than two seconds apart.
+            timers.append(threading.Timer(2.5, leader.resume))
+            timers[0].start()
+
+        timers: list[threading.Timer] = []
+        with writers(deployment) as recorder:
+            result = run_with({"triggered": stand_still}, options(deployment, promotion=promotion))
+            timers[0].join()
+            recorder.wait_until_all_write()
+            recording = recorder.finish(deployment.master().address)
+    assert (result["outcome"], result["lossless"], recording.writes_lost) == ("switched", True, 0), str(result)
+    assert "-tilt" not in [entry["kind"] for entry in result["timeline"]], (
+        "the run has not waited for the end of the TILT"
+    )
 
 
 def test_a_leader_that_would_crash_gives_in_before_it_comes_to_that() -> None:
@@ -548,10 +573,20 @@ def test_sentinels_that_name_two_masters_of_one_epoch_are_brought_together(
     """
     before = max(int(row_of(sentinel)["config-epoch"]) for sentinel in deployment.sentinels)
     misled = deployment.sentinels[2]
-    disturbance = {"step": "announced", "misled": misled.address, "led_away": led_away}
+    in_time: list[bool] = []
+    actions = {
+        "announced": lambda run: in_time.append(Disturbance("announced", misled=misled.address).strike(run)),
+        "promoted": lambda run: (
+            any(in_time) and Disturbance("promoted", misled=misled.address, led_away=led_away).strike(run)
+        ),
+    }
     with writers(deployment) as recorder:
-        with disturbed_run(deployment, disturbance) as process:
-            result = result_of(process)
+        deadline_s = time.monotonic() + 60
+        while not any(in_time):
+            # On a slow host Sentinel promotes, and the run sends no hello.
+            assert time.monotonic() < deadline_s
+            deployment.wait_ready()
+            result = run_with(actions, options(deployment))
         rows = [row_of(sentinel) for sentinel in deployment.sentinels]
         master = deployment.master()
         recording = recording_after(deployment, recorder)

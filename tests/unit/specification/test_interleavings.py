@@ -71,20 +71,26 @@ BOTH_PREFER_C_AND_LEADER_AHEAD = Scene((C,), (C,), rivals=1, leader_ahead=True)
 @pytest.mark.parametrize(
     ("protocol", "scene", "kind"),
     [
-        pytest.param(Protocol(leader_first=False), Scene(), "split", id="others told first"),
-        pytest.param(Protocol(checks_leader=False), Scene(), "split", id="others told before the leader has given in"),
+        pytest.param(Protocol(promotes_last=False), Scene(), "loss", id="promoted before the leader has given in"),
+        pytest.param(Protocol(reads_what_was_ordered=False), Scene(), "loss", id="a late acceptance taken for a proof"),
+        pytest.param(Protocol(leader_first=False), Scene(), "loss", id="others told first"),
+        pytest.param(
+            Protocol(checks_leader=False),
+            Scene(faults=1),
+            "loss",
+            id="promoted and told before the leader has given in",
+        ),
         pytest.param(
             Protocol(steers_laggards=False), Scene(laggard=True), "loss", id="laggard neither waited for nor steered"
         ),
         pytest.param(Protocol(known_run_id=False), Scene(), "ghost", id="own or unknown run id"),
         pytest.param(Protocol(teaches_leader=False), Scene(low_leader=True), "split", id="epoch not higher"),
-        pytest.param(Protocol(reads_own_event=False), Scene(other_master=True), "loss", id="epoch of another master"),
         pytest.param(Protocol(looks_before_news=False), BOTH_PREFER_C, "split", id="told without a fresh look"),
         pytest.param(Protocol(looks_before_demotion=False), BEGUN_BEFORE, "split", id="triggered after another began"),
         pytest.param(
             Protocol(triggers_another=True), Scene(faults=1), "loss", id="another triggered after one has heard"
         ),
-        pytest.param(Protocol(guesses_epoch=True), Scene(kills=1), "split", id="next run guesses the epoch"),
+        pytest.param(Protocol(guesses_epoch=True), Scene(kills=1), "loss", id="next run guesses the epoch"),
         pytest.param(
             Protocol(teaches_others=False), BOTH_PREFER_C_AND_LEADER_AHEAD, "split", id="others not taught the epoch"
         ),

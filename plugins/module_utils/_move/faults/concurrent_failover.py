@@ -13,9 +13,10 @@ from __future__ import annotations
 from ..._checks.commands import is_asked
 from ..._model.address import Address
 from ..._model.errors import FailoverError, LinkError, ReplyError, failure
+from ..config_files import rewrite
 from ..context import Run, Wait
 from ..disconnect import close_connections
-from ..queries import Look, has_restarted, is_named, look, rewrite, rivals, role, sentinels_in_words
+from ..queries import Look, has_restarted, is_named, look, rivals, role, sentinels_in_words
 from .crash import has_sentinel_ended
 
 DECISION_WAIT_S = 12.0

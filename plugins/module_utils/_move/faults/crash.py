@@ -54,21 +54,41 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
     """
     # The data come first: the leader may be slow, or may refuse the lower timeout.
     _keep_data(run, plan.old_master)
+    if _is_promoted_with_everything(run, plan, replica):
+        return False
     try:
         with lowered_failover_timeout(run, leader, usual_ms, GIVES_UP_MS):
-            deadline_s = run.clock.now_s() + GIVES_UP_MS / 1000 + NOTICED_S
-            while run.clock.now_s() < deadline_s:
-                demote_if_restarted(run, replica, plan.old_master)
-                seen = look(run, of=(leader,))
-                if leader in seen.said and leader not in seen.in_progress():
-                    if not run.same_now(seen.said[leader].named, plan.old_master):
-                        break  # It has seen the replica as a master before that was told to follow the old one.
-                    run.note(f"{replica} has ended while Sentinel {leader} promoted it; this run made {leader} give up")
-                    return True
-                run.clock.sleep(FOLLOW_POLL_S)
+            return _wait_until_given_up(run, plan, replica, leader)
     except RefusedError as error:
         run.note(f"{replica} has ended while Sentinel {leader} promoted it, and {leader} goes on: {error.message}")
     return False
+
+
+def _wait_until_given_up(run: Run, plan: Plan, replica: Address, leader: Address) -> bool:
+    deadline_s = run.clock.now_s() + GIVES_UP_MS / 1000 + NOTICED_S
+    while run.clock.now_s() < deadline_s:
+        if role(run, replica) == "master":
+            if _is_promoted_with_everything(run, plan, replica):
+                return False
+            demote_if_restarted(run, replica, plan.old_master)
+        seen = look(run, of=(leader,))
+        if leader in seen.said and leader not in seen.in_progress():
+            if not run.same_now(seen.said[leader].named, plan.old_master):
+                return False  # It has seen the replica as a master before that was told to follow the old one.
+            run.note(f"{replica} has ended while Sentinel {leader} promoted it; this run made {leader} give up")
+            return True
+        run.clock.sleep(FOLLOW_POLL_S)
+    return False
+
+
+def _is_promoted_with_everything(run: Run, plan: Plan, replica: Address) -> bool:
+    """Whether a replica that has restarted is a master, and has loaded all that the old master has. Clients may write to it, so it must stay one."""
+    new, old = applied(run, (replica, plan.old_master), FAST_ANSWER_S).values()
+    if not (isinstance(new, Replication) and isinstance(old, Replication) and new.is_master):
+        return False
+    # An old master that follows it already has its history. That may be a copy of nothing, so the history before it counts.
+    ended = Position(old.replid2, old.second_offset - 1) if old.replid == new.replid else old.position
+    return ended.offset > 0 and new.continues(ended)
 
 
 def keep_data_if_ended(run: Run, plan: Plan) -> bool:
@@ -154,6 +174,7 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
 def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None:
     """If a replica comes back as a master, let it follow the old master. Otherwise a leader, or a proxy, would take it for promoted."""
     if role(run, replica) == "master" and has_restarted(run, replica):
+        run.record.loss = f"{replica} has restarted and was a master for a moment: what it took then is lost"
         try:
             run.fleet.node(replica).order("REPLICAOF", old_master.host, old_master.port)
         except (LinkError, ReplyError) as error:

@@ -12,6 +12,7 @@ from ..._model.errors import FailoverError, LinkError, ReplyError, failure
 from ..._model.replies import Position, Replication
 from ..._model.steps import ROLLED_BACK
 from ..._plan.plan import Plan
+from ..config_files import save_role
 from ..context import Run
 from ..queries import (
     FAST_ANSWER_S,
@@ -20,7 +21,6 @@ from ..queries import (
     has_restarted,
     is_young,
     replication,
-    rewrite,
     rivals,
     sentinels_in_words,
 )
@@ -49,19 +49,12 @@ def roll_back(run: Run, plan: Plan, seen: Look, at_risk: Position | None = None)
         raise _failed(run, plan, error, at_risk) from error
     run.timeline.add(ROLLED_BACK, plan.old_master, f"{plan.old_master} is the master again")
     may_be_replaced = not is_young(run, seen)
-    _save_role(run, plan)
+    # The demotion has saved the role of a replica.
+    save_role(run, plan.old_master)
     if may_be_replaced:
         give_way(run, plan.old_master)
     if why := _why_not_kept(run, plan, at_risk):
         raise writes_lost(run, plan, why)
-
-
-def _save_role(run: Run, plan: Plan) -> None:
-    """Rewrite the file of the old master. The demotion has saved the role of a replica there."""
-    try:
-        rewrite(run, run.fleet.node(plan.old_master))
-    except LinkError as error:
-        run.left(f"{plan.old_master}: CONFIG REWRITE ({error.message}); after a restart it is a replica")
 
 
 def _order_twice_at_most(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> Look:

@@ -10,16 +10,18 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import Union
+from typing import Any, Union
 
 from ..._checks.sentinels import sentinels_wanted
+from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.errors import AbortedError, FailoverError, LinkError, ReplyError, failure
 from ..._model.hello import PROGRAM
 from ..._model.identity import has_copied
-from ..._model.replies import Position, Replication
+from ..._model.replies import Position, Replication, parse_info, parse_replication
 from ..._model.steps import CATCH_UP, DEMOTE, DEMOTED, DEMOTION_IN_DOUBT, FENCE, FENCE_LIFTED, FENCE_RAISED, LATE_WRITES
 from ..._plan.plan import MIN_REPLICAS_FENCE, Plan
+from ..config_files import rewrite
 from ..context import Run, Wait, each
 from ..faults.concurrent_failover import give_way, give_way_to_rival, successor
 from ..faults.rollback import roll_back, writes_lost
@@ -33,8 +35,6 @@ from ..queries import (
     look_and_ask,
     polls,
     replication,
-    replication_questions,
-    rewrite,
     rivals,
     role,
     sentinels_in_words,
@@ -162,34 +162,51 @@ def _catch_up(run: Run, plan: Plan, fence: Fence) -> Look:
     """Wait until every candidate has applied the position of the fence. Return a look at the Sentinels that shows no other failover."""
     with run.step(CATCH_UP):
         deadline_s = fence.raised_at_s + plan.fence_budget_ms / 1000
-        timeout_s = min(FAST_ANSWER_S, plan.fence_budget_ms / 2000)
-        questions = replication_questions(run, (plan.replica_to_promote, *plan.siblings), timeout_s)
-        seen, answers = look_and_ask(run, polls(run, run.sentinels), questions)
-        _require_calm(run, plan, fence, seen)
-        late = {address: why for address, it in answers.items() if (why := why_behind(it, fence.position))}
-        if not late:
-            return seen
-        try:
-            behind = wait_applied(run, tuple(late), fence.position, deadline_s, fence.renew_if_due)
-        except (LinkError, ReplyError) as error:
-            raise failure("fence_lost", f"the fence could not be renewed: {error}") from error
-        if behind:
-            behind = {address: late[address] if text == NOT_ASKED else text for address, text in behind.items()}
-            stood_ms = _lift(run, fence)
-            raise failure(
-                "catch_up_timeout",
-                f"not caught up within {plan.fence_budget_ms} ms: "
-                + "; ".join(f"{address}: {text}" for address, text in behind.items()),
-                {
-                    "wanted_offset": fence.position.offset,
-                    "behind": {str(address): text for address, text in behind.items()},
-                    "stood_ms": stood_ms,
-                },
-                stood_ms=stood_ms,
-            )
-        seen = look(run)
-        _require_calm(run, plan, fence, seen)
-        return seen
+        while True:
+            seen, late = _poll_and_ask_candidates(run, plan, fence)
+            _require_calm(run, plan, fence, seen)
+            if not late:
+                return seen
+            try:
+                behind = wait_applied(run, tuple(late), fence.position, deadline_s, fence.renew_if_due)
+            except (LinkError, ReplyError) as error:
+                raise failure("fence_lost", f"the fence could not be renewed: {error}") from error
+            if behind:
+                reasons = {address: late[address] if why == NOT_ASKED else why for address, why in behind.items()}
+                raise _not_caught_up(run, plan, fence, reasons)
+
+
+def _poll_and_ask_candidates(run: Run, plan: Plan, fence: Fence) -> tuple[Look, dict[Address, str]]:
+    """One round trip. Return the look, and the candidates that lack something, each with the reason. Note the process of each of the others."""
+
+    def question(address: Address) -> Message[Replication]:
+        def parse(replies: list[Any]) -> Replication:
+            answer = parse_replication(parse_info(replies[1]))
+            if answer.has_applied(fence.position):
+                run.run_ids[address] = parse_info(replies[0]).get("run_id", "")
+            return answer
+
+        commands: list[tuple[object, ...]] = [("INFO", "server"), ("INFO", "replication")]
+        return Message(run.fleet.node(address), commands, parse, min(FAST_ANSWER_S, plan.fence_budget_ms / 2000))
+
+    questions = {address: question(address) for address in (plan.replica_to_promote, *plan.siblings)}
+    seen, answers = look_and_ask(run, polls(run, run.sentinels), questions)
+    return seen, {address: why for address, it in answers.items() if (why := why_behind(it, fence.position))}
+
+
+def _not_caught_up(run: Run, plan: Plan, fence: Fence, behind: Mapping[Address, str]) -> FailoverError:
+    """Let writes go on. Return the error that names the candidates that are behind."""
+    stood_ms = _lift(run, fence)
+    return failure(
+        "catch_up_timeout",
+        f"not caught up within {plan.fence_budget_ms} ms: {each(behind)}",
+        {
+            "wanted_offset": fence.position.offset,
+            "behind": {str(address): text for address, text in behind.items()},
+            "stood_ms": stood_ms,
+        },
+        stood_ms=stood_ms,
+    )
 
 
 def _lift(run: Run, fence: Fence) -> int:

@@ -19,10 +19,10 @@ from ..._model.address import Address
 from ..._model.errors import FailoverError, LinkError, ReplyError, failure
 from ..._model.hello import routes
 from ..._model.steps import PROMOTED, RIVAL_SEEN
+from ..config_files import save_role
 from ..context import Run
 from ..queries import FAST_ANSWER_S, Look, has_restarted, names_everywhere, replication, role
 from .announce import look_around, teach_all, tell_all
-from .follow import rewrite_new_master
 
 HEAL_FOR_S = 5.0
 """How long the program tries to make the Sentinels agree. A failover of somebody else is usually over by then."""
@@ -186,7 +186,7 @@ def _tell(run: Run, split: Split, kept: Address, epoch: int) -> Healed:
         return Healed(None, why_not, kept)
     told += tell_all(run, {sentinel: way for sentinel, way in ways.items() if sentinel not in apart}, epoch, kept)
     if again:
-        rewrite_new_master(run, kept)
+        save_role(run, kept)
     deaf = _wait_for_the_others(run, kept, [sentinel for sentinel in run.sentinels if sentinel not in told])
     if deaf:
         who = ", ".join(map(str, deaf))
@@ -239,7 +239,7 @@ def restore_named_master(run: Run, seen: Look, named: Address, why: str = NO_MAS
         run.note(why_not)
         return False
     run.record.agreed_at_s = run.clock.now_s()
-    rewrite_new_master(run, named)
+    save_role(run, named)
     return True
 
 

@@ -19,8 +19,9 @@ from ..._model.replies import ReplicaEntry
 from ..._model.request import FENCED
 from ..._model.steps import PRIORITY_RAISED, PRIORITY_RESTORED, STEER
 from ..._plan.plan import Plan, Steering
+from ..config_files import rewrite
 from ..context import Run, Wait
-from ..queries import look, replicas_shown, rewrite, sentinels_missing
+from ..queries import look, replicas_shown, sentinels_missing
 from .probe import replicas_in_sync
 
 STEERING_WAIT_S = 32.0

@@ -92,11 +92,11 @@ def _check(run: Run, plan: Plan, leader: Address, checks: _Checks) -> None:
     )
     others = [address for address in run.sentinels if address != leader]
     checks.seen, answers = look_and_ask(run, polls(run, others), {replica: question})
-    known, run_id = run.snapshot.node(replica), answers[replica]
+    run_id = answers[replica]
     if isinstance(run_id, (LinkError, ReplyError)):
         checks.unfit = f"{replica} could not be asked before its promotion"
     else:
-        checks.unfit = f"{replica} has restarted" if known is not None and known.run_id != run_id else ""
+        checks.unfit = f"{replica} has restarted" if run_id != run.run_id_of(replica) else ""
 
 
 def _end_failover(

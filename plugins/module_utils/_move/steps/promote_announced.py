@@ -167,11 +167,7 @@ def _later_master(run: Run, plan: Plan, seen: Look, epoch: int) -> Address | Non
     Raises:
         UnknownOutcomeError: That failover has led back to the old master.
     """
-    others = [
-        (said.entry.config_epoch, said.named)
-        for said in seen.said.values()
-        if said.entry.config_epoch >= epoch + run.same_now(said.named, plan.replica_to_promote)
-    ]
+    others = [(it.entry.config_epoch, it.named) for it in seen.said.values() if it.entry.config_epoch > epoch]
     _epoch, named = max(others, key=lambda it: it[0], default=(0, None))
     if run.same_now(named, plan.old_master):
         raise failure(

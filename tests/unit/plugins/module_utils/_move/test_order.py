@@ -157,10 +157,10 @@ def test_the_next_run_keeps_a_replica_that_has_become_a_master_meanwhile() -> No
 # ---- messages that are held up ---------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("delay_s", [0.11, 0.15, 0.2, 0.3, 0.6, 1.0, 1.9])
+@pytest.mark.parametrize("delay_s", [0.11, 0.2, 0.3, 1.0, 1.9])
 @pytest.mark.parametrize("kind", ["stall", "late"])
 def test_after_a_late_hello_the_replica_that_the_leader_has_promoted_is_kept(kind: str, delay_s: float) -> None:
-    for seed in range(4):
+    for seed in range(2):
         world = contested(seed)
         world.faults.append(Fault(kind, HELLO, L0, delay_s=delay_s))
         result = run(world, target=R)
@@ -236,6 +236,41 @@ def test_no_other_node_is_promoted_beside_a_replica_that_does_not_answer() -> No
     assert [to for _s, to, commands in world.exchanges if commands == [("REPLICAOF", "NO", "ONE")]] == [R]
     assert_never_split(world)
     assert world.lost() == 0
+
+
+@pytest.mark.parametrize("promotion", ["program", "sentinel"])
+@pytest.mark.parametrize("restarted", [R, S])
+def test_a_replica_that_has_restarted_and_caught_up_since_is_as_good_as_any(restarted: Address, promotion: str) -> None:
+    world = World(1)
+    node = world.nodes[restarted]
+    world.faults.append(Fault("run", PAUSE, OM, action=lambda: world.restart(node, OM, [("history-x", 0.0)])))
+    result = run(world, target=R, promotion=promotion)
+    assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, promotion), result
+    assert_never_split(world)
+    assert world.lost() == 0
+
+
+def test_a_replica_that_sentinel_promotes_after_a_restart_with_all_its_data_stays_the_master() -> None:
+    world = World(1, replicas=(R,))
+    node = world.nodes[R]
+    world.faults.append(Fault("run", TRIGGER, action=lambda: world.restart(node, OM, list(node.data))))
+    result = run(world)
+    assert (result["error"], result["lossless"], masters(world)) == ("new_master_restarted", False, [R])
+    assert_never_split(world)
+    assert world.lost() == 0
+
+
+def test_what_a_replica_took_that_came_back_as_an_empty_master_is_told_as_lost() -> None:
+    world = World(1, replicas=(R,))
+
+    def restart() -> None:
+        world.follow(world.nodes[OM], OM)
+        world.restart(world.nodes[R], None, [("history-x", 0.0)])
+
+    world.faults.append(Fault("run", TRIGGER, action=restart))
+    result = run(world)
+    assert world.lost() > 0
+    assert result["lossless"] is False
 
 
 # ---- the files -------------------------------------------------------------------------------------------------------

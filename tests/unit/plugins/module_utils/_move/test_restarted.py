@@ -454,9 +454,8 @@ def test_where_the_old_master_has_copied_an_empty_replica_the_other_replica_beco
         assert (result["failed"], result["lossless"]) == (True, False)
         return
     assert any(f"So {S}, which still had every write, became the master" in note for note in result["notes"])
-    assert (result["outcome"], result["lossless"]) == ("switched", True), (
-        "the master was moved on from there to its target"
-    )
+    assert result["outcome"] == "switched", "the master was moved on from there to its target"
+    assert result["lossless"] is False, "direct clients may have written to the empty master"
     assert_never_split(world)
     assert masters(world) == [R]
     assert world.lost() == 0
