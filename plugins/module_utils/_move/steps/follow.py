@@ -242,11 +242,6 @@ def _late_copy(run: Run, address: Address, answer: Replication, master: Address)
     return each({address: why_not_following(run, answer, master)})
 
 
-def rewrite_new_master(run: Run, master: Address) -> None:
-    """Write the role of the new master to its configuration file. If that fails, it is left to do."""
-    save_role(run, master)
-
-
 def why_not_following(run: Run, answer: Replication, master: Address) -> str:
     """Why a node does not follow the new master. Empty if it does."""
     if answer.is_master:
