@@ -95,6 +95,11 @@ class Health:
         return tuple(check for check in self.checks if check.status in statuses)
 
     @property
+    def passed(self) -> int:
+        """How many checks have passed. As on the terminal, one that looks at each replica counts once."""
+        return len({check.name for check in self.of_status(OK)})
+
+    @property
     def problems(self) -> tuple[Check, ...]:
         """The checks that failed."""
         return self.of_status(CRITICAL)
@@ -288,7 +293,7 @@ def read_run(
         changed=fields.get("changed") is True,
         phase=clean(fields.get("phase")),
         error=clean(fields.get("error")),
-        message=_without_remedy(clean(fields.get("msg"), 1200), remedy),
+        message=_without_remedy(_complaint(fields), remedy),
         remedy=remedy,
         reasons=_checks(_mapping(fields.get("seen")).get("reasons")),
         strategy=clean(fields.get("strategy")),
@@ -365,6 +370,12 @@ def _utc(value: object) -> str:
     """A moment in UTC, `2026-11-27T01:02:03.456Z`, as a person reads it."""
     moment = clean(value, 40)
     return f"{moment[:-1].replace('T', ' ', 1)} UTC" if moment.endswith("Z") else moment
+
+
+def _complaint(fields: Mapping[str, Any]) -> str:
+    """What went wrong. Of a run that ended well, ``msg`` says only what the report says by itself."""
+    is_well = fields.get("outcome") in ("switched", "unchanged", "planned") and not fields.get("error")
+    return "" if is_well and not fields.get("failed") else clean(fields.get("msg"), 1200)
 
 
 def _without_remedy(message: str, remedy: str) -> str:

@@ -479,8 +479,8 @@ def _checks(label: str, health: Health) -> Fact | None:
         return None
     if health.error:
         return Fact(label, "not made", health.error, ATTENTION)
-    passed, warned, failed = (len(health.of_status(status)) for status in (OK, WARNING, CRITICAL))
-    waived = len(health.checks) - passed - warned - failed
+    passed, warned, failed = health.passed, len(health.of_status(WARNING)), len(health.problems)
+    waived = len(health.checks) - len(health.of_status(OK, WARNING, CRITICAL))
     parts = [
         f"{failed} failed" if failed else "",
         count(warned, "warning") if warned else "",
@@ -490,7 +490,7 @@ def _checks(label: str, health: Health) -> Fact | None:
     exceptions = listed([part for part in parts if part])
     if not exceptions:
         return Fact(label, f"all {passed} passed", "", tone)
-    return Fact(label, exceptions, f"{passed} of {len(health.checks)} passed", tone)
+    return Fact(label, exceptions, f"{passed} of {passed + warned + failed + waived} passed", tone)
 
 
 # ---- the run itself --------------------------------------------------------------------------------------------------

@@ -274,8 +274,10 @@ def _ticks(start_ms: float, end_ms: float, x: float, width: float, zero_ms: floa
         # At the right edge, a label would run into the label of the next panel.
         if ms > end_ms or place > x + width - 16:
             break
+        label = relative(number * step_ms)
         if place >= x + 12 or number == 0:
-            ticks.append(Tick(place, max(place, x + 4), relative(number * step_ms)))
+            # A long label would be cut at the edge of the picture.
+            ticks.append(Tick(place, min(max(place, x + 4), x + width - len(label) * CHARACTER_PX / 2), label))
     return tuple(ticks)
 
 
