@@ -39,6 +39,7 @@ class DrainRequest:
         master_names: The masters to look at; empty for all that the Sentinels watch.
         targets: Where a master is to go, by its name.
         max_parallel: How many masters are moved at once, at most.
+        avoid: Hosts that get no master, although their own masters stay.
         stop_on_failure: Whether no further move is begun once a move has failed.
     """
 
@@ -48,6 +49,7 @@ class DrainRequest:
     targets: Mapping[str, Address] = field(default_factory=dict)
     max_parallel: int = 4
     stop_on_failure: bool = False
+    avoid: tuple[str, ...] = ()
 
     def of(self, master_name: str) -> Request:
         """The request for one master."""
@@ -139,8 +141,10 @@ def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> Drai
         RefusedError: No server of these masters is on a host to leave, or a target is given for a master that is not among them.
     """
     unknown = _require_known_hosts(snapshots, request)
+    if request.avoid:
+        unknown += _require_known_hosts(snapshots, replace(request, hosts=request.avoid))
     _require_known_targets(snapshots, request)
-    rows = {name: _row(snapshot, request.of(name)) for name, snapshot in sorted(snapshots.items())}
+    rows = {name: _row(snapshot, _request_of(snapshot, request)) for name, snapshot in sorted(snapshots.items())}
     load = _load(snapshots)
     free = {
         name: equally_suited(snapshots[name], row.request)
@@ -163,6 +167,13 @@ def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> Drai
         if row.plan and row.plan.new_master and row.moves
     )
     return DrainPlan(tuple(rows.values()), load, after, _spelled(snapshots), unknown)
+
+
+def _request_of(snapshot: Snapshot, request: DrainRequest) -> Request:
+    """The request for one master. Only one that has to leave is kept from the hosts to avoid: for any other, they would be hosts to leave."""
+    own = request.of(snapshot.master_name)
+    leaves = snapshot.master_address is not None and snapshot.on_host(snapshot.master_address, request.hosts)
+    return replace(own, avoid=(*request.hosts, *request.avoid)) if leaves else own
 
 
 def _row(snapshot: Snapshot, request: Request) -> Row:
