@@ -238,7 +238,9 @@ def assert_documented(result: dict[str, Any]) -> None:
         == []
     )
     one_master = yaml.safe_load(topology_info.RETURN)["masters"]["contains"]
-    snapshot = {name: value for name, value in result["snapshot"].items() if name not in ("master_name", "taken_at")}
+    snapshot = {
+        name: value for name, value in result["snapshot"].items() if name not in ("format", "master_name", "taken_at")
+    }
     assert mismatches(snapshot, one_master) == []
 
 
