@@ -4,10 +4,11 @@
 ---
 # After jobs that AWX has sliced: ansible-playbook redis_ha.sentinel.fleet_report -i deployments.yml -e @handed_on.json
 - name: Write one report on many deployments
-  hosts: localhost
+  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
   gather_facts: false
   vars:
     redis_ha_playbook: fleet_report
+    __redis_ha_on_the_controller: true
     __fleet_names: "{{ query('ansible.builtin.varnames', '^redis_ha_fleet_of_') }}"
   tasks:
     - name: Refuse unknown variables

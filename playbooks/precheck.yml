@@ -4,12 +4,13 @@
 ---
 # ansible-playbook redis_ha.sentinel.precheck -e master_name=mymaster -e sentinels=192.0.2.11:26379
 - name: Check whether a master can be moved
-  hosts: localhost
+  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
   gather_facts: false
   vars_files:
     - vars/options.yml
   vars:
     redis_ha_playbook: precheck
+    __redis_ha_on_the_controller: true
     # A localhost of the inventory would use the system's Python, which may lack redis-py.
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:

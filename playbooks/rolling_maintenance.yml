@@ -5,12 +5,14 @@
 # ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart
 # To maintain some hosts only, use -e rolling_hosts=..., not --limit: the first and the last play run on localhost.
 - name: Decide in which order the hosts are taken away
-  hosts: localhost
+  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
   gather_facts: false
   vars_files:
     - vars/options.yml
+    - vars/rolling.yml
   vars:
     redis_ha_playbook: rolling_maintenance
+    __redis_ha_on_the_controller: true
   tasks:
     - name: Plan
       ansible.builtin.import_role:
@@ -25,6 +27,7 @@
   any_errors_fatal: true
   vars_files:
     - vars/options.yml
+    - vars/rolling.yml
   tasks:
     - name: Check the variables
       redis_ha.sentinel.guard:
@@ -40,6 +43,7 @@
   max_fail_percentage: 0
   vars_files:
     - vars/options.yml
+    - vars/rolling.yml
   vars:
     redis_ha_playbook: rolling_maintenance
   tasks:
@@ -56,6 +60,7 @@
   gather_facts: false
   vars_files:
     - vars/options.yml
+    - vars/rolling.yml
   vars:
     redis_ha_playbook: rolling_maintenance
   tasks:

@@ -15,3 +15,12 @@ drain_not_after: >-
 drain_catch_up_timeout: >-
   {{ catch_up_timeout | default('')
      | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drain_catch_up_timeout | default(1.0)) }}
+drain_confirm: >-
+  {{ confirm | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drain_confirm | default(false)) }}
+drain_history_file: >-
+  {{ history_file | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drain_history_file | default('')) }}
+drain_avoid: >-
+  {{ avoid | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drain_avoid | default([])) }}

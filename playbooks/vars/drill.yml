@@ -12,3 +12,9 @@ drill_expected_master: >-
 drill_history_file: >-
   {{ history_file | default('')
      | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drill_history_file | default('')) }}
+drill_confirm: >-
+  {{ confirm | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drill_confirm | default(false)) }}
+drill_not_after: >-
+  {{ not_after | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drill_not_after | default('')) }}

@@ -7,17 +7,17 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils._action.report import ReportAction, options
-from ..plugin_utils._report.files import LONGEST_NAME, distinct
+from ..plugin_utils._action.report import OF_A_HOST, ReportAction, options
+from ..plugin_utils._report.files import distinct
 from ..plugin_utils._report.main import report
 
 OPTIONS = options(
     {
         "result": {"type": "dict", "required": True},
         **{name: {"type": "dict", "default": {}} for name in ("before", "after", "drill")},
-        "name_ends_with_host": {"type": "bool", "default": False},
+        **OF_A_HOST,
     },
-    texts=("master_name", "failure", "host"),
+    texts=("master_name", "failure"),
 )
 
 
@@ -34,10 +34,3 @@ class ActionModule(ReportAction):
     def about(self, given: dict[str, Any], made: dict[str, Any]) -> str:
         """The name of the master, and the host if there is one, as the first part of the file names."""
         return "-".join(distinct(part) for part in (str(made["master_name"]), given["host"]) if part)
-
-    def wanted_name(self, given: dict[str, Any]) -> str:
-        """The name that was asked for, with the host if the reports of several hosts share that name."""
-        if not given["name_ends_with_host"]:
-            return str(given["name"])
-        ending = f"-{distinct(given['host'])}"
-        return str(given["name"])[: LONGEST_NAME - len(ending)] + ending

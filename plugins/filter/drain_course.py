@@ -13,10 +13,15 @@ version_added: 0.1.0
 short_description: '[INTERNAL] What the role drain makes of what the module said'
 description:
   - Decides for the role P(redis_ha.sentinel.drain#role) whether to go on, and whether it has failed.
-positional: _input
+positional: _input, cause
 extends_documentation_fragment:
   - redis_ha.sentinel.internal
 options:
+  cause:
+    description:
+      - The message of a task of the role that has failed.
+    type: str
+    default: ""
   _input:
     description:
       - What M(redis_ha.sentinel.drain) returned in check mode, before.
@@ -63,11 +68,15 @@ def drain_course(
     moved: Mapping[str, Any] | None = None,
     after: Mapping[str, Any] | None = None,
     stop_on_failure: bool = False,
+    cause: str = "",
 ) -> dict[str, Any]:
     """Whether to stop, why the role has failed, and the summary for the next job."""
+    if cause and not moved and not must_stop(plan, stop_on_failure):
+        # Between the plan and the move, only the question to a person can fail.
+        return {"stop": False, "failure": cause, "summary": drain_summary({"error": "not_confirmed"})}
     return {
         "stop": must_stop(plan, stop_on_failure),
-        "failure": drain_failure(plan, moved or {}, after or {}),
+        "failure": drain_failure(plan, moved or {}, after or {}) or cause,
         "summary": drain_summary(moved or plan),
     }
 

@@ -47,6 +47,12 @@ options:
     type: list
     elements: str
     required: true
+  avoid:
+    description:
+      - Hosts that get no master. Masters that are there already stay. At least one of these hosts must be among the servers.
+    type: list
+    elements: str
+    default: []
   master_names:
     description: Names of the masters to move, as Sentinel knows them. If empty, every master that the Sentinels watch.
     type: list
@@ -322,6 +328,7 @@ def drain_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindServe
     return DrainRequest(
         hosts=hosts,
         each=each,
+        avoid=read("avoid", read_hosts, params["avoid"]),
         master_names=tuple(dict.fromkeys(wanted)),
         targets=targets,
         max_parallel=params["max_parallel"],

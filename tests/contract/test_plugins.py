@@ -38,8 +38,12 @@ def documentation(kind: str, name: str = "") -> dict[str, Any]:
 @pytest.mark.parametrize(("kind", "public"), [("modules", modules_that_run()), ("filter", ["report"])])
 def test_what_only_the_roles_use_is_marked_and_nothing_else(kind: str, public: list[str]) -> None:
     """README.md promises to keep what is public, and names it."""
-    names = [path.stem for path in (ROOT / "plugins" / kind).glob("*.py")]
-    read = {name: documentation(kind, name) for name in names}
+    folder = ROOT / "plugins" / kind
+    read = {path.stem: yaml.safe_load(path.read_text())["DOCUMENTATION"] for path in folder.glob("*.yml")}
+    read |= {
+        it.stem: documentation(kind, it.stem) for it in folder.glob("*.py") if "\nDOCUMENTATION = " in it.read_text()
+    }
+    names = list(read)
     marked = {name for name in names if read[name]["short_description"].startswith("[INTERNAL] ")}
     warned = {
         name for name in names if "redis_ha.sentinel.internal" in read[name].get("extends_documentation_fragment", ())

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import re
 from collections.abc import Iterator
@@ -59,6 +60,7 @@ ASKED_WITHOUT_DEFAULT = ("sentinels", "rolling_state_file")
 SURVEYS = (*PLAYBOOKS, "workflow")
 FLAT = {"text", "textarea", "password", "integer", "float", "multiplechoice", "multiselect"}
 
+WINDOW = ("confirm", "history_file", "report")
 OF_EVERY_MOVE = ("min_sentinels", "max_lag_bytes", "waivers", "rewrite_config")
 # The modules' options that a role's variables stand for. Some variables have a prefix before the name of the option.
 MEANING: dict[str, list[tuple[dict[str, Any], str]]] = {
@@ -78,17 +80,17 @@ OWN = {
         *("precheck", "postcheck", "report", "set_stats", "confirm"),
         *("before_tasks", "after_tasks", "failure_tasks", "history_file"),
     },
-    "drain": {"set_stats"},
+    "drain": {"set_stats", *WINDOW},
     "drill": {
         *("allowed", "host", "stop_command", "start_command", "become"),
-        *("give_back", "history_file", "report", "set_stats"),
+        *("give_back", "set_stats", "not_after", *WINDOW),
     },
     "rolling": {
         *("hosts", "serial", "min_replicas", "give_back", "state_file", "postcheck", "set_stats"),
         *("maintenance_tasks", "before_tasks", "after_tasks", "failure_tasks"),
-        *("services", "packages", "reboot_timeout"),
+        *("services", "packages", "reboot_timeout", "resume", "not_after", *WINDOW),
     },
-    "move_back": {"state_file", "set_stats"},
+    "move_back": {"state_file", "set_stats", "not_after", *WINDOW},
 }
 OTHERS = "redis_ha_other_variables"
 WHERE = {"delegate_to", "run_once", "python_interpreter"}
@@ -209,7 +211,7 @@ def test_roles_pass_on_every_option() -> None:
     passed = {name: set(options) for name, options in calls(ROOT / "roles/drain/tasks/module.yml")}
     assert passed == {"drain": set(DRAIN)}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/precheck/tasks/check.yml")}
-    assert passed == {"health_check": set(HEALTH) - {"baseline"}}
+    assert passed["health_check"] == set(HEALTH) - {"baseline"}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/postcheck/tasks/wait.yml")}
     assert passed == {"wait_for_replicas": set(WAIT)}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/postcheck/tasks/verify.yml")}
@@ -286,7 +288,7 @@ def kept(tasks: Any) -> set[str]:
 def test_what_the_roles_leave_is_known_to_the_guard() -> None:
     names = {
         name
-        for role in (*ROLES, "report", "fleet")
+        for role in (*ROLES, "report", "fleet", "window")
         for path in (ROOT / f"roles/{role}/tasks").glob("*.yml")
         for name in kept(load(path))
     }
@@ -306,7 +308,7 @@ def test_the_roles_decide_nothing_in_jinja() -> None:
     """Filters decide, and a role reads the decision from a field of their result. A role may still choose a text or read a switch."""
     folders = [
         ROOT / f"roles/{role}/{part}"
-        for role in ("failover", "drain", "drill", "rolling", "move_back", "fleet")
+        for role in ("failover", "drain", "drill", "rolling", "move_back", "fleet", "window")
         for part in ("tasks", "vars")
     ]
     text = "".join(path.read_text() for folder in folders for path in folder.glob("*.yml"))
@@ -335,7 +337,7 @@ def test_files_on_the_controller_belong_to_the_user_who_has_started_ansible() ->
     """The inventory may set `ansible_become` and another Python for all hosts. These variables go before the keywords of a task."""
     tasks = [task for path in FILES for task in all_tasks(load(path)) if task.get("delegate_to") == "localhost"]
     writing = [task for task in tasks if {"ansible.builtin.copy", "ansible.builtin.command"} & set(task)]
-    assert len(writing) == 2
+    assert len(writing) == 1
     for task in writing:
         assert task["vars"]["ansible_become"] is False, task["name"]
         assert task["vars"]["ansible_python_interpreter"] == "{{ ansible_playbook_python }}", task["name"]
@@ -366,11 +368,15 @@ def test_a_rolling_maintenance_stops_at_the_first_step_that_has_failed() -> None
 def test_plays_on_many_hosts_name_their_strategy() -> None:
     """`run_once` and `max_fail_percentage` mean nothing to the strategies `free` and `host_pinned`, which ansible.cfg may set."""
     plays = [
-        play for name in PLAYBOOKS for play in load(ROOT / f"playbooks/{name}.yml") if play["hosts"] != "localhost"
+        play
+        for name in PLAYBOOKS
+        for play in load(ROOT / f"playbooks/{name}.yml")
+        if "localhost" not in play["hosts"][:14]
     ]
     assert [play.get("strategy") for play in plays] == ["ansible.builtin.linear"] * 3
 
 
+@functools.cache
 def playbook_names() -> dict[str, tuple[dict[str, Any], Any]]:
     """The options that the playbooks take by the module's own name, each with its rules and its default in the playbooks."""
     found = {}
@@ -382,7 +388,7 @@ def playbook_names() -> dict[str, tuple[dict[str, Any], Any]]:
                 f"{{{{ {name} | default('') | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].{variable} "
             )
             assert " ".join(text.split()).startswith(start), variable
-            option = CONNECTION.get(name) or FAILOVER.get(name) or specs("failover").get(variable)
+            option = CONNECTION.get(name) or FAILOVER.get(name) or specs("failover").get(f"failover_{name}")
             assert option is not None, variable
             found[name] = (option, rendered(text))
     return found
@@ -395,7 +401,7 @@ def test_playbooks_take_every_option_by_its_own_name() -> None:
 def test_a_drain_takes_the_options_of_a_move_by_their_own_names() -> None:
     of_all = {variable.removeprefix("redis_ha_") for variable in load(ROOT / "playbooks/vars/options.yml")}
     own = {variable.removeprefix("drain_") for variable in load(ROOT / "playbooks/vars/drain.yml")}
-    assert own == set(MOVE) - of_all - RESERVED
+    assert own == {*MOVE, "avoid", "confirm", "history_file"} - of_all - RESERVED
 
 
 def test_playbooks_have_the_defaults_of_the_modules() -> None:
@@ -414,7 +420,9 @@ def test_awx_reaches_every_playbook(playbook: str) -> None:
     (play,) = load(AWX / f"{playbook}.yml")
     assert play["ansible.builtin.import_playbook"] == f"redis_ha.sentinel.{playbook}"
     real, *more = load(ROOT / f"playbooks/{playbook}.yml")
-    assert real["hosts"].startswith("{{ fleet_hosts | default('deployments'" if playbook == "fleet" else "localhost")
+    assert real["hosts"].startswith(
+        "{{ fleet_hosts | default('deployments'" if playbook == "fleet" else ("localhost", "{{ 'localhost' if")
+    )
     assert real["gather_facts"] is False
     assert more or play["name"] == real["name"]
 

@@ -10,6 +10,7 @@ import os
 import re
 import shlex
 import shutil
+import subprocess
 import tempfile
 import time
 from collections.abc import Callable, Mapping
@@ -206,6 +207,21 @@ class Workspace:
             raise LabError(f"Ansible could not fill in a template, and went on:\n{stdout}")
         artifacts = stats[-1].get("artifact_data", {}) if stats else {}
         return PlaybookRun(run.status, events, stdout, artifacts, seconds, folder)
+
+    def type(self, line: str, **environment: str) -> tuple[int, str]:
+        """Run a command as a person types it into a shell, in the folder of this workspace. Return its status and all that it printed."""
+        done = subprocess.run(
+            ["bash", "-c", line],
+            env=self.environment(environment),
+            cwd=self.folder,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=280,
+            check=False,
+        )
+        return done.returncode, done.stdout
 
     def run_typed(
         self,

@@ -82,6 +82,7 @@ FAILOVER: dict[str, dict[str, Any]] = {
 
 DRAIN: dict[str, dict[str, Any]] = {
     "hosts": {"type": "list", "elements": "str", "required": True},
+    "avoid": {"type": "list", "elements": "str", "default": []},
     "master_names": {"type": "list", "elements": "str", "default": []},
     "targets": {"type": "dict", "default": {}},
     "max_parallel": {"type": "int", "default": 4},

@@ -74,6 +74,14 @@ def _time_s(text: str) -> float:
     return moment.timestamp()
 
 
+def time_s(stored: object) -> float | None:
+    """A time that a file of the collection holds, in seconds since 1970; ``None`` if it is none."""
+    try:
+        return _time_s(trimmed(stored))
+    except (ValueError, OverflowError):
+        return None
+
+
 def in_utc(moment_s: float) -> str:
     """A moment in the form that :func:`deadline_s` reads, cut to whole seconds."""
     return datetime.fromtimestamp(moment_s, timezone.utc).isoformat(timespec="seconds").replace("+00:00", "Z")

@@ -17,9 +17,20 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from .._common.display import quiet
-from .._report.files import ENDINGS, file_name, write
+from .._report.files import ENDINGS, LONGEST_NAME, distinct, file_name, write
 
 Options = dict[str, dict[str, Any]]
+
+OF_A_HOST: Options = {"host": {"type": "str", "default": ""}, "name_ends_with_host": {"type": "bool", "default": False}}
+"""The options of a report that each host of a play may write for itself."""
+
+
+def _wanted_name(given: dict[str, Any]) -> str:
+    """The name that was asked for, with the host if the reports of several hosts share that name; empty if none was asked for."""
+    if not given.get("name_ends_with_host"):
+        return str(given["name"])
+    ending = f"-{distinct(given['host'])}"
+    return str(given["name"])[: LONGEST_NAME - len(ending)] + ending
 
 
 def options(own: Options, texts: Iterable[str] = ()) -> Options:
@@ -60,10 +71,6 @@ class ReportAction(ActionBase):
         """The first part of the file names. It is used if the option ``name`` is empty."""
         raise NotImplementedError
 
-    def wanted_name(self, given: dict[str, Any]) -> str:
-        """The name of the files that was asked for; empty if none was."""
-        return str(given["name"])
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Make the report and write its files."""
         result: dict[str, Any] = super().run(tmp, task_vars)
@@ -74,7 +81,7 @@ class ReportAction(ActionBase):
         wanted = {name: made[name] for name in given["formats"]}
         folder = Path(given["directory"]).resolve()
         try:
-            files = write(folder, file_name(self.wanted_name(given), self.about(given, made), now), wanted)
+            files = write(folder, file_name(_wanted_name(given), self.about(given, made), now), wanted)
         except OSError as error:
             raise AnsibleActionFail(
                 f"The report cannot be written to {error.filename or folder}: {error.strerror}. Correct report_directory, or its rights."

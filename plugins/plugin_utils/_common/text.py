@@ -20,8 +20,8 @@ def listed(value: Any) -> tuple[str, ...]:
 
 def address(node: Any) -> str:
     """A node of a result as ``host:port``; empty if there is none."""
-    if not node:
-        return ""
+    if not node or isinstance(node, str):
+        return str(node or "")
     host = str(node["host"])
     return f"[{host}]:{node['port']}" if ":" in host else f"{host}:{node['port']}"
 

@@ -34,7 +34,9 @@ CHANGING = {
 RUNS = {
     "failover": ("precheck", "postcheck", "report"),
     "drill": ("precheck", "postcheck", "report"),
-    "rolling": ("move_back",),
+    "drain": ("report",),
+    "move_back": ("report",),
+    "rolling": ("move_back", "report"),
     "fleet": ("report",),
 }
 """The roles that a role runs."""
@@ -44,6 +46,11 @@ OF_EVERY_ROLE = (
     *("delegate_to", "run_once", "python_interpreter"),
 )
 """A role that has one of these options takes it from ``redis_ha_NAME``, unless its own variable is set."""
+
+OF_THE_REPORT_ON_ONE = frozenset(
+    f"report_{name}" for name in ("result", "before", "after", "drill", "master_name", "failure", "run_once")
+)
+"""Variables that only the report on one master has."""
 
 OF_THE_FLEET_PLAY = ("fleet_hosts", "fleet_serial")
 SHARED = frozenset({*(f"redis_ha_{name}" for name in OF_EVERY_ROLE), *OF_THE_FLEET_PLAY, "redis_ha_playbook", ADDRESS})
@@ -110,6 +117,9 @@ def followed(playbook: str, fleet_role: str = "") -> frozenset[str] | None:
     names = {name for role in roles | inner for name in specs(role)}
     # The checks are about the master that is moved.
     names -= {"precheck_master_name", "postcheck_master_name"}
+    if acting not in ("failover", "drill"):
+        names -= OF_THE_REPORT_ON_ONE
     names |= {f"redis_ha_{name}" for name in OF_EVERY_ROLE if f"{acting}_{name}" in names}
+    names |= {"redis_ha_master_name"} if acting == "drain" else set()
     names |= {"redis_ha_playbook", ADDRESS, *(OF_THE_FLEET_PLAY if playbook == "fleet" else ())}
     return frozenset(names | {short for name, short in short_names(playbook).items() if name in names})

@@ -22,6 +22,9 @@ from .names import CUT_OFF, DRY_RUN, Known, examine, not_followed, refusal, unkn
 from .options import Given, OptionError, check_connection, has_connection, is_secret, read_roles
 from .variables import Variables
 
+ON_THE_CONTROLLER = "__redis_ha_on_the_controller"
+"""The variable of a play that is meant for localhost, and falls back to other hosts only to say that ``--limit`` has left localhost out."""
+
 
 class RefusalError(Exception):
     """The run must not begin. ``code`` is one of docs/errors.md."""
@@ -73,6 +76,7 @@ def _admit(variables: Variables, asked: Asked) -> Admitted:
     known = Known(
         catalog.role_variables(), short if asked.playbook else frozenset(), others, catalog.MODULE_OPTIONS | short
     )
+    _refuse_limit(variables)
     _refuse_cut_value(variables, known, bool(asked.playbook))
     findings = examine(variables.all, variables.extra, known)
     playbook = asked.playbook if isinstance(asked.playbook, str) else ""
@@ -90,6 +94,8 @@ def _admit(variables: Variables, asked: Asked) -> Admitted:
         # A misspelt name is the likelier cause of a value that is missing.
         _refuse_names(findings.refused)
         raise
+    if asked.role == "drain" and playbook in ("drain", "fleet"):
+        roles["options"] = _narrowed(variables, given, roles["options"])
     waivers = dict.fromkeys([*asked.waivers, *(name for role in roles.values() for name in role.get("waivers", ()))])
     _refuse_names((*findings.refused, *unknown_waivers(waivers, WAIVABLE)), _ignored(variables, known, playbook))
     warnings = findings.warnings
@@ -97,6 +103,29 @@ def _admit(variables: Variables, asked: Asked) -> Admitted:
         check_connection(given, roles.get("options", {}).get("master_name", ""))
         warnings += _unchecked_certificates(variables, given)
     return Admitted(roles, warnings)
+
+
+def _narrowed(variables: Variables, given: Given, options: dict[str, Any]) -> dict[str, Any]:
+    """The options of a drain that is given a ``master_name`` for this run.
+
+    One from the inventory never narrows a drain: the host would be taken down with its other masters.
+    """
+    spelled = given.spelled("redis_ha_master_name")
+    is_explicit = spelled in variables.extra or variables.is_set_by_the_play(spelled)
+    name = trimmed(variables.value(spelled)) if is_explicit else ""
+    if name and "drain_master_names" in variables.extra and options["master_names"] != [name]:
+        raise OptionError(f"{spelled} and drain_master_names name different masters: give one of them")
+    return {**options, "master_names": [name]} if name else options
+
+
+def _refuse_limit(variables: Variables) -> None:
+    """Refuse a ``--limit`` that leaves out the controller. Ansible would skip the play, and end green."""
+    if variables.all.get(ON_THE_CONTROLLER) and variables.all.get("inventory_hostname") != "localhost":
+        raise RefusalError(
+            "option_unsupported",
+            "Nothing was asked of any server: this playbook runs on localhost, which --limit leaves out. Run it without --limit. "
+            "To name hosts, use avoid, drain_hosts or rolling_hosts.",
+        )
 
 
 def _refuse_names(unknown: tuple[str, ...], ignored: tuple[str, ...] = ()) -> None:

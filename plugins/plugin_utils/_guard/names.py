@@ -31,7 +31,7 @@ PREFIXES = (
 """The prefixes of this collection's variables."""
 
 INTERNAL = re.compile(
-    r"__(redis_ha|failover|precheck|postcheck|report|history|status|drain|drill|rolling|move_back|fleet)_"
+    r"__(redis_ha|failover|precheck|postcheck|report|history|status|drain|drill|rolling|move_back|fleet|window)_"
 )
 """The prefixes of variables that only the roles and playbooks themselves may set."""
 

@@ -8,7 +8,6 @@ Pure: results of the modules go in, decisions and text come out. This module is 
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -17,6 +16,7 @@ from ...module_utils._model.request import Request, way_back
 from .._common.host_match import host_of, hosts_of
 from .._common.text import address
 from .failover import waive
+from .history import read_history
 
 Result = Mapping[str, Any]
 
@@ -47,6 +47,8 @@ def refusal(seen: Result) -> str:
         )
     if not expected:
         return "Set expected_master, so that the drill stops the right server and no other. Nothing was done."
+    if seen.get("not_after") and str(seen["now"]) >= str(seen["not_after"]):
+        return f"It is past not_after ({seen['not_after']}). Run again in the next window. Nothing was done."
     master = address_in(seen.get("precheck"))
     if master and master != expected:
         return f"The master is {master}, not {expected} as expected. Somebody moved the master: look again. Nothing was done."
@@ -150,19 +152,10 @@ def planned(back: Result, history: str, master_name: str) -> dict[str, Any] | No
     """The planned move to compare the drill with: the one that gave the master back, else the newest one of this master in the history."""
     if back.get("outcome") == "switched":
         return _figures("the move back", back)
-    for line in reversed(history.splitlines()):
-        move = _read(line)
+    for move in reversed(read_history(history).moves):
         if move.get("master_name") == master_name and move.get("outcome") == "switched":
             return _figures(f"the move of {move.get('ended_at')}", move)
     return None
-
-
-def _read(line: str) -> Result:
-    try:
-        found = json.loads(line)
-    except ValueError:
-        return {}
-    return found if isinstance(found, dict) else {}
 
 
 def _figures(what: str, move: Result) -> dict[str, Any]:
@@ -207,6 +200,12 @@ def _ms(value: Any) -> str:
     return f"{float(value):,.0f} ms" if value is not None else "not seen"
 
 
+def history_moves(result: Result, back: Result) -> list[dict[str, Any]]:
+    """What the history keeps of a drill: the failover that Sentinel made, which can prove no absence of loss, and the move back."""
+    drilled = {**result, "outcome": "drilled" if result["proven"] else "not_proven", "lossless": False}
+    return [{**move, "name": result["master_name"]} for move in (drilled, back) if move.get("outcome")]
+
+
 def course(seen: Result) -> dict[str, Any]:
     """Everything that the tasks of the role need to know, derived from what they have seen so far."""
     result = conclude(seen)
@@ -215,6 +214,7 @@ def course(seen: Result) -> dict[str, Any]:
         "host": host_to_stop(seen),
         "plan": plan_lines(seen),
         "result": result,
+        "history": history_moves(result, _told(seen.get("back"))),
         "lines": [*closing_lines(result), *(f"  report {path}" for path in (seen.get("report_files") or {}).values())],
         "new_master": result["new_master"] or "",
         "seen_before": waive(seen.get("precheck") or {}, seen.get("precheck_waivers")),

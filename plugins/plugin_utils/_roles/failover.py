@@ -346,9 +346,7 @@ def _verdict(stage: str, seen: Seen, result: Result) -> dict[str, Any]:
             str(seen.cause.get("remedy") or "Mend what has failed, or accept it by its name in precheck_waivers."),
         ),
         "plan": {} if seen.plan.get("outcome") else {**CRASH, "changed": False, "outcome": "refused", "phase": "plan"},
-        "confirm": _refused(
-            "confirm", "not_confirmed", "Run it again and type yes, or run it without failover_confirm."
-        ),
+        "confirm": _refused("confirm", "not_confirmed", "Run it again and type yes, or run it without confirm."),
         "before": _refused("before", "vetoed", "Look at what failover_before_tasks says, and run it again."),
         "failover": {} if result.get("outcome") else CRASH,
         "postcheck": {
@@ -484,7 +482,7 @@ def own_tasks(seen: Mapping[str, Any], failure: Mapping[str, str]) -> list[str]:
         return []
     own = "failure" if failure else "after"
     wanted = [
-        ("history", bool(seen.get("history_file")) and bool(seen.get("move"))),
+        ("history", bool(seen.get("history_file"))),
         (own, bool(seen.get(f"{own}_tasks"))),
     ]
     return [stage for stage, is_wanted in wanted if is_wanted]

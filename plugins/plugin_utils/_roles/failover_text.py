@@ -15,7 +15,7 @@ from .._common.text import address
 from .failover import Result
 
 
-def summary(result: Result, master_name: str, report_files: Mapping[str, str]) -> dict[str, Any]:
+def summary(result: Result, master_name: str | None, report_files: Mapping[str, str]) -> dict[str, Any]:
     """The result that is handed on to the next job: few values, with addresses as text."""
     keys = ("changed", "outcome", "error", "remedy", "strategy", "lossless", "write_gap_ms", "started_at", "way_back")
     return {

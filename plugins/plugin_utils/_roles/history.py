@@ -17,7 +17,7 @@ from typing import Any
 from ...module_utils._model.formats import HISTORY_FORMAT, FormatError, require_format
 from .failover_text import summary
 
-HEADER = ("ENDED", "MASTER", "OUTCOME", "FROM", "TO", "WRITES STOOD STILL", "LOST NOTHING", "BY")
+HEADER = ("ENDED", "MASTER", "OUTCOME", "FROM", "TO", "WRITES STOOD STILL", "LOST NOTHING", "BY", "ROLE", "DEPLOYMENT")
 NOTHING = "-"
 MOST_WARNINGS = 10
 _LOSSLESS = {"true": True, "yes": True, "false": False, "no": False}
@@ -38,13 +38,13 @@ class History:
     refusals: list[str] = field(default_factory=list)
 
 
-def record(result: Mapping[str, Any], master_name: str, run: Mapping[str, Any]) -> dict[str, Any]:
+def record(result: Mapping[str, Any], master_name: str | None, run: Mapping[str, Any]) -> dict[str, Any]:
     """What the history keeps of a run.
 
     Args:
         result: What the module has returned.
-        master_name: The name of the master.
-        run: ``report_files``, ``by`` (who has started the run), ``job`` (its number in AWX), ``now`` (for a result that has no time).
+        master_name: The name of the master; ``None`` for a line on a whole run.
+        run: ``role``, ``deployment``, ``report_files``, ``by`` (who has started the run), ``job`` (its number in AWX), ``now`` (for a result that has no time).
     """
     return {
         "format": HISTORY_FORMAT,
@@ -52,12 +52,9 @@ def record(result: Mapping[str, Any], master_name: str, run: Mapping[str, Any]) 
         "ended_at": result.get("ended_at") or run.get("now"),
         "by": run.get("by") or "",
         "job": run.get("job") or None,
+        "role": run.get("role") or "failover",
+        "deployment": run.get("deployment") or None,
     }
-
-
-def addition(move: Mapping[str, Any], last_byte: bytes) -> str:
-    """The text to append to a history that ends with this byte. A record begins on a line of its own, even after a torn one."""
-    return ("" if last_byte in (b"", b"\n") else "\n") + json.dumps(move)
 
 
 def read_history(text: str) -> History:
@@ -130,8 +127,15 @@ def table(text: str, master_name: str = "") -> list[str]:
     if found.damage and not found.moves:
         raise ValueError("no line is the record of a move. A history has one JSON object on each line.")
     rows = [_row(move) for move in reversed(found.moves) if master_name in ("", str(move.get("master_name")))]
-    lines = _aligned([HEADER, *rows]) if rows else ["No move is on record."]
+    lines = _aligned(_without_empty_ends([HEADER, *rows])) if rows else ["No move is on record."]
     return lines + _warnings(found.damage)
+
+
+def _without_empty_ends(rows: list[tuple[str, ...]]) -> list[tuple[str, ...]]:
+    """Leave out the last columns if no line has them. Lines of earlier releases have no role, and only those of a fleet have a deployment."""
+    while len(rows[0]) > HEADER.index("ROLE") and all(row[-1] == NOTHING for row in rows[1:]):
+        rows = [row[:-1] for row in rows]
+    return rows
 
 
 def _warnings(damage: Sequence[str]) -> list[str]:
@@ -146,7 +150,7 @@ def _row(move: Mapping[str, Any]) -> tuple[str, ...]:
         *(move.get(key) for key in ("ended_at", "master_name", "outcome", "old_master", "new_master")),
         f"{gap_ms:g} ms" if isinstance(gap_ms, (int, float)) else gap_ms,
         ("yes" if lossless else "NO PROOF") if isinstance(lossless, bool) else lossless,
-        move.get("by"),
+        *(move.get(key) for key in ("by", "role", "deployment")),
     )
     return tuple(NOTHING if cell is None else _printable(str(cell)) for cell in cells)
 

@@ -9,7 +9,10 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import codecs
+import json
 import os
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 
 def full_path(given: str) -> str:
@@ -38,10 +41,27 @@ def read_text(given: str) -> str:
     return content.decode(errors="replace")
 
 
-def last_byte(given: str) -> bytes:
+def append(given: str, records: Sequence[Mapping[str, Any]]) -> None:
+    """Add records in one write, so that two runs side by side do not lose each other's lines. They begin on a new line, even after a torn one.
+
+    Raises:
+        OSError: The file cannot be written.
+    """
+    path = full_path(given)
+    lines = "".join(json.dumps(record) + "\n" for record in records)
+    if lines:
+        start = "" if _last_byte(path) in (b"", b"\n") else "\n"
+        try:
+            with open(path, "ab") as file:
+                file.write((start + lines).encode())
+        except OSError as error:
+            raise OSError(error.errno, error.strerror, path) from error
+
+
+def _last_byte(path: str) -> bytes:
     """The last byte of the file. It is empty if the file is, or if it cannot be read: then the attempt to write tells what is wrong."""
     try:
-        with open(full_path(given), "rb", opener=lambda path, flags: os.open(path, flags | os.O_NONBLOCK)) as file:
+        with open(path, "rb", opener=lambda name, flags: os.open(name, flags | os.O_NONBLOCK)) as file:
             file.seek(-1, os.SEEK_END)
             return file.read(1)
     except OSError:

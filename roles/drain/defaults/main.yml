@@ -5,6 +5,7 @@
 drain_hosts: "{{ undef(hint='name the hosts to leave in drain_hosts') }}"
 drain_master_names: []
 drain_targets: {}
+drain_avoid: []
 drain_max_parallel: 4
 drain_stop_on_failure: false
 drain_strategy: "auto"
@@ -17,6 +18,9 @@ drain_catch_up_timeout: 1.0
 drain_timeout: 120.0
 drain_waivers: []
 drain_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
+drain_confirm: false
+drain_history_file: ""
+drain_report: true
 drain_set_stats: true
 drain_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 drain_run_once: "{{ redis_ha_run_once | default(true) }}"

@@ -31,6 +31,12 @@ argument_specs:
           - The replica to promote, as C(host:port), by the name of the master. For masters that are not named here, one is chosen.
         type: dict
         default: {}
+      drain_avoid:
+        description:
+          - Hosts that get no master. Their own masters stay. A text separated by commas will do.
+        type: list
+        elements: str
+        default: []
       drain_max_parallel:
         description:
           - How many masters are moved at once, at most.
@@ -98,6 +104,21 @@ argument_specs:
         description:
           - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
           - If left out, the variable C(redis_ha_rewrite_config).
+        type: bool
+        default: true
+      drain_confirm:
+        description:
+          - Whether to show the plan and ask a person before anything is changed. Fails under AWX and ansible-runner, where nobody can answer.
+        type: bool
+        default: false
+      drain_history_file:
+        description:
+          - File on the controller to which a line is added for each master that the run moves or fails to move. Empty for none.
+        type: path
+        default: ""
+      drain_report:
+        description:
+          - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) say where.
         type: bool
         default: true
       drain_set_stats:

@@ -9,6 +9,9 @@
   register: __drain_guard
   run_once: "{{ drain_run_once | redis_ha.sentinel.switch }}"
 
+- name: Open the window
+  ansible.builtin.import_tasks: ../../window/tasks/main.yml
+
 - name: Move every master away from some hosts
   module_defaults:
     group/redis_ha.sentinel.all:
@@ -34,6 +37,8 @@
         drain_result: {}
         __drain_module: {}
         __drain_after: {}
+        __drain_others: {}
+        __drain_failure: {}
 
     - name: Plan
       ansible.builtin.import_tasks: module.yml
@@ -47,17 +52,33 @@
       changed_when: false
 
     - name: Show who goes where
-      ansible.builtin.debug:
-        msg: "{{ drain_plan | redis_ha.sentinel.drain_lines }}"
+      redis_ha.sentinel.say:
+        lines: "{{ drain_plan | redis_ha.sentinel.drain_lines }}"
 
     - name: Stop before anything is moved
       ansible.builtin.fail:
         msg: "{{ __drain_course.failure }}"
       when: __drain_course.stop
 
+    - name: See which other masters are on these hosts
+      ansible.builtin.include_tasks: others.yml
+      when: __drain_options.master_names | length > 0
+
+    - name: Ask a person
+      ansible.builtin.include_tasks: confirm.yml
+      when:
+        - __drain_options.confirm
+        - not __drain_guard.check_mode
+        - drain_plan.counts.planned | default(0) > 0
+
     - name: Move them, and look again
       ansible.builtin.include_tasks: move.yml
       when: not __drain_guard.check_mode
+  rescue:
+    - name: Keep why it has failed
+      redis_ha.sentinel.keep:
+        value: "{{ ansible_failed_result }}"
+      register: __drain_failure
   always:
     - name: Hand the result on
       ansible.builtin.set_stats:
@@ -67,8 +88,7 @@
         per_host: "{{ not drain_run_once | redis_ha.sentinel.switch }}"
       when: __drain_options.set_stats
 
-- name: Fail if a master is left
-  ansible.builtin.fail:
-    msg: "{{ __drain_course.failure }}"
-  when: __drain_course.failure | length > 0
-  run_once: "{{ drain_run_once | redis_ha.sentinel.switch }}"
+    - name: Close the window
+      ansible.builtin.import_tasks: ../../window/tasks/close.yml
+      vars:
+        __window: "{{ __drain_window }}"

@@ -6,7 +6,8 @@
 - name: "{{ (__drain_guard.check_mode or __drain_plan_only) | ternary('Plan', 'Carry out') }}"
   redis_ha.sentinel.drain:
     hosts: "{{ __drain_options.hosts }}"
-    master_names: "{{ __drain_options.master_names }}"
+    avoid: "{{ __drain_options.avoid }}"
+    master_names: "{{ [] if __drain_all | default(false) else __drain_options.master_names }}"
     targets: "{{ __drain_options.targets }}"
     max_parallel: "{{ __drain_options.max_parallel }}"
     stop_on_failure: "{{ __drain_options.stop_on_failure }}"

@@ -24,5 +24,5 @@
   changed_when: false
 
 - name: Show what became of them
-  ansible.builtin.debug:
-    msg: "{{ drain_result | redis_ha.sentinel.drain_lines }}"
+  redis_ha.sentinel.say:
+    lines: "{{ drain_result | redis_ha.sentinel.drain_lines }}"

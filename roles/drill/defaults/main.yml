@@ -18,6 +18,8 @@ drill_history_file: ""
 drill_report: true
 drill_waivers: []
 drill_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
+drill_confirm: false
+drill_not_after: ""
 drill_set_stats: true
 drill_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 drill_run_once: "{{ redis_ha_run_once | default(true) }}"

@@ -80,6 +80,7 @@ argument_specs:
         default: 10485760
       drill_history_file:
         description:
+          - The drill adds its lines to this history.
           - The history that the role P(redis_ha.sentinel.failover#role) has written. The newest move of this master is shown beside the drill where none gave
             it back. A relative path begins in the folder in which Ansible was started. Empty for none.
         type: path
@@ -102,6 +103,16 @@ argument_specs:
           - If left out, the variable C(redis_ha_rewrite_config).
         type: bool
         default: true
+      drill_confirm:
+        description:
+          - Whether to show the plan and ask a person before anything is changed. Fails under AWX and ansible-runner, where nobody can answer.
+        type: bool
+        default: false
+      drill_not_after:
+        description:
+          - The end of the window, in the forms of O(redis_ha.sentinel.failover#module:not_after). A duration counts from the start of the role.
+        type: str
+        default: ""
       drill_set_stats:
         description:
           - Whether to hand the result on as C(redis_ha_drill) with M(ansible.builtin.set_stats), for the next node of a workflow.

@@ -134,6 +134,7 @@
     master_name: "{{ __drill_options.master_name }}"
     target: "{{ __drill_options.expected_master }}"
     expected_master: "{{ __drill_course.new_master }}"
+    not_after: "{{ __drill_options.not_after | default(omit, true) }}"
     min_sentinels: "{{ __drill_options.min_sentinels | default(omit, true) }}"
     max_lag_bytes: "{{ __drill_options.max_lag_bytes }}"
     waivers: "{{ __drill_options.waivers }}"

@@ -9,8 +9,8 @@
   register: __drill_guard
   run_once: "{{ drill_run_once | redis_ha.sentinel.switch }}"
 
-- name: Clear the results of earlier checks and reports
-  ansible.builtin.import_tasks: ../../report/tasks/forget.yml
+- name: Open the window
+  ansible.builtin.import_tasks: ../../window/tasks/main.yml
 
 - name: Clear the results of an earlier run of this role
   ansible.builtin.set_fact:
@@ -57,8 +57,17 @@
       ansible.builtin.import_tasks: refuse.yml
 
     - name: Say what is about to happen
-      ansible.builtin.debug:
-        msg: "{{ __drill_course.plan }}"
+      redis_ha.sentinel.say:
+        lines: "{{ __drill_course.plan }}"
+
+    - name: Ask a person
+      ansible.builtin.include_tasks: confirm.yml
+      when:
+        - __drill_options.confirm
+        - not __drill_guard.check_mode
+
+    - name: Refuse to stop the master after the window
+      ansible.builtin.import_tasks: refuse.yml
 
     - name: Carry it out
       ansible.builtin.include_tasks: carry_out.yml
@@ -97,6 +106,16 @@
           ansible.builtin.set_fact:
             __drill_unwritten: "Its report could not be written: {{ ansible_failed_result.msg | default('it is not known why', true) }}"
 
+    - name: Write the history
+      ansible.builtin.import_tasks: ../../window/tasks/history.yml
+      vars:
+        __window: "{{ __drill_window }}"
+        __window_moves: "{{ __drill_course.history }}"
+        __drill_failed: "{{ drill_result.error is not none }}"
+      when:
+        - drill_result.changed
+        - __drill_options.history_file | length > 0
+
     - name: Hand the result on
       ansible.builtin.set_stats:
         data:
@@ -108,7 +127,13 @@
         - not __drill_guard.check_mode
 
     - name: Say what came of it
-      ansible.builtin.assert:
-        that: __drill_told | length == 0
-        success_msg: "{{ __drill_guard.check_mode | ternary('Nothing was stopped.', __drill_course.lines) }}"
-        fail_msg: "{{ __drill_told }}"
+      redis_ha.sentinel.say:
+        lines: "{{ [] if __drill_told else __drill_guard.check_mode | ternary(['Nothing was stopped.'], __drill_course.lines) }}"
+        failure: "{{ __drill_told }}"
+      when: drill_result.changed or not __drill_told
+
+    - name: Report on the refusal
+      ansible.builtin.import_tasks: ../../window/tasks/close.yml
+      vars:
+        __window: "{{ __drill_window }}"
+      when: not drill_result.changed and __drill_told | length > 0

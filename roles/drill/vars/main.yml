@@ -9,6 +9,8 @@ __drill_seen:
   master_name: "{{ __drill_options.master_name }}"
   allowed: "{{ __drill_options.allowed }}"
   expected_master: "{{ __drill_options.expected_master }}"
+  not_after: "{{ __drill_options.not_after }}"
+  now: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"
   host: "{{ __drill_options.host }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
   stop_command: "{{ __drill_options.stop_command }}"
@@ -28,4 +30,17 @@ __drill_seen:
   cause: "{{ ansible_failed_result | default({}) }}"
 __drill_history: "{{ __drill_options.history_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
 __drill_course: "{{ __drill_seen | redis_ha.sentinel.drill_course }}"
-__drill_told: "{{ [drill_result.msg, __drill_unwritten] | select | join(' ') }}"
+__drill_told: "{{ [drill_result.msg, __drill_unwritten, __window_history.unwritten | default('')] | select | join(' ') }}"
+
+# What the tasks of the role window need.
+__drill_window:
+  role: drill
+  deployment: "{{ '' if drill_run_once | redis_ha.sentinel.switch else inventory_hostname }}"
+  history_file: "{{ __drill_options.history_file }}"
+  report: "{{ __drill_options.report }}"
+  report_instead: "{{ __drill_guard.report }}"
+  check_mode: "{{ __drill_guard.check_mode }}"
+  sentinels: "{{ redis_ha_sentinels | default([]) }}"
+  waivers: "{{ __drill_options.waivers }}"
+  rewrite_config: "{{ __drill_options.rewrite_config }}"
+  failure: "{{ __drill_told }}"

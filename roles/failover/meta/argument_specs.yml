@@ -145,7 +145,7 @@ argument_specs:
         default: ""
       failover_history_file:
         description:
-          - File on the controller to which one line is added for each run that reaches the move, a JSON object;
+          - File on the controller to which one line is added for each run, also for one that is refused, a JSON object;
             the playbook C(redis_ha.sentinel.history) shows it as a table.
             Its folder must exist. A relative path begins in the folder in which Ansible was started. Empty for none.
         type: path

@@ -39,7 +39,6 @@
   when: __failover_options.set_stats
 
 - name: Say what came of it
-  ansible.builtin.assert:
-    that: __failover_told | length == 0
-    success_msg: "{{ failover_result | redis_ha.sentinel.failover_lines(__failover_options.master_name, report_headline, report_files) }}"
-    fail_msg: "{{ __failover_told }}"
+  redis_ha.sentinel.say:
+    lines: "{{ [] if __failover_told else failover_result | redis_ha.sentinel.failover_lines(__failover_options.master_name, report_headline, report_files) }}"
+    failure: "{{ __failover_told }}"

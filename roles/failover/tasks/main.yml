@@ -9,15 +9,14 @@
   register: __failover_guard
   run_once: "{{ failover_run_once | redis_ha.sentinel.switch }}"
 
-- name: Clear the results of earlier checks and reports
-  ansible.builtin.import_tasks: ../../report/tasks/forget.yml
+- name: Open the window
+  ansible.builtin.import_tasks: ../../window/tasks/main.yml
 
 - name: Clear the results of an earlier run of this role
   ansible.builtin.set_fact:
     failover_plan: {}
     failover_result: {}
     __failover_look: {}
-    __failover_answer: {}
     __failover_move: {}
     __failover_first: {}
     __failover_look_now: {}

@@ -23,7 +23,7 @@
   when: __failover_course.plan_refused | length > 0
 
 - name: Ask a person
-  ansible.builtin.import_tasks: confirm.yml
+  ansible.builtin.include_tasks: confirm.yml
   when:
     - __failover_options.confirm
     - failover_plan.outcome == 'planned'

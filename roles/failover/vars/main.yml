@@ -27,7 +27,7 @@ __failover_seen:
   precheck: "{{ precheck_result }}"
   precheck_waivers: "{{ __failover_guard.precheck.waivers }}"
   look: "{{ __failover_look }}"
-  answer: "{{ __failover_answer }}"
+  answer: "{{ __window_answer }}"
   plan: "{{ failover_plan }}"
   first: "{{ __failover_first }}"
   move: "{{ __failover_move }}"
@@ -47,4 +47,11 @@ __failover_course: "{{ __failover_seen | redis_ha.sentinel.failover_course }}"
 __failover_came: "{{ failover_result | redis_ha.sentinel.failover_lines(__failover_options.master_name, '', {}) | first }}"
 
 # The message with which the play fails. It is empty if all is well.
-__failover_told: "{{ [failover_failure.msg | default(''), __failover_unwritten] | reject('equalto', '') | join('\n') }}"
+__failover_told: "{{ [failover_failure.msg | default(''), __failover_unwritten, __failover_no_history] | select | join('\n') }}"
+__failover_no_history: "{{ (__failover_came ~ '. ' ~ __window_history.unwritten) if __window_history.unwritten | default('') else '' }}"
+
+# What the tasks of the role window need.
+__failover_window:
+  role: failover
+  deployment: "{{ '' if failover_run_once | redis_ha.sentinel.switch else inventory_hostname }}"
+  history_file: "{{ __failover_options.history_file }}"

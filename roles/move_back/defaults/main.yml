@@ -9,6 +9,10 @@ move_back_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
 move_back_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
 move_back_waivers: []
 move_back_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
+move_back_confirm: false
+move_back_not_after: ""
+move_back_history_file: ""
+move_back_report: true
 move_back_set_stats: true
 move_back_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 # A localhost that stands in the inventory would use the system's Python, which may lack redis-py.

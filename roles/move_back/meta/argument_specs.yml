@@ -51,6 +51,26 @@ argument_specs:
           - If left out, the variable C(redis_ha_rewrite_config).
         type: bool
         default: true
+      move_back_confirm:
+        description:
+          - Whether to show the plan and ask a person before anything is changed. Fails under AWX and ansible-runner, where nobody can answer.
+        type: bool
+        default: false
+      move_back_not_after:
+        description:
+          - The end of the window, in the forms of O(redis_ha.sentinel.failover#module:not_after). A duration counts from the start of the role.
+        type: str
+        default: ""
+      move_back_history_file:
+        description:
+          - File on the controller to which a line is added for each master that the run moves or fails to move. Empty for none.
+        type: path
+        default: ""
+      move_back_report:
+        description:
+          - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) say where.
+        type: bool
+        default: true
       move_back_set_stats:
         description:
           - Whether to hand the result on as C(redis_ha_move_back) with M(ansible.builtin.set_stats), for the next node of a workflow.

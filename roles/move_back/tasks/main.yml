@@ -8,9 +8,13 @@
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __move_back_guard
 
+- name: Open the window
+  ansible.builtin.import_tasks: ../../window/tasks/main.yml
+
 - name: Begin with nothing that an earlier run of this role has left
   ansible.builtin.set_fact:
     move_back_result: {}
+    __move_back_failure: {}
 
 - name: Move every master back
   module_defaults:
@@ -45,14 +49,22 @@
       when: __move_back_way.refusal | length > 0
 
     - name: Say who goes where
-      ansible.builtin.debug:
-        msg: "{{ __move_back_way.lines }}"
+      redis_ha.sentinel.say:
+        lines: "{{ __move_back_way.lines }}"
+
+    - name: Ask a person
+      ansible.builtin.include_tasks: confirm.yml
+      when:
+        - __move_back_options.confirm
+        - not __move_back_guard.check_mode
+        - __move_back_way.drains | length > 0
 
     - name: Move them
       redis_ha.sentinel.drain:
         hosts: ["{{ item.host }}"]
         master_names: "{{ item.targets.keys() | list }}"
         targets: "{{ item.targets }}"
+        not_after: "{{ __move_back_options.not_after | default(omit, true) }}"
         max_parallel: "{{ __move_back_options.max_parallel }}"
         waivers: "{{ __move_back_options.waivers }}"
         rewrite_config: "{{ __move_back_options.rewrite_config }}"
@@ -64,6 +76,11 @@
       loop: "{{ __move_back_way.drains }}"
       loop_control:
         label: "{{ item.host }}"
+  rescue:
+    - name: Keep why it has failed
+      redis_ha.sentinel.keep:
+        value: "{{ ansible_failed_result }}"
+      register: __move_back_failure
   always:
     - name: Hand the result on
       ansible.builtin.set_stats:
@@ -71,3 +88,8 @@
           redis_ha_move_back: "{{ move_back_result }}"
         aggregate: false
       when: __move_back_options.set_stats
+
+    - name: Close the window
+      ansible.builtin.import_tasks: ../../window/tasks/close.yml
+      vars:
+        __window: "{{ __move_back_window }}"

@@ -13,3 +13,17 @@ __move_back_seen:
   masters: "{{ __move_back_look.masters }}"
 # This uses the places of the masters before the moves. From a later look it would follow that there is nothing to do.
 __move_back_way: "{{ __move_back_seen | redis_ha.sentinel.move_back_way }}"
+
+# What the tasks of the role window need.
+__move_back_window:
+  role: move_back
+  deployment: ""
+  history_file: "{{ __move_back_options.history_file }}"
+  report: "{{ __move_back_options.report }}"
+  report_instead: "{{ __move_back_guard.report }}"
+  check_mode: "{{ __move_back_guard.check_mode }}"
+  sentinels: "{{ redis_ha_sentinels | default([]) }}"
+  waivers: "{{ __move_back_options.waivers }}"
+  rewrite_config: "{{ __move_back_options.rewrite_config }}"
+  results: "{{ move_back_result.results | default([]) }}"
+  failure: "{{ __move_back_failure | redis_ha.sentinel.window_failure }}"

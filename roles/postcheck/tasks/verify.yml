@@ -39,11 +39,12 @@
   register: postcheck_result
 
 - name: Show what was found
-  ansible.builtin.assert:
-    that: __postcheck_left | length == 0
-    success_msg: "{{ __postcheck_checks | redis_ha.sentinel.check_lines(__postcheck_waivers) }}"
-    fail_msg: |-
+  redis_ha.sentinel.say:
+    lines: "{{ [] if __postcheck_left else __postcheck_checks | redis_ha.sentinel.check_lines(__postcheck_waivers) }}"
+    failure: |-
+      {% if __postcheck_left %}
       {{ __postcheck_options.master_name }} is not as it should be, {{ __postcheck_left | length }} of {{ __postcheck_checks | length }} checks failed.
       {% for line in __postcheck_left | redis_ha.sentinel.check_lines %}
       {{ line }}
       {% endfor %}
+      {% endif %}

@@ -20,11 +20,12 @@
   register: precheck_result
 
 - name: Show what was found
-  ansible.builtin.assert:
-    that: __precheck_failed | length == 0
-    success_msg: "{{ precheck_result.checks | redis_ha.sentinel.check_lines(__precheck_waivers) }}"
-    fail_msg: |-
+  redis_ha.sentinel.say:
+    lines: "{{ [] if __precheck_failed else precheck_result.checks | redis_ha.sentinel.check_lines(__precheck_waivers) }}"
+    failure: |-
+      {% if __precheck_failed %}
       {{ __precheck_options.master_name }} is not fit to be moved: {{ __precheck_failed | length }} of {{ precheck_result.checks | length }} checks failed.
       {% for line in __precheck_failed | redis_ha.sentinel.check_lines %}
       {{ line }}
       {% endfor %}
+      {% endif %}

@@ -23,5 +23,5 @@
         report_headline: "{{ __report_written.headline }}"
 
     - name: Show what became of each deployment
-      ansible.builtin.debug:
-        msg: "{{ __report_written.lines + (report_files.values() | list) }}"
+      redis_ha.sentinel.say:
+        lines: "{{ __report_written.lines + (report_files.values() | list) }}"

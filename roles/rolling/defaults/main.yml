@@ -23,6 +23,11 @@ rolling_poll_interval: 2.0
 rolling_postcheck: true
 rolling_waivers: []
 rolling_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
+rolling_confirm: false
+rolling_not_after: ""
+rolling_history_file: ""
+rolling_report: true
+rolling_resume: false
 rolling_set_stats: true
 rolling_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 # A localhost that stands in the inventory would use the system's Python, which may lack redis-py.

@@ -127,6 +127,32 @@ argument_specs:
           - If left out, the variable C(redis_ha_rewrite_config).
         type: bool
         default: true
+      rolling_confirm:
+        description:
+          - Whether to show the plan and ask a person before anything is changed. Fails under AWX and ansible-runner, where nobody can answer.
+        type: bool
+        default: false
+      rolling_not_after:
+        description:
+          - The end of the window, in the forms of O(redis_ha.sentinel.failover#module:not_after). A duration counts from the start of the role.
+          - After it the host in hand is finished, no other one is begun, and the run fails. A later run goes on there.
+        type: str
+        default: ""
+      rolling_history_file:
+        description:
+          - File on the controller to which a line is added for each master that the run moves or fails to move. Empty for none.
+        type: path
+        default: ""
+      rolling_report:
+        description:
+          - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) say where.
+        type: bool
+        default: true
+      rolling_resume:
+        description:
+          - Whether to go on with an unfinished maintenance that was last worked on more than seven days ago. Without it, such a state file is refused.
+        type: bool
+        default: false
       rolling_set_stats:
         description:
           - Whether to hand the result on as C(redis_ha_rolling) with M(ansible.builtin.set_stats), for the next node of a workflow.

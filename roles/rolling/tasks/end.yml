@@ -7,7 +7,13 @@
   redis_ha.sentinel.guard:
     role: rolling
     playbook: "{{ redis_ha_playbook | default(false) }}"
+  vars:
+    __redis_ha_began_s: "{{ __rolling_guard.began_s | default(0) }}"
   register: __rolling_guard
+
+- name: Clear the results of an earlier run
+  ansible.builtin.set_fact:
+    __rolling_failure: {}
 
 - name: Finish the maintenance
   when: not __rolling_guard.check_mode
@@ -41,6 +47,10 @@
         move_back_max_parallel: "{{ __rolling_options.max_parallel }}"
         move_back_min_sentinels: "{{ __rolling_options.min_sentinels }}"
         move_back_max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
+        move_back_not_after: "{{ __rolling_options.not_after }}"
+        move_back_history_file: "{{ __rolling_options.history_file }}"
+        move_back_confirm: false
+        move_back_report: false
         move_back_waivers: "{{ __rolling_options.waivers }}"
         move_back_rewrite_config: "{{ __rolling_options.rewrite_config }}"
         move_back_set_stats: "{{ __rolling_options.set_stats }}"
@@ -52,8 +62,20 @@
     - name: Note that it has ended
       ansible.builtin.import_tasks: note.yml
       vars:
-        __rolling_note: "{{ rolling_result }}"
+        __rolling_note: "{{ __rolling_state | redis_ha.sentinel.rolling_end(__rolling_now) }}"
+  rescue:
+    - name: Keep why it has failed
+      redis_ha.sentinel.keep:
+        value: "{{ ansible_failed_result }}"
+      register: __rolling_failure
 
-    - name: Say what came of it
-      ansible.builtin.debug:
-        msg: "Every host is done: {{ rolling_result.done | join(', ') }}"
+- name: Clear what the role move_back has left
+  ansible.builtin.import_tasks: ../../window/tasks/main.yml
+
+- name: Close the window
+  ansible.builtin.import_tasks: ../../window/tasks/close.yml
+  vars:
+    __window: "{{ __rolling_window }}"
+    __rolling_record: "{{ rolling_plan.state | default({}) if __rolling_guard.check_mode else rolling_result | default({}) }}"
+    __rolling_why: "{{ __rolling_failure | redis_ha.sentinel.window_failure }}"
+    __rolling_given_back: "{{ move_back_result.results | default([]) if __rolling_options.give_back else [] }}"

@@ -10,9 +10,13 @@
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __rolling_guard
 
+- name: Open the window
+  ansible.builtin.import_tasks: ../../window/tasks/main.yml
+
 - name: Clear the results of the hosts before these
   ansible.builtin.set_fact:
     __rolling_batch: "{{ ansible_play_batch }}"
+    __rolling_began_at: "{{ __rolling_now }}"
     __rolling_look: {}
     __rolling_drain: {}
     __rolling_wait: {}
@@ -51,8 +55,8 @@
       ansible.builtin.import_tasks: stop.yml
 
     - name: Say what comes now
-      ansible.builtin.debug:
-        msg: "{{ __rolling_course.step.lines }}"
+      redis_ha.sentinel.say:
+        lines: "{{ __rolling_course.step.lines }}"
       run_once: true
 
     - name: Run the operator's own tasks before
@@ -84,6 +88,16 @@
       register: __rolling_drain
       failed_when: false
       when: __rolling_course.step.touched | length > 0
+
+    - name: Write the history
+      ansible.builtin.import_tasks: ../../window/tasks/history.yml
+      vars:
+        __window: "{{ __rolling_window }}"
+        __window_moves: "{{ __rolling_course.moves }}"
+        __rolling_record: {}
+        __rolling_why: ""
+      run_once: true
+      when: __rolling_of_the_run.history_file | length > 0
 
     - name: Stop where a master has stayed
       ansible.builtin.import_tasks: stop.yml
@@ -157,6 +171,21 @@
         value: "{{ __rolling_course.end }}"
       register: rolling_result
 
+    - name: Note where it has stopped
+      ansible.builtin.import_tasks: note.yml
+      run_once: true
+      vars:
+        __rolling_note: "{{ rolling_result.state }}"
+      # Without a stage, a task has failed that is no step of the maintenance. Then the file stays as it is.
+      when:
+        - rolling_result.stage | length > 0
+        - rolling_result.state | length > 0
+
+    - name: Keep why it has stopped
+      redis_ha.sentinel.keep:
+        value: "{{ ansible_failed_result }}"
+      register: __rolling_failure
+
     - name: Run the operator's own tasks after a failure
       ansible.builtin.include_tasks: own.yml
       vars:
@@ -172,6 +201,10 @@
       run_once: true
       when: __rolling_options.set_stats
 
-    - name: Say where it has stopped
-      ansible.builtin.fail:
-        msg: "{{ rolling_result.msg | default(ansible_failed_result.msg, true) }}"
+    - name: Close the window
+      ansible.builtin.import_tasks: ../../window/tasks/close.yml
+      vars:
+        __window: "{{ __rolling_window }}"
+        __rolling_record: "{{ rolling_result.state if rolling_result.stage else {} }}"
+        __rolling_why: "{{ rolling_result.msg or __rolling_failure | redis_ha.sentinel.window_failure }}"
+      run_once: true

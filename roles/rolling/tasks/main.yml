@@ -10,6 +10,9 @@
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __rolling_guard
 
+- name: Open the window
+  ansible.builtin.import_tasks: ../../window/tasks/main.yml
+
 - name: Plan
   module_defaults:
     group/redis_ha.sentinel.all:
@@ -59,8 +62,14 @@
       when: rolling_plan.refusal | length > 0
 
     - name: Say in which order
-      ansible.builtin.debug:
-        msg: "{{ rolling_plan.lines }}"
+      redis_ha.sentinel.say:
+        lines: "{{ rolling_plan.lines }}"
+
+    - name: Ask a person
+      ansible.builtin.include_tasks: confirm.yml
+      when:
+        - __rolling_options.confirm
+        - not __rolling_guard.check_mode
 
     - name: Note that it has begun
       ansible.builtin.import_tasks: note.yml
@@ -74,3 +83,15 @@
       loop: "{{ rolling_plan.order }}"
       changed_when: false
       when: not __rolling_guard.check_mode
+  rescue:
+    - name: Keep why it has failed
+      redis_ha.sentinel.keep:
+        value: "{{ ansible_failed_result }}"
+      register: __rolling_failure
+
+    - name: Report on the refusal
+      ansible.builtin.import_tasks: ../../window/tasks/close.yml
+      vars:
+        __window: "{{ __rolling_window }}"
+        __rolling_record: {}
+        __rolling_why: "{{ __rolling_failure | redis_ha.sentinel.window_failure }}"

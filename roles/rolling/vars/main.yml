@@ -4,6 +4,9 @@
 ---
 # The options as the first task has read them.
 __rolling_options: "{{ __rolling_guard.options }}"
+# The window is that of the whole run, which was read on localhost when it began.
+__rolling_of_the_run: "{{ hostvars['localhost'].__rolling_guard.options | default(__rolling_options) }}"
+
 # What earlier runs and this one have done so far. Only this file counts, whichever run has written it.
 __rolling_state: "{{ query('ansible.builtin.file', __rolling_path, errors='ignore') | first | default(__rolling_no_state) }}"
 __rolling_no_state: "{{ 'unreadable' if __rolling_path is ansible.builtin.exists else '' }}"
@@ -29,6 +32,9 @@ __rolling_asked:
   waivers: "{{ __rolling_options.waivers }}"
   state: "{{ __rolling_state }}"
   now: "{{ __rolling_now }}"
+  not_after: "{{ __rolling_options.not_after }}"
+  resume: "{{ __rolling_options.resume }}"
+  has_state_file: "{{ __rolling_path is ansible.builtin.exists }}"
   masters: "{{ __rolling_look.masters }}"
   health: "{{ __rolling_health.results }}"
 
@@ -42,9 +48,29 @@ __rolling_seen:
   waivers: "{{ __rolling_options.waivers }}"
   state: "{{ __rolling_state }}"
   now: "{{ __rolling_now }}"
+  began_at: "{{ __rolling_began_at }}"
+  not_after: "{{ __rolling_of_the_run.not_after }}"
   look: "{{ __rolling_look }}"
   drain: "{{ __rolling_drain }}"
   wait: "{{ __rolling_wait }}"
   health: "{{ __rolling_health }}"
   hurt: "{{ dict(__rolling_batch | zip(__rolling_batch | map('extract', hostvars, '__rolling_hurt'))) }}"
 __rolling_course: "{{ __rolling_seen | redis_ha.sentinel.rolling_course }}"
+
+# What the tasks of the role window need.
+__rolling_window:
+  role: rolling
+  deployment: ""
+  history_file: "{{ __rolling_of_the_run.history_file }}"
+  report: "{{ __rolling_of_the_run.report }}"
+  report_instead: "{{ __rolling_guard.report }}"
+  check_mode: "{{ __rolling_guard.check_mode }}"
+  sentinels: "{{ redis_ha_sentinels | default([]) }}"
+  waivers: "{{ __rolling_options.waivers }}"
+  rewrite_config: "{{ __rolling_options.rewrite_config }}"
+  recorded: "{{ __rolling_record.moves | default([]) }}"
+  recorded_results: "{{ __rolling_given_back | default([]) }}"
+  visits: "{{ __rolling_record.visits | default([]) }}"
+  hosts: "{{ __rolling_record.hosts | default([]) }}"
+  done: "{{ __rolling_record.done | default([]) }}"
+  failure: "{{ __rolling_why }}"

@@ -8,7 +8,6 @@ from __future__ import annotations
 import json
 import re
 import shlex
-import subprocess
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -50,25 +49,9 @@ def given(deployment, **more):
     return {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster", **more}
 
 
-def typed(workspace, line, **environment):
-    """Run a command as a person types it into a shell. Return its status and all that it printed."""
-    done = subprocess.run(
-        ["bash", "-c", line],
-        env=workspace.environment(environment),
-        cwd=workspace.folder,
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        timeout=280,
-        check=False,
-    )
-    return done.returncode, done.stdout
-
-
 def ad_hoc(workspace, options, module="failover", more=""):
-    _status, output = typed(
-        workspace, f"ansible localhost -m redis_ha.sentinel.{module} -a {shlex.quote(options)} {more}"
+    _status, output = workspace.type(
+        f"ansible localhost -m redis_ha.sentinel.{module} -a {shlex.quote(options)} {more}"
     )
     return read_results(output)[0], " ".join(output.split())
 
@@ -131,10 +114,10 @@ def test_the_structures_of_an_application_reach_module_role_and_lookup(three_hos
 
 def test_a_value_that_ansible_has_cut_is_refused_with_a_way_to_quote_it(workspace):
     start = f"ansible-playbook redis_ha.sentinel.failover -e sentinels={NOBODY} -e master_name=m -e failover_report=no"
-    status, output = typed(workspace, f'{start} -e "avoid=one, two"')
+    status, output = workspace.type(f'{start} -e "avoid=one, two"')
     assert status != 0
     assert "Ansible has cut a value of -e at a blank, and 'two' belongs to no variable" in output
-    assert "away from one, two;" in typed(workspace, f"{start} -e \"avoid='one, two'\"")[1]
+    assert "away from one, two;" in workspace.type(f"{start} -e \"avoid='one, two'\"")[1]
 
 
 def test_a_data_node_among_the_sentinels_and_a_line_break_in_a_password_are_named(three_hosts):
@@ -164,7 +147,7 @@ def test_a_variable_that_is_set_but_undefined_is_refused_by_name(workspace, name
 
 
 def test_a_blank_answer_leaves_the_guard_of_the_inventory_and_check_mode_says_that_it_is_over(three_hosts, workspace):
-    inventory = f"{LOCAL} failover_not_after=2020-01-01T00:00:00Z precheck_waivers=clocks report_title=CHG0004711\n"
+    inventory = f"{LOCAL} failover_not_after=1020-01-01T00:00:00Z precheck_waivers=clocks report_title=CHG0004711\n"
     blank = dict.fromkeys(("not_after", "precheck_waivers", "report_title", "confirm", "min_sentinels", "tls"), "")
     run = workspace.run("failover.yml", given(three_hosts, **blank), inventory=inventory, check=True)
     handed_on = run.artifacts["redis_ha_failover"]
@@ -176,18 +159,18 @@ def test_a_blank_answer_leaves_the_guard_of_the_inventory_and_check_mode_says_th
 def test_a_duration_counts_from_the_start_of_the_role(three_hosts, workspace, tmp_path):
     """The operator's own task waits until the time of the request line is over."""
     wait = {
-        "command": "sh -c 'until [ $(date +%s) -gt {{ __failover_guard.began_s | int + 20 }} ]; do sleep 0.2; done'"
+        "command": "sh -c 'until [ $(date +%s) -gt {{ __failover_guard.began_s | int + 10 }} ]; do sleep 0.2; done'"
     }
     (tmp_path / "before.yml").write_text(json.dumps([wait]))
     old, before = three_hosts.master(), datetime.now(UTC)
     answers = given(
-        three_hosts, not_after=20, failover_before_tasks=str(tmp_path / "before.yml"), failover_precheck=False
+        three_hosts, not_after=10, failover_before_tasks=str(tmp_path / "before.yml"), failover_precheck=False
     )
     run = workspace.run("failover.yml", {**answers, **QUICK})
     assert run.artifacts["redis_ha_failover"]["error"] == "too_late"
     assert three_hosts.master() is old
     shown = datetime.fromisoformat(re.search(r"not_after (\S+Z)", run.result(GUARD)["msg"])[1])
-    assert 19 <= (shown - before).total_seconds() <= 20 + run.seconds
+    assert 9 <= (shown - before).total_seconds() <= 10 + run.seconds
 
 
 def test_a_blank_guard_of_a_module_gets_a_warning_and_a_comma_is_refused(three_hosts, workspace):
@@ -310,7 +293,7 @@ def test_the_way_back_names_the_same_master_whatever_its_name(workspace):
         )
         moved = run_module("failover", **options)
         assert moved["outcome"] == "switched", moved["msg"]
-        status, output = typed(workspace, moved["way_back"])
+        status, output = workspace.type(moved["way_back"])
         assert status == 0, output
         assert old.command("ROLE")[0] == "master"
 
@@ -320,7 +303,7 @@ def test_deployments_of_similar_names_keep_their_reports_and_no_escape_reaches_t
     inventory = {"deployments": {"vars": {"redis_ha_sentinels": three_hosts.sentinel_addresses}, "hosts": hosts}}
     (workspace.folder / "similar.json").write_text(json.dumps(inventory))
     line = "ansible-playbook redis_ha.sentinel.fleet -i similar.json -e fleet_role=failover -e report_directory=similar --check"
-    status, output = typed(workspace, line, ANSIBLE_CALLBACK_RESULT_FORMAT="yaml")
+    status, output = workspace.type(line, ANSIBLE_CALLBACK_RESULT_FORMAT="yaml")
     assert status == 2, output
     assert len(list((workspace.folder / "similar").glob("*.html"))) == 3
     assert not re.findall(r".*[\x07\x1b].*", output)

@@ -12,8 +12,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ....module_utils._input.times import time_s
 from ..._common.host_match import host_part
 from ..._common.text import listed
+from ..window import moves_of
 from .order import (
     Group,
     RefusalError,
@@ -33,6 +35,9 @@ from .state_file import Record, finish, go_on, read_record
 READY_MADE = ("restart", "reboot", "upgrade")
 """The kinds of maintenance that come with the role."""
 
+OLD_AFTER_S = 7 * 86_400
+"""A maintenance may take several nights, or go on in next week's window."""
+
 NOT_KNOWN_WHY = "it is not known why"
 
 
@@ -42,7 +47,7 @@ def plan(seen: Result) -> dict[str, Any]:
     Args:
         seen: ``masters``, ``hosts`` (inventory host -> its addresses), ``groups``, ``wanted``, ``serial``, ``min_replicas``, ``give_back``, ``state`` (text of
             the state file), ``now``, ``maintenance``, ``missing`` (files of tasks that do not exist), ``health`` (results of health_check),
-            ``waivers``.
+            ``waivers``, ``not_after``, ``resume``, ``has_state_file``.
     """
     places = list(seen["hosts"])
     nothing: dict[str, Any] = {"refusal": "", "batches": [], "order": [], "serial": [1], "lines": [], "state": {}}
@@ -58,7 +63,10 @@ def plan(seen: Result) -> dict[str, Any]:
         groups = read_groups(seen["masters"], these_first(named, seen["hosts"]))
         wanted = wanted_hosts(seen.get("wanted"), named, places, groups)
         record = read_record(seen.get("state"))
+        stored = record
         record = go_on(record, str(seen["maintenance"]), wanted, groups, str(seen["now"]), bool(seen.get("give_back")))
+        said = _about_the_file(seen, record, is_resumed=record is stored)
+        _refuse_late(seen, str(seen["now"]))
         _refuse_unfit(seen)
         left = [host for host in wanted if host not in record.done]
         order = batches(groups, left, max(1, int(seen["serial"])), int(seen["min_replicas"]))
@@ -69,10 +77,46 @@ def plan(seen: Result) -> dict[str, Any]:
         "batches": order,
         "order": [host for batch in order for host in batch],
         "serial": [len(batch) for batch in order] or [1],
-        "lines": _plan_lines(groups, order, record),
+        "lines": [*said, *_plan_lines(groups, order, record)],
         "state": record.as_result(),
         "sentinels": sorted({watcher.address for group in groups for watcher in group.watchers}),
     }
+
+
+def _about_the_file(seen: Result, record: Record, is_resumed: bool) -> list[str]:
+    """The line that says what the state file means for this run.
+
+    Raises:
+        RefusalError: The maintenance was left long ago. Its hosts may have changed since, so the operator must say that it goes on.
+    """
+    if not is_resumed:
+        is_empty = seen.get("has_state_file") and not str(seen.get("state") or "").strip()
+        return ["the state file is empty, so no host counts as done"] if is_empty else []
+    last_s, now_s = time_s(record.worked_on_at), time_s(seen["now"])
+    age_s = None if last_s is None or now_s is None else now_s - last_s
+    age = "at an unknown time" if age_s is None else f"{_rounded(age_s)} ago"
+    said = f"the maintenance that was begun at {record.began_at} and last worked on {age}"
+    if not seen.get("resume") and (age_s is None or age_s > OLD_AFTER_S):
+        raise RefusalError(
+            f"The file rolling_state_file is of {said}. To go on with it, set rolling_resume=true. To maintain every host again, remove the file."
+        )
+    return [f"goes on with {said}"]
+
+
+def _rounded(seconds: float) -> str:
+    size, unit = next((it for it in ((86_400, "days"), (3600, "hours")) if seconds >= 2 * it[0]), (60, "minutes"))
+    return f"{max(seconds, 0) / size:.0f} {unit}"
+
+
+def _too_late(seen: Result, now: str) -> str:
+    """Why no host may be begun at this time; empty if the window is open. Both times have one form, so they compare as texts."""
+    not_after = str(seen.get("not_after") or "")
+    return f"it is past not_after ({not_after})" if not_after and now >= not_after else ""
+
+
+def _refuse_late(seen: Result, now: str) -> None:
+    if why := _too_late(seen, now):
+        raise RefusalError(f"No host is begun: {why}.")
 
 
 def _refuse_unfit(seen: Result) -> None:
@@ -167,6 +211,7 @@ def _to(target: str | None) -> str:
 
 
 STAGES = {
+    "late": "because the window is over",
     "look": "before anything was done to it",
     "lost": "because a host cannot be reached any more",
     "before": "in rolling_before_tasks",
@@ -186,6 +231,7 @@ def stop(seen: Result) -> dict[str, str]:
         seen: As for ``step``.
     """
     found = [
+        ("late", _too_late(seen, str(seen.get("began_at") or ""))),
         ("look", step(seen)["refusal"]),
         ("lost", ", ".join(seen.get("lost") or ())),
         ("before", _task_failures(seen, "before")),
@@ -254,21 +300,34 @@ def conclude(seen: Result) -> dict[str, Any]:
         return {"state": {}, "done": [], "left": [], "stage": "look", "msg": str(refusal)}
     where = stop(seen)
     batch = [str(host) for host in seen["batch"]]
-    after = record if where["stage"] else finish(record, batch)
+    after = _visited(record if where["stage"] else finish(record, batch), seen, where["stage"])
     left = [host for host in after.hosts if host not in after.done]
     message = ""
     if where["stage"]:
         message = (
             f"Stopped at {', '.join(batch)}, {STAGES[where['stage']]}: {where['msg'].rstrip('.')}. "
             f"Done: {', '.join(after.done) or 'none'}. Left: {', '.join(left)}. "
-            "Mend what is named and run again: the run goes on here."
+            f"{'Run again in the next window' if where['stage'] == 'late' else 'Mend what is named and run again'}: the run goes on here."
         )
     return {"state": after.as_result(), "done": list(after.done), "left": left, "stage": where["stage"], "msg": message}
 
 
+def _visited(record: Record, seen: Result, stage: str) -> Record:
+    """The record with the moves of this batch, and with the time that it took, unless nothing was done to its hosts."""
+    if stage in ("late", "look") or not seen.get("began_at"):
+        return record
+    visit = {
+        "hosts": [str(host) for host in seen["batch"]],
+        "outcome": f"stopped {STAGES[stage]}" if stage else "done",
+        "began_at": seen["began_at"],
+        "ended_at": seen["now"],
+    }
+    return replace(record, moves=(*record.moves, *moves_of([seen.get("drain")])), visits=(*record.visits, visit))
+
+
 def course(seen: Result) -> dict[str, Any]:
     """Everything that the tasks of a host need to know: what to do, whether to stop, and the result."""
-    return {"step": step(seen), "stop": stop(seen), "end": conclude(seen)}
+    return {"step": step(seen), "stop": stop(seen), "end": conclude(seen), "moves": moves_of([seen.get("drain")])}
 
 
 def maintenance_file(asked: str) -> str:

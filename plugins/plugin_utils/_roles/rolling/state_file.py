@@ -39,6 +39,8 @@ class Record:
         masters: Where each master was when the maintenance began: name -> ``host:port``.
         began_at: When the maintenance began, in UTC.
         ended_at: When all was done, in UTC; empty until then. The masters have been given back by then, if that was asked for.
+        moves: What became of each master that was to leave a host.
+        visits: For each time that hosts were taken away: ``hosts``, ``outcome``, ``began_at`` and ``ended_at``.
     """
 
     maintenance: str = ""
@@ -47,6 +49,8 @@ class Record:
     masters: Mapping[str, str] = field(default_factory=dict)
     began_at: str = ""
     ended_at: str = ""
+    moves: tuple[Mapping[str, Any], ...] = ()
+    visits: tuple[Mapping[str, Any], ...] = ()
 
     def as_result(self) -> dict[str, Any]:
         return {
@@ -57,7 +61,13 @@ class Record:
             "masters": dict(self.masters),
             "began_at": self.began_at,
             "ended_at": self.ended_at,
+            **{key: list(rows) for key, rows in (("moves", self.moves), ("visits", self.visits)) if rows},
         }
+
+    @property
+    def worked_on_at(self) -> str:
+        """When the maintenance was last worked on, as far as the file tells."""
+        return str(self.visits[-1].get("ended_at") or self.began_at) if self.visits else self.began_at
 
 
 def read_record(state: object) -> Record:
@@ -89,7 +99,17 @@ def read_record(state: object) -> Record:
         {name: address.strip() for name, address in found["masters"].items()},
         found["began_at"].strip(),
         found["ended_at"].strip(),
+        _rows(found, "moves", {"name", "outcome"}),
+        _rows(found, "visits", {"hosts", "outcome"}),
     )
+
+
+def _rows(found: Mapping[str, Any], key: str, needed: set[str]) -> tuple[Mapping[str, Any], ...]:
+    """A list of objects that only the report needs. A file need not have it."""
+    rows = found.get(key, [])
+    if not isinstance(rows, list) or not all(isinstance(row, dict) and needed <= row.keys() for row in rows):
+        raise _foreign(f"{key} is not a list of objects with {' and '.join(sorted(needed))}")
+    return tuple(rows)
 
 
 def _foreign(cause: str) -> RefusalError:

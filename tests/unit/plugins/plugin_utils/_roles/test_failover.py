@@ -275,7 +275,7 @@ def test_the_second_run_goes_by_the_expected_master_where_nobody_has_looked_befo
         ({"failure_tasks": "f"}, []),
         ({"after_tasks": "a", "history_file": "h", "check_mode": True}, []),
         ({"after_tasks": "a", "failure_tasks": "f", "move": REFUSED, "history_file": "h"}, ["history", "failure"]),
-        ({"failure_tasks": "f", "history_file": "h", "move": {}, "failed": True}, ["failure"]),
+        ({"failure_tasks": "f", "history_file": "h", "move": {}, "failed": True}, ["history", "failure"]),
         # The move went well, and a check afterwards has failed.
         ({"after_tasks": "a", "failure_tasks": "f", "postcheck": {"checks": []}, "failed": True}, ["failure"]),
     ],

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.redis_ha.sentinel.plugins.filter.history_addition import history_addition
 from ansible_collections.redis_ha.sentinel.plugins.filter.history_lines import history_lines
 from ansible_collections.redis_ha.sentinel.plugins.filter.history_text import history_text
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import read_history, table
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import read_history, record, table
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history_file import append
 
 MOVE = {
     "ended_at": "2026-10-05T03:12:45Z",
@@ -127,7 +127,8 @@ def test_a_record_gets_a_line_of_its_own(before: str | None, warnings: int, tmp_
         path.write_text(before)
     result = {"outcome": "refused", "old_master": {"host": "::1", "port": 6379}, "ended_at": None}
     run = {"by": "ann", "job": "", "now": "2026-10-06T03:12:45Z"}
-    text = (before or "") + history_addition(result, "carts", str(path), run) + "\n"
+    append(str(path), [record(result, "carts", run)])
+    text = path.read_text()
     assert all(text.splitlines())
     assert len(read_history(text).damage) == warnings
     wanted = {"format": 1, "master_name": "carts", "old_master": "[::1]:6379", "ended_at": run["now"], "job": None}

@@ -20,10 +20,11 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.f
     plan,
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import read_groups, targets
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record, read_record
 
 HOSTS = {f"redis-{number}": [f"192.0.2.{number}", f"redis-{number}"] for number in range(1, 6)}
 NOW = "2026-10-05T02:00:00Z"
+LATER = "2026-10-05T03:00:00Z"
 
 
 def node(number: int, port: int, role: str, **more: Any) -> dict[str, Any]:
@@ -230,23 +231,26 @@ def state(done: Sequence[str], hosts: Sequence[str] = tuple(HOSTS), ended_at: st
 
 
 def test_a_second_run_goes_on_where_the_first_one_stopped_and_remembers_where_the_masters_were() -> None:
-    found = plan(asked(MIXED, state=state(["redis-3", "redis-4"]), now="later"))
+    found = plan(asked(MIXED, state=state(["redis-3", "redis-4"]), now=LATER))
     assert found["order"] == ["redis-5", "redis-2", "redis-1"]
     assert found["state"]["masters"] == {"shop": "192.0.2.1:6379"}
     assert found["state"]["began_at"] == NOW
-    assert found["lines"][0] == "done before: redis-3, redis-4"
+    assert found["lines"][:2] == [
+        f"goes on with the maintenance that was begun at {NOW} and last worked on 60 minutes ago",
+        "done before: redis-3, redis-4",
+    ]
 
 
 def test_a_maintenance_that_ended_is_begun_anew() -> None:
-    found = plan(asked(MIXED, state=state(list(HOSTS), ended_at=NOW), now="later"))
+    found = plan(asked(MIXED, state=state(list(HOSTS), ended_at=NOW), now=LATER))
     assert len(found["order"]) == 5
-    assert found["state"]["began_at"] == "later"
+    assert found["state"]["began_at"] == LATER
     assert found["state"]["masters"]["cart"] == "192.0.2.1:6380"
 
 
 def test_where_only_the_masters_are_left_to_be_given_back_no_host_is_maintained_again() -> None:
     moved = {**MIXED, "shop": master(6379, (2, 1, 3))}
-    found = plan(asked(moved, state=state(list(HOSTS)), now="later", give_back=True))
+    found = plan(asked(moved, state=state(list(HOSTS)), now=LATER, give_back=True))
     assert (found["refusal"], found["order"]) == ("", [])
     assert found["state"]["masters"] == {"shop": "192.0.2.1:6379"}, "where they were before the first run"
     # Somebody has given them back, or nobody wants that: this is the next maintenance.
@@ -477,3 +481,27 @@ def test_a_place_that_nobody_knows_is_refused(wanted: dict[str, str], reason: st
 def test_the_state_file_is_understood_where_ansible_has_made_a_dictionary_of_its_text() -> None:
     state = Record("restart", ("redis-1",), ("redis-1",), {"shop": "192.0.2.1:6379"}, "then").as_result()
     assert end(state, "now") == end(json.dumps(state), "now") == {**state, "ended_at": "now"}
+
+
+def test_an_old_state_file_needs_a_word_and_an_empty_one_is_named():
+    half = {"state": state(["redis-3"]), "now": "2027-04-05T02:00:00Z"}
+    assert (
+        "last worked on 182 days ago. To go on with it, set rolling_resume=true"
+        in plan(asked(MIXED, **half))["refusal"]
+    )
+    assert plan(asked(MIXED, **half, resume=True))["order"]
+    assert (
+        plan(asked(MIXED, state="\n", has_state_file=True))["lines"][0]
+        == "the state file is empty, so no host counts as done"
+    )
+
+
+def test_no_host_is_begun_after_the_window_and_the_one_in_hand_is_finished():
+    assert "past not_after" in plan(asked(MIXED, not_after=NOW))["refusal"]
+    late = course(at(["redis-1"], began_at=NOW, not_after=NOW))["end"]
+    assert (late["stage"], late["done"], "visits" in late["state"]) == ("late", [], False)
+    drain = {"masters": [{"name": "shop", "outcome": "switched"}]}
+    finished = course(at(["redis-1"], began_at=NOW, not_after="2026-10-05T02:30:00Z", now=LATER, drain=drain))["end"]
+    assert (finished["stage"], finished["done"]) == ("", ["redis-1"])
+    stored = read_record(json.dumps(finished["state"]))
+    assert ([move["name"] for move in stored.moves], stored.worked_on_at) == (["shop"], LATER)

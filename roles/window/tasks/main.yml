@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# For roles that run other roles. Each of those leaves its results in variables of its own.
+# Opens the window. Each role that is run for the checks or the report leaves its results in variables of its own.
 - name: Clear the results of earlier checks and reports # noqa: var-naming[no-role-prefix]
   ansible.builtin.set_fact:
     precheck_result: {}
@@ -10,3 +10,6 @@
     postcheck_wait: {}
     report_files: {}
     report_headline: ""
+    __window_answer: {}
+    __window_report: {}
+    __window_history: {}

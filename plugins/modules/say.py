@@ -1,0 +1,47 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Documentation of the action plugin say, which does the work."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: say
+short_description: '[INTERNAL] Show lines as they are, and fail with a message'
+version_added: 0.1.0
+author:
+  - The redis_ha.sentinel authors (@redis-ha)
+extends_documentation_fragment:
+  - redis_ha.sentinel.internal
+description:
+  - Serves the roles of this collection. It prints no JSON, so a command in a line can be pasted.
+options:
+  lines:
+    description:
+      - The lines to show.
+    type: list
+    elements: str
+  failure:
+    description:
+      - The message with which the task fails, after the lines. If it is empty, the task does not fail.
+    type: str
+attributes:
+  check_mode:
+    description: Changes nothing in any mode.
+    support: full
+"""
+
+EXAMPLES = r"""
+- name: Say what came of it
+  redis_ha.sentinel.say:
+    lines: ["2 moves."]
+"""
+
+RETURN = r"""
+msg:
+  description: The lines, or the message of the failure.
+  returned: always
+  type: raw
+"""

@@ -1,0 +1,108 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The report on a run that may move many masters: a drain, a move back, a rolling maintenance.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ...module_utils._input.times import time_s
+from .._roles.window import notes
+from .fleet import LONGEST_MESSAGE, Master, Words, read
+from .parse import clean
+from .render import fill
+from .summary import ATTENTION, BAD, GOOD, NEUTRAL
+
+TITLES = {"drain": "Drain", "move_back": "Move back", "rolling": "Rolling maintenance", "drill": "Drill"}
+LONGEST_COMMAND = 100_000
+"""The way back names every master, and is of no use if it is cut."""
+THINNEST_BAR_PERCENT = 1.0
+
+_WORDS = {
+    "done": (GOOD, "All done", "switched"),
+    "planned": (NEUTRAL, "Planned", "planned"),
+    "unchanged": (NEUTRAL, "Nothing to do", "unchanged"),
+    "refused": (ATTENTION, "Refused", "refused"),
+    "stopped": (ATTENTION, "Not all is done", "incomplete"),
+}
+
+
+@dataclass(frozen=True)
+class Visit:
+    """The time in which some hosts were away, and its bar in the timeline. ``took_ms`` is ``None`` if it is not known."""
+
+    hosts: str
+    outcome: str
+    began_at: str = ""
+    took_ms: float | None = None
+    from_percent: float = 0.0
+    percent: float = 0.0
+
+    @property
+    def status(self) -> str:
+        return {"done": "ok", "not begun": "other"}.get(self.outcome, "warning")
+
+
+def visits(rows: Sequence[Mapping[str, Any]]) -> list[Visit]:
+    """The rows of the timeline of the hosts."""
+    spans = [(time_s(row.get("began_at")), time_s(row.get("ended_at"))) for row in rows]
+    known = [moment for span in spans for moment in span if moment is not None]
+    first_s, whole_s = min(known, default=0.0), max(max(known, default=0.0) - min(known, default=0.0), 1.0)
+    found = []
+    for row, (began_s, ended_s) in zip(rows, spans):
+        names = (clean(", ".join(row["hosts"]), 400), clean(row["outcome"], 80), clean(row.get("began_at"), 40))
+        if began_s is None or ended_s is None:
+            found.append(Visit(*names))
+            continue
+        percent = max(100 * (ended_s - began_s) / whole_s, THINNEST_BAR_PERCENT)
+        start = min(100 * (began_s - first_s) / whole_s, 100 - percent)
+        found.append(Visit(*names, 1000 * (ended_s - began_s), round(start, 1), round(percent, 1)))
+    return found
+
+
+def _masters(moves: Sequence[Mapping[str, Any]]) -> tuple[Master, ...]:
+    rows = [{**move, "new_master": move["planned_master"]} if move["outcome"] == "planned" else move for move in moves]
+    return read([{"deployment": "one", "masters": rows}])[0].masters
+
+
+def _left(failure: str, masters: Sequence[Master]) -> list[tuple[str, str]]:
+    """What is left to do, each with its remedy. The message of the failure comes first, unless it only repeats those of the masters."""
+    rows = [(f"{it.name}: {it.message.removesuffix(it.remedy)}", it.remedy) for it in masters if it.left]
+    is_repeated = any(it.left and it.message and it.message in failure for it in masters)
+    return rows if is_repeated or not failure else [(failure, ""), *rows]
+
+
+def moves_report(
+    verdict: Mapping[str, Any], title: str = "", made_at: str = "", operator: str = "", job: str = "", host: str = ""
+) -> dict[str, str]:
+    """Both pages and the headline.
+
+    Args:
+        verdict: What ``window.verdict`` returned.
+        host: The host that stands for the deployment; empty unless it is one of a fleet.
+    """
+    masters = _masters(verdict["moves"])
+    lost = any(master.may_have_lost for master in masters)
+    tone, word, symbol = (BAD, "Writes may be lost", "incomplete") if lost else _WORDS[verdict["outcome"]]
+    words = Words(tone, word, symbol, clean(verdict["headline"], LONGEST_COMMAND))
+    failure = clean(verdict["failure"], LONGEST_MESSAGE)
+    about = (("Deployment", clean(host, 120)), ("Run by", clean(operator, 120)), ("Job", clean(job, 200)))
+    context = {
+        "page": words,
+        "title": clean(title, 200) or TITLES[verdict["role"]],
+        "made_at": clean(made_at, 60),
+        "left": _left(failure, masters),
+        "masters": masters,
+        "visits": visits(verdict["visits"]),
+        "notes": [clean(note, LONGEST_MESSAGE) for note in notes(verdict["moves"])],
+        "way_back": clean(verdict["way_back"], LONGEST_COMMAND),
+        "about": [(label, value) for label, value in about if value],
+    }
+    pages = fill("moves", words.headline, context)
+    return {"headline": pages.headline, "html": pages.html, "markdown": pages.markdown}

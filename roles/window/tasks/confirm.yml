@@ -1,0 +1,22 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+# The plan has been shown. Ansible asks once for all hosts that have come here, so each deployment of a fleet shows its own plan first.
+- name: Make sure that somebody can answer
+  ansible.builtin.fail:
+    msg: >-
+      confirm asks a person, and nobody can answer where AWX or ansible-runner runs the playbook. Nothing was changed.
+      Leave confirm out. In AWX, put an approval node before the job.
+  # AWX and ansible-runner have a pseudo-terminal, too. So a terminal does not show that somebody can answer.
+  when: awx_job_id is defined or tower_job_id is defined or lookup('ansible.builtin.env', 'AWX_ISOLATED_DATA_DIR') | length > 0
+
+- name: Ask
+  ansible.builtin.pause:
+    prompt: Type yes to go on; anything else leaves everything as it is
+  register: __window_answer
+
+- name: Leave everything as it is
+  ansible.builtin.fail:
+    msg: Nobody typed yes. Nothing was changed.
+  when: __window_answer.user_input | default('') | trim | lower != 'yes'
