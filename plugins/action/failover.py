@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ..plugin_utils._action.live import LiveAction
 from ..plugin_utils._action.progress import Narrator
 from ..plugin_utils._common.text import address
@@ -19,7 +21,7 @@ class ActionModule(LiveAction):
 
     def teller(self) -> Narrator:
         """The object that turns the entries of the module into lines."""
-        return Narrator()
+        return Narrator(boolean(self._task.args.get("brief", False), strict=False))
 
     def ended(self, result: dict[str, Any]) -> str:
         """The outcome, with the new master or with what went wrong."""

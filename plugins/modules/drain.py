@@ -25,6 +25,7 @@ author:
 extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.brief
   - redis_ha.sentinel.move
 attributes:
   async:
@@ -276,6 +277,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._ansible.answers import OF_DRAIN
 from ..module_utils._ansible.argspec import (
     DRAIN,
     FindServer,
@@ -349,7 +351,7 @@ def leave(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    run_module(DRAIN, leave, nothing_drained())
+    run_module(DRAIN, leave, nothing_drained(), answer=OF_DRAIN)
 
 
 if __name__ == "__main__":

@@ -22,6 +22,7 @@ author:
 extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.brief
   - redis_ha.sentinel.move
 attributes:
   action:
@@ -436,6 +437,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._ansible.answers import OF_FAILOVER
 from ..module_utils._ansible.argspec import FAILOVER, failover_request, mask_of
 from ..module_utils._ansible.module import run_module, stop_on_signals
 from ..module_utils._ansible.short_forms import find_server
@@ -461,7 +463,7 @@ def move(module: AnsibleModule, fleet: Fleet) -> dict[str, object]:
 
 def main() -> None:
     """Entry point."""
-    run_module(FAILOVER, move, nothing_done())
+    run_module(FAILOVER, move, nothing_done(), answer=OF_FAILOVER)
 
 
 if __name__ == "__main__":

@@ -136,6 +136,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._ansible.answers import OF_MARKER
 from ..module_utils._ansible.argspec import MARKER, addresses, invalid, master_name
 from ..module_utils._ansible.module import run_module
 from ..module_utils._client.pool import Fleet
@@ -216,7 +217,7 @@ def _arrivals(fleet: Fleet, replicas: list[Address], key: str, token: str, timeo
 
 def main() -> None:
     """Entry point."""
-    run_module(MARKER, mark, NOTHING)
+    run_module(MARKER, mark, NOTHING, answer=OF_MARKER)
 
 
 if __name__ == "__main__":

@@ -386,6 +386,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._ansible.answers import OF_TOPOLOGY
 from ..module_utils._ansible.argspec import TOPOLOGY
 from ..module_utils._ansible.module import run_module
 from ..module_utils._client.pool import Fleet
@@ -407,7 +408,7 @@ def show(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    run_module(TOPOLOGY, show)
+    run_module(TOPOLOGY, show, answer=OF_TOPOLOGY)
 
 
 if __name__ == "__main__":

@@ -219,6 +219,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._ansible.answers import OF_REPLICAS
 from ..module_utils._ansible.argspec import WAIT, addresses, master_name
 from ..module_utils._ansible.module import run_module
 from ..module_utils._client.pool import Fleet
@@ -237,7 +238,7 @@ def look(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    run_module(WAIT, look, {"settled": False})
+    run_module(WAIT, look, {"settled": False}, answer=OF_REPLICAS)
 
 
 if __name__ == "__main__":

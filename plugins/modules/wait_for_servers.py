@@ -151,6 +151,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._ansible.answers import OF_SERVERS
 from ..module_utils._ansible.argspec import SERVERS, addresses, invalid
 from ..module_utils._ansible.module import run_module
 from ..module_utils._client.demotion import demote
@@ -230,7 +231,7 @@ def seen(snapshots: Mapping[str, Snapshot], rows: list[Missing]) -> dict[str, An
 
 def main() -> None:
     """Entry point."""
-    run_module(SERVERS, look, NOTHING)
+    run_module(SERVERS, look, NOTHING, answer=OF_SERVERS)
 
 
 if __name__ == "__main__":

@@ -192,6 +192,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._ansible.answers import OF_WATCH
 from ..module_utils._ansible.argspec import WATCH, addresses, master_name
 from ..module_utils._ansible.module import run_module
 from ..module_utils._client.pool import Fleet
@@ -338,7 +339,7 @@ def watch(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    run_module(WATCH, watch, NOTHING)
+    run_module(WATCH, watch, NOTHING, answer=OF_WATCH)
 
 
 if __name__ == "__main__":

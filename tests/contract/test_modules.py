@@ -16,8 +16,9 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.action import write_fleet_report, write_report
-from ansible_collections.redis_ha.sentinel.plugins.doc_fragments import connection, move
+from ansible_collections.redis_ha.sentinel.plugins.doc_fragments import brief, connection, move
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import module as _module
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.answers import BRIEF
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION, MOVE, RANGES
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.fitness import REPLICA_REMEDIES
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import redis_py_to_install
@@ -60,8 +61,9 @@ def returned(name: str) -> dict[str, Any]:
 FRAGMENTS: dict[str, dict[str, Any]] = {
     "connection": yaml.safe_load(connection.ModuleDocFragment.DOCUMENTATION),
     "move": yaml.safe_load(move.ModuleDocFragment.DOCUMENTATION),
+    "brief": yaml.safe_load(brief.ModuleDocFragment.DOCUMENTATION),
 }
-GROUPS = {"connection": CONNECTION, "move": MOVE}
+GROUPS = {"brief": BRIEF, "connection": CONNECTION, "move": MOVE}
 MOVING = {"drain", "failover"}
 
 
@@ -314,6 +316,7 @@ def test_check_mode_changes_nothing(name: str, deployment: Deployment) -> None:
     keys = deployment.master().command("DBSIZE")
     result = ask(deployment, name, check_mode=True)
     assert not result.get("failed"), result
+    assert re.fullmatch(r"\S.*[^.]\.", result["msg"]), "one sentence, also on success"
     assert settings(deployment) == before
     assert deployment.master().command("DBSIZE") == keys
 

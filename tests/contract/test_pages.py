@@ -24,6 +24,8 @@ from ansible.parsing.splitter import parse_kv
 from ansible_collections.redis_ha.sentinel.plugins.doc_fragments.connection import ModuleDocFragment
 from ansible_collections.redis_ha.sentinel.plugins.inventory import sentinel as inventory
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import argspec as _options
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.answers import BRIEF
+from ansible_collections.redis_ha.sentinel.plugins.modules import status_info
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import SHARED
 
 from lab.modules import CHECKOUT, COLLECTIONS
@@ -56,9 +58,10 @@ PROGRAMS = frozenset({"ansible", "ansible-galaxy", "ansible-inventory", "ansible
 HANDED_ON = frozenset({"redis_ha_failover", "report_files"})
 MODULE = "redis_ha.sentinel."
 OPTIONS: dict[str, dict[str, Any]] = {
-    "drain": _options.DRAIN,
-    "failover": _options.FAILOVER,
-    "health_check": _options.HEALTH,
+    "drain": {**_options.DRAIN, **BRIEF},
+    "failover": {**_options.FAILOVER, **BRIEF},
+    "health_check": {**_options.HEALTH, **BRIEF},
+    "status_info": {**status_info.OPTIONS, **BRIEF},
     "replication_marker": _options.MARKER,
     "topology_info": _options.TOPOLOGY,
     "wait_for_replicas": _options.WAIT,

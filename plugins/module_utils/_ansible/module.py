@@ -18,6 +18,7 @@ from .._client.connection import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, redis_py_
 from .._client.pool import Fleet
 from .._input.secrets import MASK, has_credentials
 from .._model.errors import FailoverError, LinkError, ReplyError
+from .answers import BRIEF, Answer
 from .argspec import (
     ADDRESS_OPTIONS,
     CONNECTION,
@@ -31,16 +32,25 @@ from .argspec import (
 Run = Callable[[AnsibleModule, Fleet], "dict[str, Any]"]
 
 
-def run_module(own_options: dict[str, dict[str, Any]], run: Run, result_on_error: dict[str, Any] | None = None) -> None:
+def run_module(
+    own_options: dict[str, dict[str, Any]],
+    run: Run,
+    result_on_error: dict[str, Any] | None = None,
+    answer: Answer | None = None,
+) -> None:
     """Build the module, open the fleet, run, and exit with the result.
 
     Args:
         own_options: The options of this module, without those of the connection.
         run: What the module does. It returns the result, with ``failed`` if it failed.
         result_on_error: Further keys of the result if ``run`` ends with an exception, or cannot even begin.
+        answer: Makes ``msg`` for a run that has not failed, and the result for the option ``brief``.
     """
+    answer = answer or Answer()
     module = AnsibleModule(
-        argument_spec={**CONNECTION, **own_options}, supports_check_mode=True, **CONNECTION_CONSTRAINTS
+        argument_spec={**CONNECTION, **own_options, **(BRIEF if answer.shortened else {})},
+        supports_check_mode=True,
+        **CONNECTION_CONSTRAINTS,
     )
     _hide_pasted_passwords(module)
     base: dict[str, Any] = {"changed": False, **(result_on_error or {})}
@@ -91,7 +101,7 @@ def run_module(own_options: dict[str, dict[str, Any]], run: Run, result_on_error
             "error": "sentinel_" + getattr(error, "code", "not_permitted"),
             "remedy": "Look at this server and at the options that lead to it.",
         }
-    result = mask_of(module.params)(result)
+    result = mask_of(module.params)(answer.of(result, module.params))
     if result.get("failed"):
         module.fail_json(**result)
     module.exit_json(**result)

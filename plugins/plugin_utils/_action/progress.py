@@ -72,6 +72,11 @@ NOT_SHOWN: dict[str, str] = {
 }
 """Kind of an entry -> why it is not shown."""
 
+USUAL = frozenset(
+    {STEP_BEGINS, PRIORITY_RAISED, FENCE_RAISED, FENCE_LIFTED, DEMOTED, TRIGGERED, PROMOTED, AGREED, SETTLED}
+)
+"""Kinds of entries that every move has. With the option ``brief`` they are not shown."""
+
 _AFTER_THE_FENCE = (FENCE_LIFTED, DEMOTED, ROLLED_BACK, PROMOTED, AGREED)
 _SENTENCES = (*_AFTER_THE_FENCE, FENCE_RAISED, LATE_WRITES, TRIGGERED, STRAY_DEMOTED, MOVED_ON, GOES_ON)
 """Kinds whose detail is already a sentence about the subject."""
@@ -80,8 +85,9 @@ _SENTENCES = (*_AFTER_THE_FENCE, FENCE_RAISED, LATE_WRITES, TRIGGERED, STRAY_DEM
 class Narrator:
     """Turns the entries of one run into lines, in the order in which they arrive."""
 
-    def __init__(self) -> None:
+    def __init__(self, is_brief: bool = False) -> None:
         self.step = ""
+        self._hidden = USUAL if is_brief else frozenset()
         self._fenced_ms: float | None = None
 
     def line(self, entry: Mapping[str, Any]) -> str | None:
@@ -92,6 +98,8 @@ class Narrator:
         self.step = entry["step"]
         if kind == FENCE_RAISED:
             self._fenced_ms = entry["at_ms"]
+        if kind in self._hidden:
+            return None
         return _printable(f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {self._text(entry)}")
 
     def _text(self, entry: Mapping[str, Any]) -> str:

@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible.module_utils.common.yaml import yaml_load
 
+from ...module_utils._ansible.answers import BRIEF
 from ...module_utils._ansible.argspec import CONNECTION, DRAIN, FAILOVER, HEALTH, MARKER, SERVERS, WAIT, WATCH
 from .._common.host_match import ADDRESS
 
@@ -53,11 +54,19 @@ OF_THE_REPORT_ON_ONE = frozenset(
 """Variables that only the report on one master has."""
 
 OF_THE_FLEET_PLAY = ("fleet_hosts", "fleet_serial")
-SHARED = frozenset({*(f"redis_ha_{name}" for name in OF_EVERY_ROLE), *OF_THE_FLEET_PLAY, "redis_ha_playbook", ADDRESS})
+SHARED = frozenset(
+    {
+        *(f"redis_ha_{name}" for name in OF_EVERY_ROLE),
+        *OF_THE_FLEET_PLAY,
+        "redis_ha_playbook",
+        "redis_ha_fail_on",
+        ADDRESS,
+    }
+)
 """Variables that are valid although no role has them as an option of its own."""
 
 CONNECTION_VARIABLES = tuple(f"redis_ha_{name}" for name in CONNECTION)
-MODULE_OPTIONS = frozenset({*CONNECTION, *FAILOVER, *DRAIN, *HEALTH, *WAIT, *MARKER, *SERVERS, *WATCH})
+MODULE_OPTIONS = frozenset({*CONNECTION, *FAILOVER, *DRAIN, *HEALTH, *WAIT, *MARKER, *SERVERS, *WATCH, *BRIEF})
 
 _SHORT_NAME = re.compile(r"\{\{ (\w+) \| default\(")
 """How a value in the files of ``playbooks/vars`` begins. The group is the short name."""

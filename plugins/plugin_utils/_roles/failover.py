@@ -226,7 +226,7 @@ def _named(health: Result) -> str:
 def moved(seen: Seen) -> dict[str, Any]:
     """The result of the module. If it has run twice, this is the second result, with a note about the first run."""
     if not is_interrupted(seen.move) or not seen.again:
-        return dict(seen.move)
+        return _without_sentence(seen.move)
     result = _after_second_run(seen)
     if seen.place and (result.get("outcome") in DONE or is_late(result)):
         result.update(_misplaced(seen, result))
@@ -236,10 +236,16 @@ def moved(seen: Seen) -> dict[str, Any]:
     return result
 
 
+def _without_sentence(result: Result) -> dict[str, Any]:
+    """The role's ``msg`` says what went wrong. What the module says of a run that ended well may be untrue of the role as a whole."""
+    is_well = result.get("outcome") in DONE and not result.get("error")
+    return {key: value for key, value in result.items() if key != "msg" or not is_well}
+
+
 def _after_second_run(seen: Seen) -> dict[str, Any]:
     first = str(seen.move.get("msg") or NOT_KNOWN_WHY).strip().partition("\n")[0]
     note = f"the first run ended without a known outcome ({first}); this is the result of the second run"
-    again = {**NOTHING, **seen.again} if seen.again.get("outcome") else dict(seen.again)
+    again = {**NOTHING, **_without_sentence(seen.again)} if seen.again.get("outcome") else dict(seen.again)
     if not again.get("outcome"):
         return {**seen.move, **again}
     again["notes"] = [*again.get("notes", ()), note]

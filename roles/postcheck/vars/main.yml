@@ -16,6 +16,7 @@ __postcheck_marker_checks: >-
   {{ [] if postcheck_marker_result is skipped else
      [{'name': 'marker',
        'status': 'critical' if postcheck_marker_result.error | default('module_failed') else 'ok',
-       'detail': postcheck_marker_result.msg | default('a write on the master has arrived on every replica'),
+       'detail': postcheck_marker_result.msg | default('it is not known why') if postcheck_marker_result.error | default('module_failed')
+                 else 'a write on the master has arrived on every replica',
        'remedy': ''}] }}
 __postcheck_left: "{{ __postcheck_checks | selectattr('status', 'equalto', 'critical') | rejectattr('name', 'in', __postcheck_waivers) | list }}"
