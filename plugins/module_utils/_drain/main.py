@@ -87,7 +87,9 @@ def drain(
 def ask_everybody(fleet: Fleet, request: DrainRequest) -> dict[str, Snapshot]:
     """Take a snapshot of each master. If one of its servers is on a host to leave, the snapshot has all that a move needs."""
     names = request.master_names or watched_masters(fleet)
-    snapshots = take_snapshots(fleet, names, settings=False, probe=True, hosts=request.hosts, targets=request.targets)
+    snapshots = take_snapshots(
+        fleet, names, settings=False, probe=True, hosts=(*request.hosts, *request.avoid), targets=request.targets
+    )
     concerned = {name: it for name, it in snapshots.items() if servers_on(it, request.hosts)}
     concerned = with_settings(fleet, concerned, PROBED_COMMANDS)
     strange = {name: it for name, it in concerned.items() if unexplained_watchers(it)}
