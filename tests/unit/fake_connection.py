@@ -193,7 +193,16 @@ class FakeConnection:
         server = world.server(self._address)
         if isinstance(server, Node):
             return NodeAnswers(world, server, self).to(words)
-        return SentinelAnswers(world, server).to(words)
+        return self._client_command(server, words) if words[0] == "CLIENT" else SentinelAnswers(world, server).to(words)
+
+    def _client_command(self, sentinel: FakeSentinel, words: list[str]) -> int:
+        """``CLIENT ID`` and ``CLIENT KILL ID`` on a Sentinel."""
+        if words[1] == "ID":
+            return self.id
+        found = [connection for connection in sentinel.connections if connection.id == int(words[3])]
+        for connection in found:
+            connection.lost = True
+        return len(found)
 
 
 class FakeClock(Clock):

@@ -245,6 +245,8 @@ class Client:
         self._connection: Any = None
         self._answered = False
         self._unread = False
+        self.connection_id: int | None = None
+        """The server's id of the open connection, if a caller has asked for it and noted it here."""
         self._name: str | None = None
 
     @property
@@ -392,6 +394,7 @@ class Client:
     def close(self) -> None:
         """Close the connection. The next command opens a new one."""
         connection, self._connection, self._unread = self._connection, None, False
+        self.connection_id = None
         if connection is not None:
             connection.disconnect()
 

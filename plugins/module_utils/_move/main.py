@@ -27,6 +27,7 @@ from .._plan.decide import decide
 from .._plan.plan import FINISH, JOIN, MOVE, NOTHING, REPAIR, Plan
 from .._plan.recovery import begun_by_a_run
 from .context import Run, Wait
+from .faults.concurrent_failover import decided_look
 from .join import join
 from .outage import notice_stuck_leader
 from .result import Record, failed_result, result_of, result_of_both_moves
@@ -41,7 +42,7 @@ GO_ON_WAIT_S = 15.0
 """Sentinel looks at a replica every ten seconds. If the link of the replica was down, Sentinel sees it up only at the next look."""
 GO_ON_POLL_S = 0.5
 
-MOVED_SINCE = ("master_changed", "expected_master_mismatch")
+MOVED_SINCE = ("master_changed", "expected_master_mismatch", "failover_started")
 """Errors of a second move right after the first. They may mean that somebody else has moved the master in between."""
 
 
@@ -197,7 +198,11 @@ def _go_on(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
     if _was_too_slow(run.record):
         # The plan of the second move would say that the caller had asked for that.
         second["promotion_reason"] = "Sentinel was faster than this host in the first move, so it made the second one"
-    moved_since = moved_on_since(run, here) if here is not None and second["error"] in MOVED_SINCE else None
+    moved_since = None
+    if here is not None and second["error"] in MOVED_SINCE:
+        # A failover without a fence leaves two masters, unless this run demotes the one that it replaces.
+        decided_look(run, here)
+        moved_since = moved_on_since(run, here)
     both = result_of_both_moves(ended if moved_since is None else _failed(run, moved_since), second)
     if further.record.moved:
         both["way_back"] = _way_back(run, further.record.new_master)
@@ -224,7 +229,7 @@ def _decided_anew(run: Run) -> Plan:
     with run.step(DISCOVER):
         while (refused := _objection(run)) is not None:
             run.stop_if_requested()
-            if run.clock.now_s() >= deadline_s:
+            if run.clock.now_s() >= deadline_s or refused.code in MOVED_SINCE:
                 raise refused
             wait.tell(partial(str, refused))
             run.clock.sleep(GO_ON_POLL_S)

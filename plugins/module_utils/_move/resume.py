@@ -28,13 +28,14 @@ from .steps.demote import LATE_BYTES_WAIT_S, Demotion
 from .steps.promote_announced import promote_announced
 from .steps.promote_by_sentinel import without_a_leader
 from .steps.repair import repair
-from .steps.trigger import LEADER_SILENCE_S, LOOK_AROUND_S
+from .steps.trigger import LEADER_SILENCE_S, LOOK_AROUND_S, note_connection_ids
 from .strategies import complete, establish, promote
 
 
 def finish(run: Run, plan: Plan) -> None:
     """Go on where an interrupted run stopped: the old master is a replica of the candidate, and the move is not over."""
     with run.step(FINISH_STEP):
+        note_connection_ids(run, plan.leaders)
         demotion = _demotion_found(run, plan)
     promotion = establish(run, _finished(run, plan, demotion), demotion)
     complete(run, plan, promotion, demotion)

@@ -17,6 +17,7 @@ from ..._plan.plan import Plan
 from ..context import Run
 from ..queries import FAST_ANSWER_S, Look, applied, has_restarted, look, sentinels_missing
 from .lock import check_lock
+from .trigger import note_connection_ids
 
 
 def recheck(run: Run, plan: Plan, leader: Address) -> Look:
@@ -45,6 +46,7 @@ def recheck(run: Run, plan: Plan, leader: Address) -> Look:
                 "master_changed",
                 f"{plan.old_master} has restarted since this run began, perhaps without its last writes",
             )
+        note_connection_ids(run, plan.leaders)
         return refuse_if_disturbed(run, plan, leader)
 
 

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from typing import Callable
 
 from ..._client.connection import raise_first_error
+from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.errors import FailoverError, LinkError, ReplyError, failure
 from ..._model.replies import Replication
@@ -20,7 +21,7 @@ from ..._model.request import COORDINATED
 from ..._model.steps import RIVAL_SEEN, TRIGGER, TRIGGER_IN_DOUBT, TRIGGER_NOT_REACHED, TRIGGER_REFUSED, TRIGGERED
 from ..._plan.plan import Plan
 from ..context import Run
-from ..queries import FAST_ANSWER_S, Look, applied, is_young, look, replication, rivals, role
+from ..queries import FAST_ANSWER_S, SENTINEL_ANSWER_S, Look, applied, is_young, look, replication, rivals, role
 from .demote import Demotion
 
 TRIGGER_ANSWER_S = 2.0
@@ -47,6 +48,17 @@ class LedFailover:
     sent_at_s: float
     ours: bool = True
     hello_epoch: int | None = None
+
+
+def note_connection_ids(run: Run, leaders: Sequence[Address]) -> None:
+    """Ask Sentinels for the ids of this run's connections, so that an order that is held up can be revoked. A Sentinel need not permit that."""
+    clients = {address: run.fleet.sentinel(address) for address in leaders}
+    questions = {
+        address: Message(client, [("CLIENT", "ID")], lambda replies: int(replies[0]), SENTINEL_ANSWER_S)
+        for address, client in clients.items()
+    }
+    for address, answer in run.fleet.exchange(questions).items():
+        clients[address].connection_id = answer if isinstance(answer, int) else None
 
 
 def _recent_look(run: Run, plan: Plan, seen: Look | None, demotion: Demotion | None) -> Look:
@@ -144,7 +156,7 @@ def _tell_to_fail_over(
             seen = _recent_look(run, plan, seen, demotion)
             if (rival := _rival(run, plan, seen)) is not None:
                 return rival
-            sent_at_s = run.clock.now_s()
+            sent_at_s, connection_id = run.clock.now_s(), run.fleet.sentinel(leader).connection_id
             try:
                 order = ("SENTINEL", "FAILOVER", run.request.master_name, *words)
                 receive = run.fleet.sentinel(leader).send([order], TRIGGER_ANSWER_S, once=True)
@@ -158,7 +170,7 @@ def _tell_to_fail_over(
                 continue
             except LinkError as error:
                 run.timeline.add(TRIGGER_IN_DOUBT if error.sent else TRIGGER_NOT_REACHED, leader, error.message)
-                if error.sent and not _certainly_not_taken(run, plan, leader):
+                if error.sent and not _certainly_not_taken(run, plan, leader, connection_id):
                     return LedFailover(leader, sent_at_s, ours=False)
                 seen = None
                 continue
@@ -177,18 +189,31 @@ def _rival(run: Run, plan: Plan, seen: Look) -> LedFailover | None:
     return None if first is None else LedFailover(first, run.clock.now_s(), ours=False)
 
 
-def _certainly_not_taken(run: Run, plan: Plan, leader: Address) -> bool:
-    """Whether an order whose answer was lost has no effect, now or later. That is so if the Sentinel answers, and does nothing for 3 s.
+def _is_revoked(run: Run, leader: Address, connection_id: int | None) -> bool:
+    """Let a Sentinel close the connection on which an order may still arrive. Return whether it has."""
+    if connection_id is None:
+        return False
+    try:
+        run.fleet.sentinel(leader).ask("CLIENT", "KILL", "ID", connection_id, timeout_s=SENTINEL_ANSWER_S)
+    except (LinkError, ReplyError):
+        return False
+    return True
 
-    A Sentinel that does not answer may still receive the order.
+
+def _certainly_not_taken(run: Run, plan: Plan, leader: Address, connection_id: int | None) -> bool:
+    """Whether an order whose answer was lost has no effect, now or later. That is so if it is revoked, and the Sentinel has not begun.
+
+    If it cannot be revoked, the Sentinel must answer and do nothing for 3 s. One that does not answer may still receive the order.
     """
     deadline_s = run.clock.now_s() + LEADER_SILENCE_S
+    revoked = False
     while True:
+        revoked = revoked or _is_revoked(run, leader, connection_id)
         seen = look(run)
         said = seen.said.get(leader)
         begun = said is not None and said.entry.failover_in_progress
         if begun or rivals(run, seen, plan.old_master) or role(run, plan.replica_to_promote) == "master":
             return False
-        if run.clock.now_s() >= deadline_s:
+        if run.clock.now_s() >= deadline_s or (revoked and said is not None):
             return said is not None
         run.clock.sleep(LOOK_AROUND_S)

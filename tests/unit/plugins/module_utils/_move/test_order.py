@@ -10,11 +10,15 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Entry, Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from unit.builders import L0, L1, L2, NAME, OM, R, S
-from unit.fake_connection import FakeFleet
+from unit.fake_connection import FakeClock, FakeFleet
 from unit.faults import Fault, Killed, text
-from unit.runs import assert_never_split, assert_truthful, killed, masters, named, prefer, run
+from unit.runs import assert_never_split, assert_truthful, killed, late, masters, named, prefer, run
 from unit.world import World
 
 PAUSE = "CLIENT PAUSE 1250"
@@ -186,6 +190,40 @@ def test_a_demotion_that_is_held_up_is_revoked_within_the_lease_and_tried_again(
     result = run(world)
     assert (result["outcome"], result["lossless"], len(world.demotions)) == ("switched", True, 1)
     assert world.writes_refused_s < 1.25
+
+
+@pytest.mark.parametrize("promotion", ["program", "sentinel"])
+def test_a_trigger_that_is_held_up_is_revoked_before_another_sentinel_gets_one(promotion: str) -> None:
+    world = contested()
+    world.faults.append(Fault("late", TRIGGER, delay_s=9.0))
+    result = run(world, promotion=promotion)
+    assert (result["outcome"], result["lossless"]) == ("switched", True)
+    assert result["write_gap_ms"] < 4000
+    assert_never_split(world)
+    assert len(world.failovers) == 1
+
+
+@pytest.mark.parametrize("step", ["discover", "recheck"])
+def test_a_failover_that_begins_before_the_second_move_leaves_one_master(step: str) -> None:
+    world = World(1)
+    late(world)
+
+    def interfere() -> None:
+        prefer(world, R)
+        world.start_failover(world.sentinels[L2])
+
+    word = "CKQUORUM" if step == "discover" else "ROLE"
+    rival = Fault("run", word, alone=step == "recheck", action=interfere)
+    clock, fleet = FakeClock(world), FakeFleet(world)
+    moves_on = []
+
+    def arm(entry: Entry) -> None:
+        moves_on.append(entry.kind == "goes_on")
+        if any(moves_on) and (entry.kind, entry.step) == ("step_begins", step) and rival not in world.faults:
+            world.faults.append(rival)
+
+    result = fail_over(Run(fleet, Request(NAME, target=R), clock, Timeline(clock, arm)))
+    assert (result["error"], result["lossless"], masters(world)) == ("moved_on", False, [R])
 
 
 def test_a_demotion_that_cannot_be_revoked_is_in_doubt() -> None:
