@@ -46,11 +46,12 @@ def test_a_question_without_an_answer_leaves_the_value_of_the_inventory(name: st
 
 
 @pytest.mark.parametrize("name", [*CHANGING, "workflow"])
-def test_a_playbook_that_moves_follows_every_answer_and_can_be_given_waivers(name: str) -> None:
+def test_a_playbook_that_moves_follows_every_answer_and_is_asked_what_a_window_needs(name: str) -> None:
     asked = {question["variable"] for question in SURVEYS[name]["spec"]}
     playbook = "failover" if name == "workflow" else name
     assert asked <= {variable for role in ("failover", "drain") for variable in followed(playbook, role) or ()}
     assert asked & {"waivers", "rolling_waivers"}
+    assert asked >= {"not_after", "history_file", "report_directory", "report_title"}
 
 
 @pytest.mark.parametrize(
