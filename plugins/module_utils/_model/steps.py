@@ -34,7 +34,7 @@ _NOTHING_CHANGED = "nothing has changed"
 
 DISCOVER = Step("discover", "Ask every Sentinel and every node; subscribe to their events.", _NONE, _NOTHING_CHANGED)
 PLAN = Step("plan", "Check every hard requirement, and decide who is promoted and how.", _NONE, _NOTHING_CHANGED)
-LOCK = Step("lock", "Keep a second run of this program away.", _NONE, "the lock ends with the connection")
+LOCK = Step("lock", "Keep a second run of the module away.", _NONE, "the lock ends with the connection")
 REPAIR = Step("repair", "Put back what an interrupted run left.", _NONE, "the next run puts back the rest")
 PROBE = Step(
     "probe",
@@ -68,7 +68,7 @@ FENCE = Step(
 )
 CATCH_UP = Step(
     "catch_up",
-    "See every candidate apply all that the old master acknowledged.",
+    "See every candidate apply all that the old master acknowledged, and poll the Sentinels.",
     "writes wait",
     "as in fence",
 )
