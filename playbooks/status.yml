@@ -9,6 +9,7 @@
   become: false
   vars_files:
     - vars/options.yml
+    - vars/status.yml
   vars:
     redis_ha_playbook: status
     # A localhost of the inventory would use the system's Python, which may lack redis-py.
@@ -36,58 +37,27 @@
         connection: true
 
     - name: Ask every Sentinel and every node
-      redis_ha.sentinel.topology_info:
+      redis_ha.sentinel.status_info:
         master_name: "{{ redis_ha_master_name | default(omit, true) }}"
+        min_sentinels: "{{ redis_ha_min_sentinels if redis_ha_min_sentinels | string != '0' else omit }}"
+        max_lag_bytes: "{{ redis_ha_max_lag_bytes }}"
+        fail_on: "{{ redis_ha_fail_on }}"
       delegate_to: localhost
-      register: status_topology
-
-    - name: Show who is what
-      ansible.builtin.debug:
-        msg: "{{ status_topology.masters | redis_ha.sentinel.topology_lines }}"
-
-    - name: Check every master
-      redis_ha.sentinel.health_check:
-        master_name: "{{ item }}"
-        phase: before
-        min_sentinels: "{{ redis_ha_min_sentinels | int | default(omit, true) }}"
-        max_lag_bytes: "{{ redis_ha_max_lag_bytes | int }}"
-        patience: 0
-      delegate_to: localhost
-      loop: "{{ status_topology.masters.keys() }}"
-      register: status_health
-
-    - name: Plan a move of each master, without moving it
-      redis_ha.sentinel.failover:
-        master_name: "{{ item }}"
-        min_sentinels: "{{ redis_ha_min_sentinels | int | default(omit, true) }}"
-        max_lag_bytes: "{{ redis_ha_max_lag_bytes | int }}"
-      check_mode: true
-      delegate_to: localhost
-      loop: "{{ status_topology.masters.keys() }}"
-      register: status_plans
-      changed_when: false
-      failed_when: false # The next task also shows why no replica could be promoted.
-
-    - name: Show which replica would be promoted, and why not the others
-      ansible.builtin.debug:
-        msg: "{{ item.0 | redis_ha.sentinel.candidate_lines(item.1.checks) }}"
-      loop: "{{ status_plans.results | zip(status_health.results) }}"
-      loop_control:
-        label: "{{ item.0.item }}"
-
-    - name: Show how fit it is
-      ansible.builtin.debug:
-        msg: "{{ item.checks | redis_ha.sentinel.check_lines }}"
-      loop: "{{ status_health.results }}"
-      loop_control:
-        label: "{{ item.item }}: {{ 'fit to be moved' if item.healthy else 'not fit to be moved' }}"
+      register: __status_found
+      # With fail_on the last task fails instead, when the result is handed on.
+      failed_when: __status_found.masters is not defined
 
     - name: Hand it on
       ansible.builtin.set_stats:
         data:
           redis_ha_status:
-            masters: "{{ dict(status_health.results | map(attribute='item') | zip(status_health.results | map(attribute='snapshot.master'))) }}"
-            healthy: "{{ status_health.results | selectattr('healthy') | map(attribute='item') }}"
-            unhealthy: "{{ status_health.results | rejectattr('healthy') | map(attribute='item') }}"
+            masters: "{{ dict(__status_found.masters.keys() | zip(__status_found.masters.values() | map(attribute='master'))) }}"
+            healthy: "{{ __status_found.masters | dict2items | rejectattr('value.status', 'eq', 'critical') | map(attribute='key') }}"
+            unhealthy: "{{ __status_found.masters | dict2items | selectattr('value.status', 'eq', 'critical') | map(attribute='key') }}"
         aggregate: false
       run_once: true
+
+    - name: Fail as fail_on says
+      ansible.builtin.fail:
+        msg: "{{ __status_found.msg }}"
+      when: __status_found.error is defined

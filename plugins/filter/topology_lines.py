@@ -50,11 +50,11 @@ def topology_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
         replicas = sum(1 for node in view["nodes"] if node["role"] == "replica")
         named = view["master"] or "not agreed on"
         lines.append(f"{name}: master {named}, replicas {replicas}, Sentinels {len(view['sentinels'])}")
-        lines += _table(
+        lines += table(
             ("NODE", "ROLE", "FOLLOWS", "LINK", "LAG BYTES", "PRIORITY", "VERSION", "USED MEMORY BYTES"),
             [_node(node) for node in view["nodes"]],
         )
-        lines += _table(
+        lines += table(
             ("SENTINEL", "NAMES AS MASTER", "EPOCH", "QUORUM", "REPLICAS", "SENTINELS", "STATE"),
             [_sentinel(sentinel) for sentinel in view["sentinels"]],
         )
@@ -71,10 +71,10 @@ def _node(node: Mapping[str, Any]) -> tuple[str, ...]:
         _text(node["role"]),
         _text(replication.get("master")),
         NOTHING if link_up is None else "up" if link_up else _text(node["link"]),
-        _number(replication.get("lag_bytes")),
+        number(replication.get("lag_bytes")),
         _text(replication.get("priority")),
         f"{node['product']} {node['version']}",
-        _number(node["used_memory_bytes"]),
+        number(node["used_memory_bytes"]),
     )
 
 
@@ -103,18 +103,22 @@ def _text(value: object) -> str:
     return NOTHING if value is None or value == "" else str(value)
 
 
-def _number(value: int | None) -> str:
+def number(value: int | None) -> str:
+    """A number with separators, or a dash."""
     return NOTHING if value is None else f"{value:,}"
 
 
-def _table(header: Sequence[str], rows: Sequence[Sequence[str]]) -> list[str]:
+def table(header: Sequence[str], rows: Sequence[Sequence[str]], indent: str = "  ") -> list[str]:
+    """The lines of a table whose columns are as wide as their longest cells."""
     whole = [row for row in rows if len(row) == len(header)]
     # The error text of a server that cannot be asked does not make the columns wider.
     widths = [
         max([len(title), *(len(row[column]) for row in (rows if column == 0 else whole))])
         for column, title in enumerate(header)
     ]
-    return ["  " + "  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in (header, *rows)]
+    return [
+        indent + "  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in (header, *rows)
+    ]
 
 
 class FilterModule:

@@ -134,6 +134,7 @@ def test_every_command_succeeds(session: Session) -> None:
     results = [result for done in session.done for result in done.results]
     assert len(results) == sum(done.commands.count(" -m redis_ha.sentinel.") for done in session.done)
     assert {result["status"] for result in results} == {"SUCCESS", "CHANGED"}
+    assert all(result["msg"].endswith(".") for result in results)
     recaps = re.findall(r"failed=(\d+)", "".join(done.output for done in session.done))
     assert len(recaps) == sum(done.commands.count("ansible-playbook ") for done in session.done)
     assert set(recaps) == {"0"}
@@ -147,13 +148,13 @@ def test_each_does_what_the_page_says(session: Session) -> None:
     assert (left["outcome"], left["lossless"], left["old_master"]["host"]) == ("switched", True, first.host)
     assert left["new_master"]["host"] != first.host
     assert (again["outcome"], again["changed"]) == ("unchanged", False)
-    (back,) = session.block('target=192.0.2.21:6379"').results
+    (back,) = session.block("target=192.0.2.21:6379 brief").results
     assert back["new_master"] == {"host": first.host, "port": first.port}
     (elsewhere,) = session.block("expected_master=").results
     assert elsewhere["old_master"] == {"host": first.host, "port": first.port}
     assert session.block("-e report_directory").output.count("mymaster was moved from") == 1
     (drained,) = session.block("sentinel.drain").results
-    assert (drained["changed"], [it["outcome"] for it in drained["masters"]]) == (False, ["unchanged"])
+    assert (drained["changed"], drained["counts"]) == (False, {"unchanged": 1})
     (whole,) = session.block("wait_for_servers").results
     assert whole["changed"] is False
     (settled,) = session.block("wait_for_replicas").results

@@ -1,0 +1,67 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Checks many masters in one run, each as ``health_check`` does before a move. The Sentinels are asked once for all of them.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+
+from .._checks.commands import PROBED_COMMANDS
+from .._client.pool import Fleet
+from .._client.snapshot_many import take_snapshots, watched_masters, with_settings
+from .._client.snapshot_one import take_snapshot, with_hellos
+from .._client.timeline import Clock
+from .._health.before import planned
+from .._health.context import BEFORE, Evidence, Situation, Thresholds
+from .._health.probes import gather_evidence
+from .._health.registry import examine
+from .._info.output import require_master
+from .._model.snapshot import Snapshot
+from .._plan.plan import MOVE, Plan
+from .rows import Examined
+
+MASTERS_SIDE_BY_SIDE = 24
+"""The checks of a master wait for a quarter of a second, to measure its writes. Each holds up to two connections to each of its nodes."""
+
+
+def examine_one(fleet: Fleet, master_name: str, thresholds: Thresholds) -> Examined:
+    """Check one master.
+
+    Raises:
+        RefusedError: No Sentinel can be asked, or none knows this master.
+    """
+    snapshot = take_snapshot(fleet, master_name, PROBED_COMMANDS)
+    require_master(snapshot)
+    return _examined(fleet, snapshot, thresholds)
+
+
+def examine_all(fleet: Fleet, thresholds: Thresholds) -> dict[str, Examined]:
+    """Check every master that the named Sentinels watch.
+
+    Raises:
+        RefusedError: No Sentinel can be asked.
+    """
+
+    def go_on(snapshot: Snapshot) -> Examined:
+        name = snapshot.master_name
+        with closing(fleet.another()) as own:
+            whole = with_hellos(own, with_settings(own, {name: snapshot}, PROBED_COMMANDS)[name])
+            return _examined(own, whole, thresholds)
+
+    snapshots = take_snapshots(fleet, watched_masters(fleet), settings=False, probe=True)
+    for snapshot in snapshots.values():
+        require_master(snapshot)
+    with ThreadPoolExecutor(MASTERS_SIDE_BY_SIDE) as pool:
+        return dict(zip(snapshots, pool.map(go_on, snapshots.values())))
+
+
+def _examined(fleet: Fleet, snapshot: Snapshot, thresholds: Thresholds) -> Examined:
+    plan = planned(Situation(snapshot, Evidence(), thresholds))
+    promoted = plan.new_master if isinstance(plan, Plan) and plan.action == MOVE else None
+    situation = Situation(snapshot, gather_evidence(fleet, snapshot, Clock(), True, promoted), thresholds)
+    return Examined(situation, examine(situation, BEFORE), plan)

@@ -1,0 +1,126 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""One row for each master, from its checks and the plan of a move, and the result that is made of these rows.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
+
+from .._checks.access import FOR_COORDINATED, failed_logins, sentinel_user_check
+from .._checks.result import CRITICAL, OK, WARNING, Check, refuse
+from .._health.context import Situation, counted
+from .._info.output import deployment_view
+from .._model.errors import RefusedError
+from .._model.identity import known_replicas
+from .._model.request import COORDINATED
+from .._model.snapshot import Snapshot, lag_bytes
+from .._plan.plan import MOVE, Plan
+
+WORST_FIRST = (CRITICAL, WARNING, OK)
+FAILS = {"never": (), CRITICAL: (CRITICAL,), WARNING: (CRITICAL, WARNING)}
+"""The value of ``fail_on`` -> the states that fail."""
+
+MOST_DETAILED = 5
+"""So many masters that are not well get their details. One dead Sentinel makes all of them unwell, and its finding says enough."""
+
+
+class Examined(NamedTuple):
+    """One master: what was seen, its checks, and the plan of a move or its refusal."""
+
+    situation: Situation
+    checks: Sequence[Check]
+    plan: Plan | RefusedError
+
+    @property
+    def findings(self) -> list[Check]:
+        """The checks that are not ok, the worst first."""
+        return sorted((it for it in self.checks if it.status != OK), key=lambda it: WORST_FIRST.index(it.status))
+
+    @property
+    def status(self) -> str:
+        return next((check.status for check in self.findings), OK)
+
+
+def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str) -> dict[str, Any]:
+    """The result of ``status_info``. ``is_named`` says that the caller has asked for one master by its name."""
+    unwell = [name for status in (CRITICAL, WARNING) for name, it in examined.items() if it.status == status]
+    detailed = list(examined) if is_named else unwell[:MOST_DETAILED]
+    masters = {
+        name: {**_row(it), "details": _details(it) if name in detailed else None} for name, it in examined.items()
+    }
+    counts = Counter(it.status for it in examined.values())
+    told = ", ".join(f"{counts[status]} {status}" for status in WORST_FIRST if counts[status])
+    said = f"{counted(len(examined), 'master')}: {told}" if examined else "The Sentinels watch no master"
+    if unwell:
+        worst = examined[unwell[0]].findings[0]
+        said += f"; the worst is {unwell[0]}, {worst.name}: {worst.detail.rstrip('.')}"
+    # Monitoring must not call Sentinels well that have lost their configuration.
+    status = next((it for it in WORST_FIRST if counts[it]), CRITICAL)
+    result = {"changed": False, "status": status, "masters": masters, "msg": f"{said}."}
+    if status not in FAILS[fail_on]:
+        return result
+    remedy = worst.remedy if unwell else "Name the Sentinels that watch your masters, or let these watch them."
+    return {**result, "failed": True, "error": "not_well", "remedy": remedy}
+
+
+def _row(examined: Examined) -> dict[str, Any]:
+    snapshot = examined.situation.snapshot
+    master = snapshot.master_address
+    replicas = known_replicas(snapshot, [master] if master else [])
+    views = [node.replication for address in replicas if (node := snapshot.node(address)) and node.replication]
+    lags = [(view, lag) for view in views if (lag := lag_bytes(snapshot, view)) is not None]
+    plan = _move(examined)
+    return {
+        "status": examined.status,
+        "master": str(master) if master else None,
+        "replicas": len(replicas),
+        "replicas_in_sync": sum(
+            view.link_up and lag <= examined.situation.thresholds.max_lag_bytes for view, lag in lags
+        ),
+        "largest_lag_bytes": max((lag for _view, lag in lags), default=None),
+        "sentinels": len(snapshot.sentinels),
+        "sentinels_agreeing": _agreeing(snapshot),
+        "would_promote": str(plan.new_master) if isinstance(plan, Plan) and plan.action == MOVE else None,
+        "findings": [_check(check) for check in examined.findings],
+    }
+
+
+def _check(check: Check) -> dict[str, Any]:
+    return {"differences": [], **check.as_result()}
+
+
+def _agreeing(snapshot: Snapshot) -> int:
+    """The size of the largest group of Sentinels that name one master."""
+    named = Counter(snapshot.identity(view.current) for view in snapshot.informed_sentinels if view.current)
+    return max(named.values(), default=0)
+
+
+def _move(examined: Examined) -> Plan | RefusedError:
+    """The plan, unless a move would be refused for what it tries before it begins: logins, and the permissions of Sentinel's user."""
+    plan, seen = examined.plan, examined.situation
+    if not isinstance(plan, Plan) or plan.action != MOVE:
+        return plan
+    followers, target = (plan.old_master, *plan.siblings), plan.replica_to_promote
+    logins = {(it, target): seen.evidence.logins.get((it, target)) for it in followers}
+    failed = failed_logins(seen.snapshot, logins) or [
+        sentinel_user_check(address, user, commands, FOR_COORDINATED)
+        for (address, user), commands in seen.evidence.coordination_refused.items()
+        if plan.strategy == COORDINATED and address in (plan.old_master, target)
+    ]
+    return refuse(failed) if failed else plan
+
+
+def _details(examined: Examined) -> dict[str, Any]:
+    plan = _move(examined)
+    return {
+        "topology": deployment_view(examined.situation.snapshot),
+        "checks": [_check(check) for check in examined.checks],
+        "plan": plan.as_result() if isinstance(plan, Plan) else None,
+        "refusal": None if isinstance(plan, Plan) else plan.sentence,
+    }

@@ -1,0 +1,192 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Ansible module: one row for each master, with its replicas, its Sentinels and its worst finding."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: status_info
+short_description: Show how every Redis or Valkey master under Sentinel is, one row for each
+version_added: 0.1.0
+description:
+  - Makes for each master the checks that M(redis_ha.sentinel.health_check) makes before a move, and finds the replica that would be promoted.
+  - One run does that for all masters. It looks once, and does not wait for a problem to pass.
+  - Changes no role, no setting and no key. It needs the permissions of M(redis_ha.sentinel.health_check).
+  - Shows the rows as a table, unless O(brief) is set. The playbook C(redis_ha.sentinel.status) shows only that table.
+author:
+  - The redis_ha.sentinel authors (@redis-ha)
+extends_documentation_fragment:
+  - redis_ha.sentinel.connection
+  - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.brief
+attributes:
+  async:
+    description: Whether the task can run in the background.
+    support: none
+  check_mode:
+    description: Looks and changes nothing, in check mode as otherwise.
+    support: full
+  diff_mode:
+    description: There is nothing to compare.
+    support: none
+  idempotent:
+    description: Whether a second run changes nothing.
+    support: full
+options:
+  master_name:
+    description:
+      - Name of the master, as Sentinel knows it. If left out or empty, every master that the named Sentinels watch is shown.
+    type: str
+  min_sentinels:
+    description:
+      - How many Sentinels must answer, from 1 to 1000. If left out, all that are known must.
+    type: int
+  max_lag_bytes:
+    description:
+      - How far behind the master a replica may be, in bytes. At least 0.
+    type: int
+    default: 10485760
+  fail_on:
+    description:
+      - The RV(status) from which on the task fails, with the error V(not_well) and the whole result. V(warning) includes V(critical).
+      - Whatever it says, the task fails if no Sentinel can be asked, or none knows O(master_name).
+    type: str
+    choices: [never, critical, warning]
+    default: never
+seealso:
+  - module: redis_ha.sentinel.health_check
+  - module: redis_ha.sentinel.topology_info
+"""
+
+EXAMPLES = r"""
+- name: Fail if a check of any master is critical
+  redis_ha.sentinel.status_info:
+    sentinels: ["192.0.2.11:26379"]
+    fail_on: critical
+  delegate_to: localhost
+"""
+
+RETURN = r"""
+status:
+  description: The worst status of all masters, V(ok), V(warning) or V(critical). It is V(critical), too, if the Sentinels watch no master.
+  returned: if the masters could be looked at
+  type: str
+  sample: ok
+masters:
+  description: The row of each master, by its name. The keys below are those of each row.
+  returned: if the masters could be looked at
+  type: dict
+  contains:
+    status:
+      description: The worst status of its checks.
+      type: str
+    master:
+      description: The address that all Sentinels name. Null if they disagree.
+      type: str
+    replicas:
+      description: How many replicas are known, including those that are down.
+      type: int
+    replicas_in_sync:
+      description: How many of them have their link up, and are at most O(max_lag_bytes) behind the master.
+      type: int
+    largest_lag_bytes:
+      description: The largest lag of the replicas whose offsets can be compared with the master's. Null if there is none.
+      type: int
+    sentinels:
+      description: How many Sentinels are known.
+      type: int
+    sentinels_agreeing:
+      description: The size of the largest group of them that name one master.
+      type: int
+    would_promote:
+      description: The replica that a move without a target would promote. Null if it would be refused, or would first finish something else.
+      type: str
+    findings:
+      description: The checks that are not ok, the worst first, each as in RV(redis_ha.sentinel.health_check#module:checks).
+      type: list
+      elements: dict
+    details:
+      description: More about the master that O(master_name) names, or about the five worst of those that are not well. Null for the others.
+      type: dict
+      contains:
+        topology:
+          description: What M(redis_ha.sentinel.topology_info) returns for one master.
+          type: dict
+        checks:
+          description: All checks.
+          type: list
+          elements: dict
+        plan:
+          description: The plan of a move, as in RV(redis_ha.sentinel.failover#module:plan). Null if it would be refused.
+          type: dict
+        refusal:
+          description: Why a move would be refused.
+          type: str
+  sample:
+    mymaster:
+      status: ok
+      master: 192.0.2.21:6379
+      replicas: 2
+      replicas_in_sync: 2
+      largest_lag_bytes: 0
+      sentinels: 3
+      sentinels_agreeing: 3
+      would_promote: 192.0.2.22:6379
+      findings: []
+      details: null
+error:
+  description: A code for what went wrong, see the list of errors in the documentation of the collection.
+  returned: when the task fails
+  type: str
+  sample: not_well
+phase:
+  description: What failed, V(options) or V(check).
+  returned: if the masters could not be looked at
+  type: str
+  sample: check
+remedy:
+  description: What to do now.
+  returned: when the task fails
+  type: str
+  sample: Start it, or open the way to it.
+"""
+
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._ansible.answers import OF_STATUS
+from ..module_utils._ansible.argspec import HEALTH, TOPOLOGY
+from ..module_utils._ansible.module import run_module
+from ..module_utils._client.pool import Fleet
+from ..module_utils._health.context import Thresholds
+from ..module_utils._input.lists import trimmed
+from ..module_utils._status.main import examine_all, examine_one
+from ..module_utils._status.rows import FAILS, status_result
+
+OPTIONS = {
+    **TOPOLOGY,
+    **{name: HEALTH[name] for name in ("min_sentinels", "max_lag_bytes")},
+    "fail_on": {"type": "str", "choices": list(FAILS), "default": "never"},
+}
+
+
+def look(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
+    """Check one master, or all."""
+    params = module.params
+    name = trimmed(params["master_name"])
+    thresholds = Thresholds(min_sentinels=params["min_sentinels"], max_lag_bytes=params["max_lag_bytes"])
+    examined = {name: examine_one(fleet, name, thresholds)} if name else examine_all(fleet, thresholds)
+    return status_result(examined, bool(name), params["fail_on"])
+
+
+def main() -> None:
+    """Entry point."""
+    run_module(OPTIONS, look, answer=OF_STATUS)
+
+
+if __name__ == "__main__":
+    main()

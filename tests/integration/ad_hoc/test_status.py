@@ -1,0 +1,145 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The playbook `status` and its module, and the short answers, as a person at a terminal gets them."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+from collections.abc import Iterator
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.limits import MOST_REPLICAS
+
+from lab import Deployment
+from lab.adhoc import ad_hoc_command, read_results
+from lab.modules import run_module
+from lab.playbooks import Workspace
+from lab.ports import PortReservation
+
+NAMES = ("cache", "queue", "{{7*7}}")
+
+
+@pytest.fixture(scope="module")
+def deployment() -> Iterator[Deployment]:
+    with Deployment(masters=NAMES, replicas=2) as running:
+        yield running
+
+
+def typed(*command: str) -> tuple[int, str]:
+    """The exit status of a command, and all that it has printed."""
+    with Workspace() as workspace:
+        ran = subprocess.run(
+            command,
+            env={**os.environ, **workspace.environment()},
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            timeout=200,
+            check=False,
+        )
+    return ran.returncode, ran.stdout
+
+
+def playbook(deployment: Deployment, name: str, more: str) -> tuple[int, str]:
+    given = f"sentinels={deployment.sentinel_addresses[0]} {more}"
+    return typed("ansible-playbook", f"redis_ha.sentinel.{name}", "-e", given)
+
+
+def row_of(output: str, name: str) -> list[str]:
+    (line,) = re.findall(rf"^{re.escape(name)}  .*", output, re.MULTILINE)
+    return re.split("  +", line)
+
+
+def test_healthy_masters_get_a_row_each_and_no_more(deployment: Deployment) -> None:
+    code, output = playbook(deployment, "status", "fail_on=warning")
+    assert code == 0, output
+    for name in NAMES:
+        _name, master, in_sync, _lag, sentinels, promoted, status = row_of(output, name)
+        assert (master, in_sync, sentinels, status) == (deployment.master(name).address, "2 of 2", "3 of 3", "ok")
+        assert promoted in [replica.address for replica in deployment.replicas(name)]
+    assert len(output.splitlines()) <= len(NAMES) + 25, output
+
+
+def test_the_master_that_is_named_gets_its_details(deployment: Deployment) -> None:
+    code, output = playbook(deployment, "status", "master_name=queue")
+    assert code == 0, output
+    assert all(process.address in output for process in (*deployment.nodes("queue"), *deployment.sentinels))
+    assert f"would be promoted: {row_of(output, 'queue')[5]}; writes would stand still for about" in output
+    assert "cache" not in output
+
+
+def test_it_finds_what_the_check_and_the_move_find_and_fails_as_told(deployment: Deployment) -> None:
+    ask = {"sentinels": deployment.sentinel_addresses}
+    # Only a login that is tried shows this fault.
+    deployment.master("queue").command("CONFIG", "SET", "masterauth", "wrong-password")
+    deployment.replicas("cache")[0].command("CONFIG", "SET", "replica-read-only", "no")
+    try:
+        found = run_module("status_info", **ask)
+        assert not found.get("failed"), found
+        assert [found["masters"][name]["status"] for name in NAMES] == ["warning", "critical", "ok"]
+        assert [bool(found["masters"][name]["details"]) for name in NAMES] == [True, True, False]
+        for name, row in found["masters"].items():
+            checks = run_module("health_check", **ask, master_name=name, patience=0, brief=True)["checks"]
+            assert sorted(it["name"] for it in row["findings"]) == sorted(it["name"] for it in checks)
+            plan = run_module("failover", **ask, master_name=name, check_mode=True)
+            promoted = "{host}:{port}".format(**plan["new_master"]) if plan["outcome"] == "planned" else None
+            assert row["would_promote"] == promoted
+        failed = [
+            run_module("status_info", **ask, master_name="cache", fail_on=level).get("error")
+            for level in ("critical", "warning")
+        ]
+        assert failed == [None, "not_well"]
+        code, output = playbook(deployment, "status", "fail_on=critical")
+        assert code == 2, output
+        assert row_of(output, "queue")[5] == "-"
+        assert output.index("What to do: ") < output.index("Hand it on") < output.index("3 masters: 1 critical")
+    finally:
+        deployment.master("queue").command("CONFIG", "SET", "masterauth", "")
+        deployment.replicas("cache")[0].command("CONFIG", "SET", "replica-read-only", "yes")
+
+
+@pytest.mark.parametrize(
+    ("name", "given", "said"),
+    [
+        ("status", "fail_on=critcal", "must be one of: never, critical, warning"),
+        ("failover", "master_name=cache fail_on=critical", "fail_on is not an option of the playbook failover"),
+    ],
+)
+def test_fail_on_is_followed_or_refused(deployment: Deployment, name: str, given: str, said: str) -> None:
+    code, output = playbook(deployment, name, given)
+    assert code == 2
+    assert said in output
+
+
+def test_a_brief_move_fits_on_a_screen(deployment: Deployment) -> None:
+    old = deployment.master("cache").address
+    options = {"sentinels": deployment.sentinel_addresses, "master_name": "cache", "brief": True}
+    code, output = typed(*ad_hoc_command("failover", options))
+    assert code == 0, output
+    (result,) = read_results(output)
+    assert result["msg"].startswith(f"cache was moved from {old} to {deployment.master('cache').address}; writes stood")
+    assert result["msg"].endswith("; no write was lost.")
+    assert not {"timeline", "plan"} & set(result)
+    # On a slow machine a line says every few seconds that the run goes on.
+    assert len([line for line in output.splitlines() if not re.search("still waiting|at work", line)]) <= 30, output
+    deployment.wait_ready()
+
+
+def test_beyond_the_limit_on_replicas_every_module_refuses() -> None:
+    with PortReservation() as ports, Deployment(replicas=1, sentinels=1) as small:
+        (sentinel,) = small.sentinels
+        sentinel.stop()
+        with sentinel.config_path.open("a") as file:
+            file.writelines(
+                f"sentinel known-replica mymaster 127.0.0.1 {ports.take()}\n" for _each in range(MOST_REPLICAS)
+            )
+        sentinel.start()
+        named = {"master_name": "mymaster"}
+        for name, options in (("failover", named), ("health_check", named), ("status_info", {})):
+            result = run_module(name, sentinels=small.sentinel_addresses, **options)
+            assert (result["error"], result["changed"]) == ("too_many_servers", False), result
+            assert f"{MOST_REPLICAS + 1} replicas are listed for mymaster" in result["msg"]

@@ -1,0 +1,80 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The rows of `status_info`, and the table that is made of them."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.action.status_info import status_lines
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.answers import OF_STATUS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.before import planned
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import Evidence, Situation
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._status.rows import Examined, status_result
+from unit.builders import L0, L1, L2, OM, R, S, master_node, replica_node, sentinel_view, snapshot
+
+
+def examined(seen: Snapshot, **evidence: Any) -> Examined:
+    situation = Situation(seen, Evidence(**evidence))
+    return Examined(situation, examine(situation, "before"), planned(situation))
+
+
+def cells(it: Examined) -> list[str]:
+    return re.split("  +", status_lines(status_result({"m": it}, False, "never")["masters"])[1])[1:]
+
+
+WELL = examined(snapshot())
+LAGGING = examined(
+    snapshot(
+        nodes=[
+            master_node(link={"offset": 20_001_000}),
+            replica_node(R, link={"applied_offset": 20_000_900}),
+            replica_node(S),
+        ]
+    )
+)
+DISAGREEING = examined(snapshot([sentinel_view(L0), sentinel_view(L1), sentinel_view(L2, current=R)]))
+
+
+def test_a_row_has_what_was_seen() -> None:
+    assert cells(WELL) == [str(OM), "2 of 2", "0", "3 of 3", str(R), "ok"]
+    assert cells(LAGGING) == [str(OM), "1 of 2", "20,000,000", "3 of 3", str(R), "warning: replica"]
+    assert cells(DISAGREEING)[:5] == ["not agreed on", "0 of 2", "-", "2 of 3", "-"]
+    assert cells(DISAGREEING)[5].startswith("critical: sentinels_agree")
+
+
+def test_a_dead_replica_is_known_and_not_in_sync() -> None:
+    dead = NodeView(S, error="refused", error_code="unreachable")
+    assert cells(examined(snapshot(nodes=[master_node(), replica_node(R), dead])))[1] == "1 of 2"
+
+
+def test_nobody_would_be_promoted_if_the_master_could_not_log_in_there() -> None:
+    result = status_result({"m": examined(snapshot(), logins={(OM, R): "WRONGPASS"})}, False, "never")
+    assert result["masters"]["m"]["would_promote"] is None
+    assert any("nobody would be promoted" in line and "WRONGPASS" in line for line in status_lines(result["masters"]))
+
+
+def test_only_the_five_worst_get_details() -> None:
+    masters = {"well": WELL, **{f"slow{number}": LAGGING for number in range(6)}, "split": DISAGREEING}
+    result = status_result(masters, False, "never")
+    detailed = [name for name, row in result["masters"].items() if row["details"]]
+    assert detailed == ["slow0", "slow1", "slow2", "slow3", "split"]
+    assert result["msg"].startswith("8 masters: 1 critical, 6 warning, 1 ok; the worst is split, sentinels_agree: ")
+    assert "2 more" in status_lines(result["masters"])[-1]
+    assert set(OF_STATUS.of(result, {"brief": True})["masters"]) == set(masters) - {"well"}
+
+
+@pytest.mark.parametrize(
+    ("fail_on", "fail"),
+    [("never", [False] * 4), ("critical", [False, False, True, True]), ("warning", [False, True, True, True])],
+)
+def test_it_fails_from_the_status_that_is_named_on(fail_on: str, fail: list[bool]) -> None:
+    """Sentinels that watch nothing are critical."""
+    results = [status_result(it, False, fail_on) for it in ({"m": WELL}, {"m": LAGGING}, {"m": DISAGREEING}, {})]
+    assert [it.get("failed", False) for it in results] == fail
+    assert all(it["remedy"] and it["error"] == "not_well" for it in results if it.get("failed"))
