@@ -1,0 +1,263 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The settings that popular packages, charts and roles ship: each is moved under load, with the options that docs/deployments.md names."""
+
+from __future__ import annotations
+
+import re
+import select
+import shlex
+import socket
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from lab import Deployment, Process
+from lab.background import Background
+from lab.deployment import Place
+from lab.modules import CHECKOUT, run_module
+from lab.recorder import Access, Recorder
+
+Result = dict[str, Any]
+PASSWORD = "not-a-secret"
+NODE_PASSWORD = [f"requirepass {PASSWORD}", f"masterauth {PASSWORD}"]
+AUTH_PASS = f"sentinel auth-pass {{name}} {PASSWORD}"
+HOST_NAMES = ["sentinel resolve-hostnames yes", "sentinel announce-hostnames yes"]
+
+
+def started(server: str, down_after_s: int, failover_timeout_s: int, **more: Any) -> Deployment:
+    return Deployment(server, down_after_ms=1000 * down_after_s, failover_timeout_ms=1000 * failover_timeout_s, **more)
+
+
+def with_password(lines: Sequence[str] = ()) -> Result:
+    """The arguments of a deployment whose nodes have one password."""
+    return {
+        "node_config": [*NODE_PASSWORD, *lines],
+        "node_auth": (None, PASSWORD),
+        "sentinel_master_config": [AUTH_PASS],
+    }
+
+
+def run(module: str, deployment: Deployment, **options: Any) -> Result:
+    return run_module(module, **{"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options})
+
+
+def moves_under_load(deployment: Deployment, warnings: Sequence[str] = (), **options: Any) -> Result:
+    """The pre-check has these warnings alone, and the master is moved without a lost write."""
+    connection = {name: value for name, value in options.items() if name != "rewrite_config"}
+    checks = run("health_check", deployment, **connection)["checks"]
+    assert [(it["name"], it["status"]) for it in checks if it["status"] != "ok"] == [
+        (name, "warning") for name in warnings
+    ], str(checks)
+    access = Access(**{name: value for name, value in options.items() if name.endswith(("_username", "_password"))})
+    old_master = deployment.master()
+    with Recorder(deployment.sentinel_addresses, "mymaster", writers=2, access=access) as recorder:
+        recorder.wait_for_writes(50)
+        result = run("failover", deployment, **options)
+        assert (result["outcome"], result["error"], result["lossless"]) == ("switched", None, True), str(result)
+        recorder.wait_for_writes(50)
+        assert recorder.finish(deployment.master().address).writes_lost == 0
+    assert deployment.master() is not old_master
+    return result
+
+
+def test_debian() -> None:
+    with started("redis-7.0", 30, 180, node_config=["protected-mode yes"]) as deployment:
+        moves_under_load(deployment)
+
+
+def test_gitlab() -> None:
+    lines = with_password(['rename-command KEYS ""', "timeout 60"])
+    with started("valkey-8.1", 10, 60, quorum=1, **lines) as deployment:
+        assert "redis_password" in run("failover", deployment)["remedy"]
+        moves_under_load(deployment, redis_password=PASSWORD)
+
+
+def test_kolla() -> None:
+    """Both files are restored at every start, so the first host comes back as a master, with a Sentinel that names it."""
+    with started("redis-7.0", 5, 60, **with_password(["appendonly yes"])) as deployment:
+        first_host = (deployment.master(), deployment.sentinels[0])
+        templates = [process.config_path.read_text() for process in first_host]
+        moves_under_load(deployment, redis_password=PASSWORD)
+        master = deployment.master()
+        for sentinel in deployment.sentinels[1:]:
+            # Sentinel waits four of these periods before it demotes a node, so only the module can be in time.
+            sentinel.command("SENTINEL", "DEBUG", "publish-period", "600000")
+        for process, template in zip(first_host, templates, strict=True):
+            process.stop()
+            process.config_path.write_text(template)
+            process.start()
+        nodes = [node.address for node in deployment.nodes()]
+        options = {"expected": {"mymaster": {"nodes": nodes}}, "redis_password": PASSWORD}
+
+        def look(**more: Any) -> Result:
+            return run_module("wait_for_servers", sentinels=deployment.sentinel_addresses, **options, **more)
+
+        assert (look()["changed"], look(demote=True, check_mode=True)["changed"]) == (False, False)
+        assert first_host[0].command("ROLE")[0] == "master"
+        result = look(demote=True)
+        assert (result["changed"], "came back as a master" in result["missing"][0]["detail"]) == (True, True)
+        assert deployment.master() is master
+
+
+def start_without_a_file(node: Process) -> None:
+    """Start a node again, with the lines of its file as its input."""
+    node.stop()
+    node.start(replace(node.server, argv=("sh", "-c", f'exec {shlex.join(node.server.argv)} - < "$0"')))
+
+
+def test_bitnami(tmp_path: Path) -> None:
+    script = tmp_path / "push-master-label.sh"
+    script.write_text(f'#!/bin/sh\necho "$6:$7" >> {tmp_path}/labelled\n')
+    script.chmod(0o755)
+    nodes = with_password(['rename-command FLUSHDB ""', 'rename-command FLUSHALL ""', "replica-announce-ip localhost"])
+    nodes["sentinel_master_config"].append(f"sentinel client-reconfig-script {{name}} {script}")
+    sentinels = {"sentinel_config": [f"requirepass {PASSWORD}", *HOST_NAMES], "sentinel_auth": (None, PASSWORD)}
+    with started("redis-8.2", 60, 180, **nodes, **sentinels) as deployment:
+        deployment.ask_every_second()
+        for node in deployment.nodes():
+            start_without_a_file(node)
+        deployment.wait_ready()
+        moves_under_load(deployment, ["config_file"], redis_password=PASSWORD, sentinel_password=PASSWORD)
+        labelled = tmp_path / "labelled"
+        deployment.wait_for(labelled.exists, 10, "the script")
+        assert set(labelled.read_text().split()) <= {f"localhost:{deployment.master().port}"}
+
+
+def test_dandydeveloper() -> None:
+    def lines(place: Place) -> list[str]:
+        service = f"127.0.1.{place.index + 1}"
+        announced = [f"bind {place.host} {service}", f"replica-announce-ip {service}"]
+        return [*announced, "min-replicas-to-write 1", "min-replicas-max-lag 5"]
+
+    with started("redis-8.2", 10, 180, parallel_syncs=5, node_config=lines) as deployment:
+        assert moves_under_load(deployment)["new_master"]["host"].startswith("127.0.1.")
+
+
+def test_spotahome() -> None:
+    with started("redis-6.2", 5, 10, parallel_syncs=2) as deployment:
+        for node in deployment.nodes():
+            # Not even root can write a file where a folder is.
+            node.config_path.unlink()
+            node.config_path.mkdir()
+        assert "rewrite_config" in " ".join(moves_under_load(deployment, rewrite_config=False)["notes"])
+
+
+def test_toolforge() -> None:
+    commands = ("CLIENT", "CONFIG", "REPLICAOF", "SLAVEOF", "DEBUG", "FLUSHALL", "FLUSHDB", "KEYS", "MONITOR")
+    renamed = {name: f"hidden-{name.lower()}" for name in (*commands, "RANDOMKEY", "SCAN", "SHUTDOWN")}
+
+    def lines(place: Place) -> list[str]:
+        own = [f"replica-priority {1 + 49 * place.index}", "maxmemory 200mb", "maxmemory-policy allkeys-lru"]
+        return [*own, *(f"rename-command {name} {new}" for name, new in renamed.items())]
+
+    told = [f"sentinel rename-command {{name}} {name} {renamed[name]}" for name in ("CLIENT", "CONFIG", "SLAVEOF")]
+    with started("redis-7.0", 5, 60, node_config=lines, sentinel_master_config=told) as deployment:
+        refused = run("failover", deployment)
+        assert (refused["error"], "renamed_commands" in refused["remedy"]) == ("command_unavailable", True)
+        moves_under_load(deployment, renamed_commands=renamed)
+
+
+def test_itential() -> None:
+    administrator = ["user default off", f"user admin on >{PASSWORD} ~* &* +@all"]
+    nodes = [
+        *administrator,
+        f"user repluser on >{PASSWORD} &* -@all +psync +replconf +ping",
+        f"user sentineluser on >{PASSWORD} &* -@all +multi +exec +slaveof +ping +subscribe +publish +info +role +config|rewrite +client|setname"
+        " +client|kill +script|kill",
+        *("masteruser repluser", f"masterauth {PASSWORD}", "replica-announce-ip localhost"),
+        *("min-replicas-to-write 1", "min-replicas-max-lag 10"),
+    ]
+    sentinels = [
+        *administrator,
+        *HOST_NAMES,
+        f"user peer on >{PASSWORD} &* -@all +auth +client +ping +sentinel",
+        *("sentinel sentinel-user peer", f"sentinel sentinel-pass {PASSWORD}"),
+    ]
+    with started(
+        "redis-7.0",
+        5,
+        60,
+        node_config=nodes,
+        sentinel_config=sentinels,
+        sentinel_master_config=["sentinel auth-user {name} sentineluser", AUTH_PASS],
+        node_auth=("admin", PASSWORD),
+        sentinel_auth=("admin", PASSWORD),
+    ) as deployment:
+        moves_under_load(
+            deployment,
+            redis_username="admin",
+            redis_password=PASSWORD,
+            sentinel_username="admin",
+            sentinel_password=PASSWORD,
+        )
+
+
+class FromElsewhere(Background):
+    """Passes connections on to a server from 127.0.0.2, which Redis 7.0 takes for another host."""
+
+    def __init__(self, server: Process) -> None:
+        super().__init__()
+        self._server = (server.host, server.port)
+        self._listener = socket.create_server(("127.0.0.1", 0))
+        self.address = f"127.0.0.1:{self._listener.getsockname()[1]}"
+
+    def work(self) -> None:
+        with self._listener:
+            while not self.over.is_set():
+                if select.select([self._listener], [], [], 0.05)[0]:
+                    near = self._listener.accept()[0]
+                    with near, socket.create_connection(self._server, source_address=("127.0.0.2", 0)) as far:
+                        self._pass_on(far, near)
+
+    @staticmethod
+    def _pass_on(far: socket.socket, near: socket.socket) -> None:
+        """The server speaks first, and closes."""
+        far.settimeout(10)
+        near.settimeout(10)
+        with suppress(OSError):
+            while data := far.recv(4096):
+                near.sendall(data)
+            near.shutdown(socket.SHUT_WR)
+            while near.recv(4096):
+                pass
+
+
+def test_davidwittman() -> None:
+    lines = {"node_config": ["tcp-keepalive 0"], "sentinel_config": ["protected-mode yes"]}
+    with started("redis-7.0", 30, 180, **lines) as deployment:
+        with FromElsewhere(deployment.sentinels[0]) as elsewhere:
+            refused = run("failover", deployment, sentinels=[elsewhere.address])
+        assert (refused["outcome"], "protected mode" in refused["msg"]) == ("refused", True), str(refused)
+        assert "run the module on that host" in refused["remedy"]
+        moves_under_load(deployment)
+
+
+def test_puppet() -> None:
+    def lines(place: Place) -> list[str]:
+        own = [f"requirepass {PASSWORD}", "protected-mode yes", "repl-backlog-size 1mb"]
+        return [*own, f"masterauth {PASSWORD}"] if place.index else own
+
+    arguments = {**with_password(), "node_config": lines, "sentinel_config": ["protected-mode yes"]}
+    with started("redis-7.0", 30, 180, **arguments) as deployment:
+        refused = run("failover", deployment, redis_password=PASSWORD)
+        assert (refused["error"], "CONFIG SET masterauth" in refused["remedy"]) == ("masterauth_missing", True)
+        deployment.master().command("CONFIG", "SET", "masterauth", PASSWORD)
+        moves_under_load(deployment, redis_password=PASSWORD)
+
+
+def test_redisio() -> None:
+    with started("redis-7.0", 30, 900, node_config=["tcp-keepalive 0"]) as deployment:
+        moves_under_load(deployment)
+
+
+@pytest.mark.parametrize(
+    "row", re.findall(r"^\| \*\*(\w+)", (CHECKOUT / "docs" / "deployments.md").read_text(), re.MULTILINE)
+)
+def test_each_row_of_the_page_is_tried(row: str) -> None:
+    assert f"test_{row.lower()}" in globals()
