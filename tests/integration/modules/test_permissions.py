@@ -37,7 +37,7 @@ SELDOM = "+config|set"
 """A permission on the nodes that only some runs need: those that raise a priority or put it back, and those that fence Redis 6.0."""
 NEWS = ("+psubscribe", "+publish")
 """Permissions on the Sentinels. Without them Sentinel promotes."""
-DISPENSABLE = ("+sentinel|masters", "+sentinel|myid")
+DISPENSABLE = ("+sentinel|masters", "+sentinel|myid", "+client|id", "+client|kill")
 """Permissions on the Sentinels that a run can do without. The page says what changes then."""
 
 
@@ -271,7 +271,7 @@ def watched_run(spec: str | None, promotion: str = "auto") -> tuple[dict[str, An
             kind, server = ("node", parts) if str(address) in parts else ("sentinel", numbers)
             steps.setdefault((kind, " ".join(map(str, words)), phase), set()).add(server[str(address)])
 
-        exchange, listen = Client._exchange, Fleet.listen
+        exchange, listen = Client._send, Fleet.listen
 
         def watched_exchange(client: Client, commands: list[tuple[object, ...]], *args: Any, **options: Any) -> Any:
             if client._access.username != REPLICAS_USER[0]:
@@ -284,7 +284,7 @@ def watched_run(spec: str | None, promotion: str = "auto") -> tuple[dict[str, An
             note(address, ("PSUBSCRIBE", "*"), run.record.step)
             listen(fleet, address, *args)
 
-        patch.setattr(Client, "_exchange", watched_exchange)
+        patch.setattr(Client, "_send", watched_exchange)
         patch.setattr(Fleet, "listen", watched_listen)
         try:
             result = run_to_the_end(run)
