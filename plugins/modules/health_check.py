@@ -21,6 +21,7 @@ author:
 extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.brief
 attributes:
   async:
     description: Whether the task can run in the background.
@@ -208,6 +209,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._ansible.answers import OF_HEALTH
 from ..module_utils._ansible.argspec import HEALTH, invalid, master_name
 from ..module_utils._ansible.module import run_module
 from ..module_utils._checks.commands import PROBED_COMMANDS
@@ -296,7 +298,7 @@ def _result(checks: list[Check], snapshot: Snapshot, clock: Clock) -> dict[str, 
 
 def main() -> None:
     """Entry point."""
-    run_module(HEALTH, check_health)
+    run_module(HEALTH, check_health, answer=OF_HEALTH)
 
 
 if __name__ == "__main__":
