@@ -95,7 +95,7 @@ def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
 def _is_near(run: Run, plan: Plan) -> bool:
     """Whether this program can promote before the leader orders the promotion of another replica.
 
-    For that it asks the leader, the replica and all Sentinels, one after the other, and then tells the leader. One slow answer may be due to a busy
+    The trigger, a reserved epoch and the hello to the leader must fit into that time, so as many questions are timed here. One slow answer may be due to a busy
     host, so a few tries are made.
     """
     for _attempt in range(LOOKS_AT_DISTANCE):
@@ -113,7 +113,7 @@ def _is_near(run: Run, plan: Plan) -> bool:
 
 
 def _refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
-    """See that the pause lasts for the four round trips from the fence to the demotion. Otherwise writes would stop three times for nothing.
+    """See that the pause lasts for up to four round trips from the fence to the demotion. Otherwise writes would stop three times for nothing.
 
     One slow answer may be due to a busy host, so the quickest of a few counts. If the whole plan was made in less time, nothing is measured.
 
