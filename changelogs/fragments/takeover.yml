@@ -11,3 +11,5 @@ bugfixes:
   - failover, health_check - a server in protected mode gets a remedy of its own.
   - health_check - finds what Sentinel's user lacks for the strategy ``coordinated``, and what the replicas' user lacks for ``dual-channel-replication-enabled``.
   - health_check - warns of RediSearch if it is in use, because a temporary index is dropped from a timer.
+minor_changes:
+  - wait_for_servers - with ``demote``, a node that has started as a second master is made a replica as soon as it is seen. Rolling maintenance does so.
