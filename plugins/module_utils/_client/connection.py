@@ -142,7 +142,11 @@ def open_connection(address: Address, access: Access, timeout_s: float) -> Any:
         options["driver_info"] = None
     elif "lib_name" in accepted:
         options.update(lib_name=None, lib_version=None)
-    return with_bounded_reads(kind)(**options)
+    connection = with_bounded_reads(kind)(**options)
+    if "driver_info" in accepted:
+        # redis-py 7.2.0 to 7.4.0 take None for their default, and would send CLIENT SETINFO: one more round trip, and an entry in ACL LOG.
+        connection.driver_info = None
+    return connection
 
 
 @functools.cache
