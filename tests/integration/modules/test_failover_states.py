@@ -239,7 +239,12 @@ def test_a_replica_that_cannot_run_a_command_of_its_master_lacks_writes_and_the_
     with Deployment(replicas=1, node_config=lambda place: [disabled] if place.index else []) as deployment:
         old = deployment.master()
         assert old.command("HINCRBY", "hash", "field", 1) == 1
-        result = fail_over(deployment)
+        replica = deployment.replicas()[0]
+        deployment.wait_for(
+            lambda: replica.client().info("stats")["unexpected_error_replies"], 20, "the skipped command"
+        )
+        assert fail_over(deployment)["outcome"] == "refused", "a loss that is known before the fence needs accept_loss"
+        result = fail_over(deployment, accept_loss=True)
         assert (result["outcome"], result["lossless"]) == ("switched", False)
         assert "could not run commands of its master (1 so far)" in result["lossless_reason"]
         assert deployment.master().command("EXISTS", "hash") == 0
