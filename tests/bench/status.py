@@ -65,6 +65,12 @@ def running(server: str, masters: int, replicas: int) -> Iterator[Deployment]:
     )
     deployment.start(timeout_s=300.0)
     try:
+        # While hundreds of servers start, a Sentinel may stand still for long enough to go into TILT.
+        deployment.wait_for(
+            lambda: not any(it.command("INFO", "sentinel")["sentinel_tilt"] for it in deployment.sentinels),
+            60,
+            "the end of TILT",
+        )
         yield deployment
     finally:
         deployment.stop()
