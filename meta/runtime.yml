@@ -16,6 +16,7 @@ action_groups:
     - failover
     - health_check
     - replication_marker
+    - status_info
     - topology_info
     - wait_for_replicas
     - wait_for_servers
