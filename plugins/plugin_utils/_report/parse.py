@@ -222,7 +222,9 @@ class Run:
     def moved(self) -> bool:
         """Whether the master was moved, by this run or by somebody else."""
         joined = self.plan.action == "join" and self.outcome == INCOMPLETE
-        return self.outcome == SWITCHED or joined or any(self.said(PROMOTED, ANNOUNCED, MOVED_ON))
+        # The hello comes before the promotion, so it shows a move only in a run that ended with a new master.
+        announced = self.outcome == INCOMPLETE and any(self.said(ANNOUNCED))
+        return self.outcome == SWITCHED or joined or announced or any(self.said(PROMOTED, MOVED_ON))
 
     @property
     def master_before(self) -> str:

@@ -94,3 +94,11 @@ def test_whatever_goes_wrong_the_pages_are_drawn_and_say_the_outcome(disturb: Ca
     assert "<svg" in pages.html
     assert pages.markdown.startswith("#")
     assert str(OM) in pages.markdown
+
+
+def test_a_hello_that_no_promotion_followed_is_no_move() -> None:
+    world = World(1)
+    world.faults.append(Fault("refuse", "REPLICAOF NO ONE", R, alone=True, times=9))
+    result = run(world, target=R)
+    assert "announced" in [entry["kind"] for entry in result["timeline"]]
+    assert (result["outcome"], read_run(result).moved) == ("aborted", False)
