@@ -177,11 +177,12 @@ def finished_by_the_next_run(deployment: Deployment, step: str, **more: Any) -> 
     with writers(deployment) as recorder:
         with disturbed_run(deployment, {"step": step, "signal": "KILL"}, **more) as process:
             assert process.wait(timeout=240) == -signal.SIGKILL
+        no_master = all(node.command("ROLE")[0] != "master" for node in deployment.nodes())
         began_s = time.monotonic()
         # A repeated command names the master that it means to move. If that master was moved already, the new one stays where it is.
         result = run_module("failover", **options(deployment, expected_master=old_master, **more))
         took_s = time.monotonic() - began_s
-        if step in ("demoted", "trigger", "announced"):
+        if step in ("demoted", "trigger") or (step == "announced" and no_master):
             assert result["outcome"] == "switched", str(result)
         else:
             finished = result["outcome"] in {"switched", "unchanged"} or result["error"] == "expected_master_mismatch"
@@ -358,7 +359,7 @@ def sentinels_by_pid(deployment: Deployment) -> dict[str, int]:
 @pytest.mark.parametrize(("name", "step"), [("KILL", "announce"), ("STOP", "announce")])
 @pytest.mark.timeout(400)
 def test_the_leading_sentinel_is_lost_before_it_has_heard(deployment: Deployment, name: str, step: str) -> None:
-    """If its process has ended, the program tells the others in its place, and writes go on.
+    """If its process has ended, the module promotes and tells the others, and writes go on.
 
     If it only stands still, it may yet order the promotion of another replica. Then nobody is told, and the others fail over once they see the master
     down.
@@ -370,7 +371,10 @@ def test_the_leading_sentinel_is_lost_before_it_has_heard(deployment: Deployment
             result = result_of(process)
         assert (result["outcome"], result["changed"]) == ("incomplete", True), str(result)
         assert leader.address in result["msg"]
-        assert any(entry["kind"] == "announced" for entry in result["timeline"]) == (name == "KILL")
+        announced = any(entry["kind"] == "announced" for entry in result["timeline"])
+        # A host that is too slow for the hello triggers another Sentinel in place of one that has ended.
+        triggers = [entry for entry in result["timeline"] if entry["kind"] == "triggered"]
+        assert (announced or len(triggers) == 2) == (name == "KILL")
         if name == "KILL":
             leader.start()
         else:

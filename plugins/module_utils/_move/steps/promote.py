@@ -116,7 +116,7 @@ def _end_failover(
     if not tell_all(run, {led.leader: ways[led.leader]}, epoch, plan.replica_to_promote):
         return led, f"Sentinel {led.leader} did not take the news over"
     # A leader accepts a hello even after it has ordered the promotion of another replica.
-    return led, _too_late(run, led)
+    return replace(led, accepted=True), _too_late(run, led)
 
 
 def _too_late(run: Run, led: LedFailover) -> str:

@@ -61,7 +61,7 @@ def after_late_hello(run: Run, plan: Plan, demotion: Demotion, led: LedFailover,
 def has_ended_by_hello(run: Run, plan: Plan, led: LedFailover, seen: Look) -> bool:
     """Whether the failover of a leader that was sent the hello is over: a Sentinel shows the hello as accepted, or the leader has crashed."""
     at_rest = [said for said in seen.said.values() if not said.entry.failover_in_progress]
-    if any(run.same_now(said.named, plan.replica_to_promote) for said in at_rest):
+    if led.accepted or any(run.same_now(said.named, plan.replica_to_promote) for said in at_rest):
         return True
     return led.leader in seen.silent and has_sentinel_ended(run, led.leader)
 

@@ -42,12 +42,14 @@ class LedFailover:
         sent_at_s: When the order to fail over was sent to it, in monotonic seconds.
         ours: Whether it is certain that this order began the failover. If not, somebody else may have begun it.
         hello_epoch: The epoch of the hello that this run has sent to it. ``None`` if it has sent none.
+        accepted: Whether it has answered that it has accepted this hello.
     """
 
     leader: Address
     sent_at_s: float
     ours: bool = True
     hello_epoch: int | None = None
+    accepted: bool = False
 
 
 def note_connection_ids(run: Run, leaders: Sequence[Address]) -> None:

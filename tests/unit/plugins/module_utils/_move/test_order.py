@@ -251,6 +251,19 @@ def test_a_leader_that_stands_still_and_goes_into_tilt_costs_a_few_seconds(after
     assert world.lost() == 0
 
 
+def test_a_late_acceptance_counts_although_the_leader_is_silent_afterwards() -> None:
+    world = contested()
+
+    def fall_silent() -> None:
+        world.at(world.now_s, lambda: setattr(world.sentinels[L0], "frozen", True))
+
+    world.latency_s = 0.051
+    world.faults.append(Fault("run", HELLO, L0, action=fall_silent))
+    result = run(world, target=R, promotion="program")
+    assert (result["promotion"], result["lossless"], masters(world)) == ("program", True, [R])
+    assert world.writes_refused_s < 3
+
+
 # ---- the replica fails when the leader names it already --------------------------------------------------------------
 
 
