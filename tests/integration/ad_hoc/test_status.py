@@ -129,6 +129,21 @@ def test_a_brief_move_fits_on_a_screen(deployment: Deployment) -> None:
     deployment.wait_ready()
 
 
+def test_a_job_that_fails_for_a_dead_master_shows_it_and_hands_it_on() -> None:
+    # Sentinel waits for so long that it leaves the dead master where it is.
+    with Workspace() as workspace, Deployment(replicas=1, sentinels=1, down_after_ms=600000) as small:
+        master = small.master()
+        master.kill()
+        run = workspace.run("status.yml", {"sentinels": small.sentinel_addresses, "fail_on": "critical"})
+    assert run.status == "failed"
+    assert f"{master.address}  cannot be asked" in run.stdout
+    assert run.artifacts["redis_ha_status"] == {
+        "masters": {"mymaster": master.address},
+        "healthy": [],
+        "unhealthy": ["mymaster"],
+    }
+
+
 def test_beyond_the_limit_on_replicas_every_module_refuses() -> None:
     with PortReservation() as ports, Deployment(replicas=1, sentinels=1) as small:
         (sentinel,) = small.sentinels
