@@ -188,7 +188,7 @@ def test_a_master_that_was_replaced_under_its_fence_is_demoted() -> None:
 
         with redis.Redis(master.host, master.port, client_name="application") as application:
             application.ping()
-            result = run_with({"demote": freeze}, options(running))
+            result = run_with({"catch_up": freeze}, options(running))
             assert "application" not in master.command("CLIENT", "LIST"), str(result)
         assert (result["error"], result["lossless"]) == ("rival_won", False), str(result)
         assert master.command("ROLE")[0] == "slave"

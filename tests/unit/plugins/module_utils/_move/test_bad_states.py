@@ -265,7 +265,7 @@ def healthy_run() -> World:
 
 PATTERN = healthy_run()
 DEMOTED = message(PATTERN, "REPLICAOF 10.0.0.", OM)
-LAST_LOOK_BEFORE = DEMOTED - 1
+LAST_LOOK_BEFORE = max(number for number in range(DEMOTED) if PATTERN.exchanges[number][1] == L2)
 """The message to L2 in the last look before the demotion. L1 has answered by then, so this look does not see a failover that L1 begins now."""
 LEADER_TOLD = message(PATTERN, NEWS, L0)
 OTHERS_TOLD = message(PATTERN, NEWS, L1)
