@@ -191,7 +191,15 @@ def test_the_group_names_nothing_else() -> None:
 
 # ---- error codes ---------------------------------------------------------------------------------------------------
 
-RAISED = {"RefusedError", "AbortedError", "IncompleteError", "UnknownOutcomeError", "FailoverError", "failure"}
+RAISED = {
+    "RefusalError",
+    "RefusedError",
+    "AbortedError",
+    "IncompleteError",
+    "UnknownOutcomeError",
+    "FailoverError",
+    "failure",
+}
 ACCESS = ("auth", "tls", "not_permitted", "clients", "unreachable")
 
 
@@ -256,7 +264,8 @@ def test_every_error_of_a_run_is_raised_somewhere() -> None:
 
 def test_every_error_code_is_documented_and_no_other() -> None:
     page = (ROOT / "docs/errors.md").read_text()
-    documented = re.findall(r"^\| `(\w+)` \|", page, re.MULTILINE)
+    # A code that an earlier release used for the same error stands behind today's.
+    documented = re.findall(r"^\| `(\w+)`(?:, `\w+`)* \|", page, re.MULTILINE)
     assert len(documented) == len(set(documented))
     assert set(documented) == error_codes()
 

@@ -45,6 +45,11 @@ class Visit:
     percent: float = 0.0
 
     @property
+    def word(self) -> str:
+        """The outcome without the stage at which the maintenance has stopped."""
+        return "stopped" if self.outcome.startswith("stopped") else self.outcome
+
+    @property
     def status(self) -> str:
         return {"done": "ok", "not begun": "other"}.get(self.outcome, "warning")
 
@@ -73,9 +78,12 @@ def _masters(moves: Sequence[Mapping[str, Any]]) -> tuple[Master, ...]:
 
 def _left(failure: str, masters: Sequence[Master]) -> list[tuple[str, str]]:
     """What is left to do, each with its remedy. The message of the failure comes first, unless it only repeats those of the masters."""
-    rows = [(f"{it.name}: {it.message.removesuffix(it.remedy)}", it.remedy) for it in masters if it.left]
-    is_repeated = any(it.left and it.message and it.message in failure for it in masters)
-    return rows if is_repeated or not failure else [(failure, ""), *rows]
+    if not failure:
+        return []
+    # A rolling maintenance that was resumed may have a later row for the same master.
+    left = [master for master in {it.name: it for it in masters}.values() if master.left]
+    rows = [(f"{it.name}: {it.message.removesuffix(it.remedy)}", it.remedy) for it in left]
+    return rows if any(it.message and it.message in failure for it in left) else [(failure, ""), *rows]
 
 
 def moves_report(

@@ -147,7 +147,7 @@ def test_a_variable_that_is_set_but_undefined_is_refused_by_name(workspace, name
 
 
 def test_a_blank_answer_leaves_the_guard_of_the_inventory_and_check_mode_says_that_it_is_over(three_hosts, workspace):
-    inventory = f"{LOCAL} failover_not_after=1020-01-01T00:00:00Z precheck_waivers=clocks report_title=CHG0004711\n"
+    inventory = f"{LOCAL} failover_not_after=2020-01-01T00:00:00Z precheck_waivers=clocks report_title=CHG0004711\n"
     blank = dict.fromkeys(("not_after", "precheck_waivers", "report_title", "confirm", "min_sentinels", "tls"), "")
     run = workspace.run("failover.yml", given(three_hosts, **blank), inventory=inventory, check=True)
     handed_on = run.artifacts["redis_ha_failover"]
@@ -274,7 +274,7 @@ def test_the_tasks_of_a_role_read_each_of_its_options_and_none_past_the_guard(ro
         re.findall(r"\{\{.*?\}\}|when:.*?\n(?: +- [^:\n]*\n)*", "".join(map(Path.read_text, files)), re.DOTALL)
     )
     options = set(catalog.own_specs(role))
-    assert set(re.findall(rf"__{role}_options\.(\w+)", templates)) == options - READ_LATE - {"align"}
+    assert set(re.findall(rf"__{role}_(?:options|of_the_run)\.(\w+)", templates)) == options - READ_LATE - {"align"}
     assert set(re.findall(rf"(?<![\w.]){role}_(\w+)", templates)) & options == options & READ_LATE
 
 
