@@ -9,7 +9,9 @@ import argparse
 import json
 import multiprocessing
 import re
+import signal
 import sys
+import tempfile
 import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -34,6 +36,7 @@ def main(words: Sequence[str]) -> int:
     options = _parser().parse_args(words)
     plans = kills(options.servers) if options.kills else [plan_of(seed, options.servers) for seed in options.seeds]
     plans = [plan for plan in plans if options.fault in (None, *(fault.name for fault in plan.faults))]
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         if not plans:
             raise LabError(f"none of these trials has the fault {options.fault}; give more --seeds")
@@ -47,6 +50,9 @@ def main(words: Sequence[str]) -> int:
     except LabError as error:
         print(f"chaos: {error}", file=sys.stderr)
         return 2
+    except KeyboardInterrupt:
+        print(f"chaos: interrupted; the trials so far are in {options.out}", file=sys.stderr)
+        return 130
     print("\n".join(["", f"Version {version}", "", *summary(verdicts), ""]))
     failed = [verdict for verdict in verdicts if verdict.findings]
     for verdict in failed:
@@ -58,7 +64,8 @@ def _try_all(plans: Sequence[Plan], modules: ModuleServer, out: Path, jobs: int)
     out.mkdir(parents=True, exist_ok=True)
     verdicts = []
     with (
-        multiprocessing.get_context("fork").Pool(min(jobs, len(plans)), _begin, (modules, out)) as pool,
+        tempfile.TemporaryDirectory(prefix="redis-ha-chaos-", ignore_cleanup_errors=True) as temporary,
+        multiprocessing.get_context("fork").Pool(min(jobs, len(plans)), _begin, (modules, out, temporary)) as pool,
         (out / "trials.jsonl").open("w") as file,
     ):
         for verdict in pool.imap_unordered(_try, _staggered(plans, jobs)):
@@ -75,8 +82,12 @@ def _staggered(plans: Sequence[Plan], jobs: int) -> Iterator[Plan]:
         yield plan
 
 
-def _begin(modules: ModuleServer, out: Path) -> None:
+def _begin(modules: ModuleServer, out: Path, temporary: str) -> None:
+    """Set a worker up. When it is ended, its servers die with it, and the parent removes their files."""
     global _worker
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+    tempfile.tempdir = temporary
     _worker = modules, out
 
 
