@@ -63,7 +63,9 @@ def complete_role_changes(run: Run) -> None:
     calls = run.fleet.gather(nodes, lambda address: parse_info(run.fleet.node(address).ask("INFO", "commandstats")))
     changed = [it for it, info in calls.items() if isinstance(info, dict) and any(map(info.get, ROLE_COMMANDS))]
     if run.request.rewrite_config:
-        save_other_roles(run, changed)
+        # Sentinel may have saved a raised priority, which a killed run has put back in memory only.
+        by_sentinel = [it for it, info in calls.items() if isinstance(info, dict) and info.get("cmdstat_slaveof")]
+        save_other_roles(run, dict.fromkeys((*changed, *by_sentinel)))
     for address in changed:
         if not nodes[address].is_master:
             _send_stranded_away(run, address)

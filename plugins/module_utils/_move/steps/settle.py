@@ -319,7 +319,8 @@ def _look_for_a_second_master(run: Run, master: Address, seen: Look) -> None:
     # If this run finishes an interrupted one, writes had stopped before this run received its first event.
     since_s = record.fenced_at_s or 0.0
     named = [said.named for said in seen.said.values()]
-    for channel in ("+promoted-slave", "+switch-master"):
+    # A leader whose failover another one ends has ordered a promotion, and never reports it as done.
+    for channel in ("+failover-state-wait-promotion", "+promoted-slave", "+switch-master"):
         events = run.timeline.events(since_s, channel, run.request.master_name)
         in_vain = run.named_in_vain if channel == "+switch-master" else None
         named += [event.instance for _sentinel, event in events if not run.same_now(event.instance, in_vain)]
