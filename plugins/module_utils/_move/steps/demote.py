@@ -349,7 +349,9 @@ def _position_after_doubt(run: Run, plan: Plan, fence: Fence, seen: Look, doubt:
         restarted = has_restarted(run, plan.old_master)
         if held_up and restarted is False:
             raise LapsedError from doubt
-        why = f"; {plan.old_master} has restarted, perhaps without its last writes" if restarted else ""
+        if restarted:
+            run.record.loss = f"{plan.old_master} has restarted, perhaps without its last writes"
+        why = f"; {run.record.loss}" if restarted else ""
         raise failure("demotion_lost", f"{doubt}{why}") from doubt
     if not run.same_now(found.master, plan.replica_to_promote):
         raise _in_doubt(

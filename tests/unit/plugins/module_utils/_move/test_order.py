@@ -100,10 +100,13 @@ FAULTS = [
     *((kind, 0.0) for kind in ("die_before", "die_after", "kill_after")),
     *((kind, delay_s) for kind in ("stall", "late", "freeze") for delay_s in (0.3, 2.4)),
 ]
+FAULTS_OF_THE_FENCE = [("hang_before", 0.0), ("lose_after", 0.0), ("late", 2.4)]
+"""The fence by settings differs only until the demotion."""
 
 
-@pytest.mark.parametrize(("kind", "delay_s"), FAULTS)
-@pytest.mark.parametrize("modern", [True, False], ids=["pause", "min_replicas"])
+@pytest.mark.parametrize(
+    ("modern", "kind", "delay_s"), [*((True, *it) for it in FAULTS), *((False, *it) for it in FAULTS_OF_THE_FENCE)]
+)
 def test_one_fault_at_any_message_loses_nothing_and_makes_no_second_master(
     modern: bool, kind: str, delay_s: float
 ) -> None:
@@ -322,6 +325,27 @@ def test_what_a_replica_took_that_came_back_as_an_empty_master_is_told_as_lost()
     result = run(world)
     assert world.lost() > 0
     assert result["lossless"] is False
+
+
+def test_an_old_master_that_restarts_under_the_fence_is_not_called_unharmed() -> None:
+    world = World(1)
+    saved = [("history-0", 300_000.0)]
+    world.faults.append(Fault("run", DEMOTE, OM, action=lambda: world.restart(world.nodes[OM], None, saved)))
+    result = run(world)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("aborted", "demotion_lost", False)
+
+
+def test_a_promotion_that_a_leader_has_ordered_and_never_reported_is_not_called_lossless() -> None:
+    """Another failover has made that replica follow the new master, so no look of the run shows it as a master."""
+    world = World(1)
+
+    def promote_for_a_moment() -> None:
+        world.sentinels[L1]._publish_replica("+failover-state-wait-promotion", S)
+
+    world.faults.append(Fault("run", "CLIENT KILL TYPE normal", OM, action=promote_for_a_moment))
+    result = run(world, target=R)
+    assert (result["outcome"], result["lossless"]) == ("switched", False)
+    assert f"{S} was made a master too" in result["lossless_reason"]
 
 
 # ---- the files -------------------------------------------------------------------------------------------------------
