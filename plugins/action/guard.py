@@ -18,7 +18,7 @@ from ..module_utils._input.secrets import printable
 from ..plugin_utils._common.display import quiet, show
 from ..plugin_utils._common.text import listed
 from ..plugin_utils._guard.catalog import is_playbook, own_specs, role_variables, short_names
-from ..plugin_utils._guard.main import Asked, RefusalError, admit
+from ..plugin_utils._guard.main import Asked, GuardError, admit
 from ..plugin_utils._guard.names import refusal_of_module_defaults
 from ..plugin_utils._guard.request_line import understood
 from ..plugin_utils._guard.variables import variables_of
@@ -64,8 +64,8 @@ class ActionModule(ActionBase):
             with variables_of(self._task, self._templar, task_vars) as variables:
                 admitted = admit(variables, asked)
             if unused := self._unused_module_defaults(task_vars):
-                raise RefusalError("name_misplaced", refusal_of_module_defaults(unused))
-        except RefusalError as refused:
+                raise GuardError("name_misplaced", refusal_of_module_defaults(unused))
+        except GuardError as refused:
             return {**result, "failed": True, "error": refused.code, "msg": printable(str(refused))}
         for warning in admitted.warnings:
             self._display.warning(printable(warning))

@@ -60,7 +60,7 @@ _value:
 from collections.abc import Mapping
 from typing import Any, Callable
 
-from ..plugin_utils._roles.drain import drain_failure, drain_summary, must_stop
+from ..plugin_utils._roles.drain import NOT_CONFIRMED, drain_failure, drain_summary, must_stop
 
 
 def drain_course(
@@ -73,7 +73,7 @@ def drain_course(
     """Whether to stop, why the role has failed, and the summary for the next job."""
     if cause and not moved and not must_stop(plan, stop_on_failure):
         # Between the plan and the move, only the question to a person can fail.
-        return {"stop": False, "failure": cause, "summary": drain_summary({"error": "not_confirmed"})}
+        return {"stop": False, "failure": cause, "summary": drain_summary({"error": NOT_CONFIRMED})}
     return {
         "stop": must_stop(plan, stop_on_failure),
         "failure": drain_failure(plan, moved or {}, after or {}) or cause,

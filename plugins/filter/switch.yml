@@ -9,7 +9,7 @@ DOCUMENTATION:
   version_added: 0.1.0
   short_description: '[INTERNAL] A value as true or false, as validation reads it'
   description:
-    - Ansible's validation takes V(y) and V(t) for true, and its filter P(ansible.builtin.bool#filter) takes them for false.
+    - Ansible's validation takes V(y) and V(t) for true, and its filter C(bool) takes them for false.
   positional: _input
   extends_documentation_fragment:
     - redis_ha.sentinel.internal

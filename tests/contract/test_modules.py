@@ -21,6 +21,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.answers import BRIEF
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION, MOVE, RANGES
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.fitness import REPLICA_REMEDIES
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.names import TAKEOVER_CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import redis_py_to_install
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ERRORS, ONE_CODE
 
@@ -192,7 +193,7 @@ def test_the_group_names_nothing_else() -> None:
 # ---- error codes ---------------------------------------------------------------------------------------------------
 
 RAISED = {
-    "RefusalError",
+    "GuardError",
     "RefusedError",
     "AbortedError",
     "IncompleteError",
@@ -225,7 +226,10 @@ def error_codes() -> set[str]:
 
     The name of a check is such a code if the check can refuse a failover: it is critical, and it stands in a package of `DECIDING`.
     """
-    codes = {f"{kind}_{code}" for kind in ("sentinel", "node") for code in ACCESS} | set(REPLICA_REMEDIES)
+    codes = {f"{kind}_{code}" for kind in ("sentinel", "node") for code in ACCESS} | {
+        *REPLICA_REMEDIES,
+        *TAKEOVER_CHECKS,
+    }
     for path in (ROOT / "plugins").rglob("*.py"):
         for node in ast.walk(ast.parse(path.read_text())):
             if isinstance(node, ast.Call) and node.args:

@@ -26,7 +26,7 @@ ON_THE_CONTROLLER = "__redis_ha_on_the_controller"
 """The variable of a play that is meant for localhost, and falls back to other hosts only to say that ``--limit`` has left localhost out."""
 
 
-class RefusalError(Exception):
+class GuardError(Exception):
     """The run must not begin. ``code`` is one of docs/errors.md."""
 
     def __init__(self, code: str, message: str) -> None:
@@ -62,12 +62,12 @@ def admit(variables: Variables, asked: Asked) -> Admitted:
     """Check the names and the values of the variables, and read the options.
 
     Raises:
-        RefusalError: A word of the operator cannot be followed.
+        GuardError: A word of the operator cannot be followed.
     """
     try:
         return _admit(variables, asked)
     except OptionError as error:
-        raise RefusalError("option_invalid", f"Nothing was asked of any server: {error}.") from None
+        raise GuardError("option_invalid", f"Nothing was asked of any server: {error}.") from None
 
 
 def _admit(variables: Variables, asked: Asked) -> Admitted:
@@ -121,7 +121,7 @@ def _narrowed(variables: Variables, given: Given, options: dict[str, Any]) -> di
 def _refuse_limit(variables: Variables) -> None:
     """Refuse a ``--limit`` that leaves out the controller. Ansible would skip the play, and end green."""
     if variables.all.get(ON_THE_CONTROLLER) and variables.all.get("inventory_hostname") != "localhost":
-        raise RefusalError(
+        raise GuardError(
             "option_unsupported",
             "Nothing was asked of any server: this playbook runs on localhost, which --limit leaves out. Run it without --limit. "
             "To name hosts, use avoid, drain_hosts or rolling_hosts.",
@@ -130,7 +130,7 @@ def _refuse_limit(variables: Variables) -> None:
 
 def _refuse_names(unknown: tuple[str, ...], ignored: tuple[str, ...] = ()) -> None:
     if unknown or ignored:
-        raise RefusalError("name_unknown" if unknown else "option_unsupported", refusal((*unknown, *ignored)))
+        raise GuardError("name_unknown" if unknown else "option_unsupported", refusal((*unknown, *ignored)))
 
 
 def _refuse_cut_value(variables: Variables, known: Known, is_our_playbook: bool) -> None:

@@ -15,6 +15,8 @@ from .._common.host_match import host_part
 
 Result = Mapping[str, Any]
 
+NOT_CONFIRMED = "not_confirmed"
+
 
 def drain_lines(result: Result) -> list[str]:
     """The lines for a drain: the headline, each master that is not unchanged, what was put back, and the number of masters on each host."""

@@ -61,8 +61,9 @@ def refused(deployment: Deployment, **options: Any) -> dict[str, Any]:
 @pytest.mark.parametrize(
     ("options", "text"),
     [
-        ({"target": "nonsense:port"}, "target: 'nonsense:port' is not host:port"),
-        ({"target": "127.0.0.1"}, "target: '127.0.0.1' has no port"),
+        ({"target": "nonsense:port"}, "target='nonsense:port': 'nonsense:port' is not host:port"),
+        ({"target": "127.0.0.1"}, "the target 127.0.0.1 has no port, and 2 replicas of mymaster are there"),
+        ({"expected_master": "127.0.0.1"}, "'127.0.0.1' has no port"),
         ({"expected_master": "127.0.0.1:99999"}, "the port must be from 1 to 65535"),
         ({"sentinels": ["::1:26379"]}, "an IPv6 address is written [address]:port"),
         ({"sentinels": []}, "sentinels is empty"),
@@ -72,7 +73,7 @@ def refused(deployment: Deployment, **options: Any) -> dict[str, Any]:
         ({"max_lag_bytes": -1}, "max_lag_bytes=-1 is out of range"),
         ({"min_sentinels": 0}, "min_sentinels=0 is out of range"),
         ({"connect_timeout": 0}, "connect_timeout=0.0 is out of range"),
-        ({"address_map": {"a b": "c:d"}}, "address_map: 'a b' is not host:port"),
+        ({"address_map": {"a b": "c:d"}}, "address_map='a b': it names 2 servers"),
     ],
 )
 def test_a_value_that_cannot_be_used_is_named(deployment: Deployment, options: dict[str, Any], text: str) -> None:

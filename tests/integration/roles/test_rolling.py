@@ -247,7 +247,8 @@ def test_a_state_file_that_cannot_be_read_is_not_taken_for_none(
 ) -> None:
     """The tests may run as root, who can read every file. So a folder stands for the file."""
     run = roll(workspace, fleet, "http://127.0.0.1:1", tmp_path)
-    assert run.failures == [
+    # The role keeps the refusal for its report, and then fails with it.
+    assert run.failures == 2 * [
         "The state file exists and cannot be read, so nobody knows what is done already. Run as the user who owns it, or name another file. "
         "Nothing was done."
     ]

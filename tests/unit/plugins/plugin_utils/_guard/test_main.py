@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.main import Asked, RefusalError, admit
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.main import Asked, GuardError, admit
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.options import OptionError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.request_line import understood
 
@@ -42,7 +42,7 @@ def options(playbook="failover", inventory=None, **extra):
 
 
 def refusal(playbook="failover", inventory=None, **extra):
-    with pytest.raises(RefusalError) as refused:
+    with pytest.raises(GuardError) as refused:
         admitted(playbook, inventory, **extra)
     assert str(refused.value).startswith("Nothing was asked of any server: ")
     return f"{refused.value.code} {refused.value}"
