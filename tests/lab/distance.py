@@ -12,13 +12,12 @@ import contextlib
 import math
 import select
 import socket
-import threading
 import time
 from collections import deque
 from collections.abc import Callable, Iterable
+from concurrent.futures import ThreadPoolExecutor
 from typing import Self
 
-from lab.errors import LabError
 from lab.ports import PortReservation
 from lab.recorder_writer import parse_address
 
@@ -91,27 +90,25 @@ class Distance:
         self._links: list[Link] = []
         self._calls: deque[Callable[[], object]] = deque()
         self._woken, self._waker = socket.socketpair()
-        self._thread = threading.Thread(target=self._carry, daemon=True)
+        self._thread = ThreadPoolExecutor(1)
         self._ended = False
-        self._error: Exception | None = None
 
     def __enter__(self) -> Self:
         for server in self._servers:
             self.address_map[server] = f"127.0.0.1:{self._ports.take()}"
             self._listen(server)
-        self._thread.start()
+        self._carrying = self._thread.submit(self._carry)
         return self
 
     def __exit__(self, *_error: object) -> None:
         self._ended = True
         self._waker.send(b".")
-        self._thread.join()
+        self._thread.shutdown()
         self._close_links()
         for end in (*self._listeners, self._woken, self._waker):
             end.close()
         self._ports.release()
-        if self._error is not None:
-            raise LabError(f"the proxy has failed: {self._error!r}") from self._error
+        self._carrying.result()
 
     def refuse(self, server: str) -> None:
         """Refuse new connections to a server, as its host does while the process is dead."""
@@ -143,11 +140,8 @@ class Distance:
             link.close()
 
     def _carry(self) -> None:
-        try:
-            while not self._ended:
-                self._turn()
-        except Exception as error:  # noqa: BLE001 - raised again at the end of the `with` block
-            self._error = error
+        while not self._ended:
+            self._turn()
 
     def _turn(self) -> None:
         while self._calls:
