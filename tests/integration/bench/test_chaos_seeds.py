@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from bench.chaos.__main__ import said
-from bench.chaos.plans import plan_of
+from bench.chaos.plans import Fault, Plan, plan_of
 from bench.chaos.trial import try_plan
 from lab import find_server
 from lab.module_server import ModuleServer
@@ -31,9 +31,20 @@ _DOWN_AFTER_MS = 30_000
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_seed_keeps_the_promise(seed: int, tmp_path: Path) -> None:
-    plan = replace(plan_of(seed), sibling_preferred=True, unattended=False, down_after_ms=_DOWN_AFTER_MS, tilt=False)
+    plan = plan_of(seed)
     assert [str(fault) for fault in plan.faults] == [SEEDS[seed]]
+    keeps_the_promise(plan, tmp_path)
 
+
+def test_a_priority_that_sentinel_has_saved_leaves_the_file_with_the_next_run(tmp_path: Path) -> None:
+    # Meanwhile Sentinel makes the other replica follow, and saves its file.
+    late = Fault("stop_module", "SENTINEL FAILOVER", delivered=True, seconds=3)
+    killed = Fault("kill_module", "CONFIG SET replica-priority", delivered=True)
+    keeps_the_promise(Plan("priority", "", (late, killed), promotion="sentinel"), tmp_path)
+
+
+def keeps_the_promise(plan: Plan, tmp_path: Path) -> None:
+    plan = replace(plan, sibling_preferred=True, unattended=False, down_after_ms=_DOWN_AFTER_MS, tilt=False)
     with ModuleServer(PYTHON, environment_of_modules(COLLECTIONS)) as modules:
         verdict = try_plan(replace(plan, server=find_server().name), modules, tmp_path)
 
