@@ -4,7 +4,7 @@
 ---
 release_summary: >-
   First release: moves the master of a Redis or Valkey deployment under Sentinel on purpose, without losing an acknowledged write and with writes
-  standing still for 10 to 20 milliseconds; checks before and after, and reports truthfully what happened.
+  standing still for some milliseconds; checks before and after, and reports truthfully what happened.
 add object.playbook:
   - name: status
     description: Show masters, replicas and Sentinels, and how fit they are

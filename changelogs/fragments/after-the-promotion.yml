@@ -7,7 +7,9 @@ minor_changes:
   - health_check - the check ``refused_clients`` names clients that still send writes to a replica after a move.
   - failover, health_check - name a Sentinel that waits for a promoted node that has died, and the way out.
 bugfixes:
-  - failover - the results ``agree_ms`` and ``timeline[].what``, and the keys ``agree``, ``align``, ``await_tick``, ``release`` and ``steer`` of ``phases_ms`` are back.
+  - >-
+    failover - the results ``agree_ms`` and ``timeline[].what``, and the keys ``agree``, ``align``, ``await_tick``, ``release`` and ``steer`` of
+    ``phases_ms`` are back.
   - failover - ``write_gap_ms`` ends when the new master has the replicas that ``min-replicas-to-write`` demands. If it never has, the message says that first.
   - failover - after ``refused`` and ``aborted``, ``new_master`` is no longer the planned replica.
   - failover - an old master that restarts as a master during the run is demoted at once, unless it may have the last copy of the data.

@@ -30,7 +30,7 @@ options:
   promotion:
     description:
       - Who promotes the replica when the strategy is V(fenced). Either way a Sentinel leads the failover and gives it its epoch.
-      - V(program) promotes it and tells every Sentinel at once. Writes stand still for 10 to 20 milliseconds.
+      - V(program) promotes it and tells every Sentinel at once. Writes pause for some milliseconds.
       - V(sentinel) leaves both to Sentinel, in its own time. Writes stand still for about 1.2 seconds.
       - V(auto) is V(program) if the program can tell the Sentinels, it is not far away from them (35 milliseconds), and none of them has a
         C(client-reconfig-script). Otherwise it is V(sentinel).

@@ -13,7 +13,7 @@ short_description: Move a Redis or Valkey master under Sentinel without losing a
 version_added: 0.1.0
 description:
   - Moves the master of a deployment under Redis or Valkey Sentinel to a replica, verifies the end state, and reports truthfully what happened.
-  - With the strategy V(fenced), no write that the old master acknowledged is lost, and writes stand still for 10 to 20 milliseconds.
+  - With the strategy V(fenced), no write that the old master acknowledged is lost, and writes pause for some milliseconds.
     The old master stops being a master before the new one becomes one.
   - It checks first. If anything speaks against the move, nothing is touched, and one message names all of it.
   - A run that was interrupted is finished or undone by the next one.
