@@ -111,7 +111,7 @@ def test_its_figures_are_those_of_the_two_ways(shown: subprocess.CompletedProces
 
 
 def test_the_timeline_tells_the_order(shown: subprocess.CompletedProcess[str]) -> None:
-    steps = ["acknowledges no more writes", "is a replica now", "SENTINEL FAILOVER, to", "is a master", TOLD]
+    steps = ["acknowledges no more writes", "is a replica now", "SENTINEL FAILOVER, to", TOLD, "is a master"]
     timeline = shown.stdout[shown.stdout.index("What our run did") :]
     places = [timeline.find(step) for step in steps]
     assert -1 not in places

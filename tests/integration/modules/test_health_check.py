@@ -232,7 +232,7 @@ def file_replaced_by_a_folder(process: Process) -> Iterator[None]:
 
 def assert_documented(result: dict[str, Any]) -> None:
     """Check that the result has exactly the keys of RETURN, and that its snapshot has the keys that `topology_info` returns."""
-    returned = {name: value for name, value in result.items() if name not in ("changed", "invocation")}
+    returned = {name: value for name, value in result.items() if name not in ("changed", "msg", "invocation")}
     assert (
         mismatches(returned, {name: entry for name, entry in DOCUMENTED.items() if entry["returned"] == "success"})
         == []

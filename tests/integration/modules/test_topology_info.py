@@ -59,7 +59,7 @@ def masters(deployment: Deployment, **options: Any) -> dict[str, Any]:
     result = show(deployment, **options)
     assert not result.get("failed"), str(result)
     assert result["changed"] is False
-    assert result.keys() - {"invocation"} == {"changed", "masters"}
+    assert result.keys() - {"invocation"} == {"changed", "masters", "msg"}
     found: dict[str, Any] = result["masters"]
     for master in found.values():
         assert mismatches(master, ONE_MASTER) == []
@@ -199,7 +199,7 @@ def test_it_fails_only_where_nothing_can_be_asked(shared: Deployment) -> None:
     for name in ("alpha", None):
         assert error(master_name=name, sentinels=["127.0.0.1:1"]) == "sentinel_unreachable"
         assert error(master_name=name, sentinel_password="wrong") == "sentinel_auth"
-    assert error(sentinels=["not an address"]) == "option_invalid"
+    assert error(sentinels=["not:an:address"]) == "option_invalid"
 
 
 def test_over_tls(tmp_path: Path) -> None:
