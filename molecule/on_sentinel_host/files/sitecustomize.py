@@ -6,7 +6,7 @@
 import atexit
 import sys
 
-_PARTS = {"_failover": "failover", "_health": "health_check"}
+_PARTS = {"_move": "failover", "_health": "health_check"}
 
 
 def _tell():

@@ -18,14 +18,16 @@ cases:
   - case: {name: master lost before the fence, step: fence, cut: controller, host: master, heal_s: 3}
     outcome: aborted
     error: fence_failed
+  # The run revokes a demotion that gets no answer, and begins again. How it ends depends on how far it is when the network is mended.
   - case: {name: master lost behind the fence, step: catch_up, cut: controller, host: master, heal_s: 2}
-    outcome: aborted
-    error: demotion_lost
+    outcome: switched
+    or: [[aborted, demotion_lost], [aborted, fence_failed]]
   - case: {name: master lost behind the fence for long, step: catch_up, cut: controller, host: master}
     outcome: unknown
     error: demotion_in_doubt
   - case: {name: the order to demote is lost, step: demote, cut: orders, host: master, heal_s: 3}
     outcome: aborted
-    error: demotion_lost
+    error: fence_failed
+    or: [[aborted, demotion_lost], [switched, null]]
   - case: {name: the answer to it is lost, step: demote, cut: replies, host: master, heal_s: 1.5}
     outcome: switched

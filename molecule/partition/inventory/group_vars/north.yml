@@ -20,7 +20,7 @@ cases:
   - case: {name: leader lost at the trigger, step: trigger, cut: controller_sentinel, host: leader, options: {timeout: 6}}
     outcome: unknown
     error: promotion_timeout
-    or: [incomplete, left_to_do]
+    or: [[incomplete, left_to_do]]
     gap_s: 40
   - case: {name: leader lost once it leads, step: promote, cut: controller_sentinel, host: leader, options: {timeout: 6}}
     outcome: incomplete

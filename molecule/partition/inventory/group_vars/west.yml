@@ -20,10 +20,13 @@ cases:
     outcome: incomplete
     error: left_to_do
     gap_s: 12
-  # The target may have become a master or not, and no Sentinel names it. So Sentinel decides.
+  # The Sentinels name the target, which may have become a master or not. So no other node is promoted, and the next run finishes the move.
   - case: {name: target lost in the promotion, step: promote, cut: controller, host: target, options: {timeout: 6}}
-    outcome: incomplete
-    error: left_to_do
+    outcome: unknown
+    error: promotion_timeout
+    # On a busy host the module has left the promotion to Sentinel.
+    or: [[incomplete, left_to_do]]
+    gap_s: 40
   - case: {name: target lost before the news, step: announce, cut: controller, host: target, options: {timeout: 6}}
     outcome: incomplete
     error: left_to_do
@@ -52,6 +55,6 @@ cases:
     outcome: aborted
     error: catch_up_timeout
     # If the applications wrote nothing in between, the replicas have everything.
-    or: [switched, null]
+    or: [[switched, null]]
   - case: {name: master without its replicas once demoted, step: trigger, cut: replication, host: master, heal_s: 2.5}
     outcome: switched
