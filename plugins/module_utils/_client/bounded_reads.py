@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import re
 import socket
 import ssl
 import threading
@@ -31,6 +32,7 @@ MOST_DEPTH = 16
 LARGE_REPLY_BYTES = 2**20
 LARGE_REPLY_ELEMENTS = 20_000
 _CHUNK_BYTES = 64 * 2**10
+_SHORT_TEXT = re.compile(rb"\$([0-9]{1,3})\r\n")
 
 _large_replies = threading.BoundedSemaphore(2)
 """Servers are asked in parallel. Only two large replies are read at a time, so the memory does not grow with the number of servers."""
@@ -133,7 +135,24 @@ class Reader:
         if depth > MOST_DEPTH:
             raise redis_errors.InvalidResponse(f"its reply is nested more than {MOST_DEPTH} deep")
         self._count(elements=length)
-        return [self._value(depth) for _element in range(length)]
+        values: list[Any] = []
+        while len(values) < length:
+            values += self._short_texts(length - len(values)) or [self._value(depth)]
+        return values
+
+    def _short_texts(self, most: int) -> list[str]:
+        """Read in one go the short texts that have arrived whole. Each poll of a Sentinel has about forty, and writes wait for it."""
+        received, start = self._received, 0
+        texts: list[str] = []
+        while len(texts) < most and (header := _SHORT_TEXT.match(received, start)):
+            end = header.end() + int(header[1])
+            if not received.startswith(b"\r\n", end):
+                break
+            texts.append(received[header.end() : end].decode(errors="replace"))
+            start = end + 2
+        self._count(size_bytes=start)
+        del received[:start]
+        return texts
 
     def _count(self, size_bytes: int = 0, elements: int = 0) -> None:
         """Count what the server announces, before it is received."""
