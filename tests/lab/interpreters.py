@@ -119,10 +119,11 @@ def make_environment(requirements: Sequence[str], folder: Path, python: Path, lo
         NotAvailableError: One of the requirements cannot be installed.
     """
     made_from, wanted = folder / "made-from", "\n".join((str(python), *requirements))
-    if made_from.exists() and made_from.read_text() == wanted:
-        return
-    _install(requirements, folder, python, pip_for_others(log), log)
-    made_from.write_text(wanted)
+    # The unit tests and an integration test may want the same environment at the same time.
+    with locked(f"environment-{folder.parent.name}-{folder.name}"):
+        if not made_from.exists() or made_from.read_text() != wanted:
+            _install(requirements, folder, python, pip_for_others(log), log)
+            made_from.write_text(wanted)
 
 
 def pip_for_others(log: Path) -> list[str]:

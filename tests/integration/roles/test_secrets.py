@@ -14,7 +14,6 @@ from tools.matrix import ENDS, environment_of_tests
 from lab import Deployment
 from lab.modules import PYTHON
 from lab.playbooks import Workspace, files_with
-from lab.servers import locked
 
 pytestmark = pytest.mark.timeout(900)
 RENAMED = "Hush-4711"
@@ -24,8 +23,7 @@ RENAMED = "Hush-4711"
 def programs(request, tmp_path):
     if request.param is None:
         return Path(PYTHON).parent
-    with locked("ends-of-the-matrix"):
-        return environment_of_tests(request.param, tmp_path / "log") / "bin"
+    return environment_of_tests(request.param, tmp_path / "log") / "bin"
 
 
 def test_secrets_and_escapes(programs):
