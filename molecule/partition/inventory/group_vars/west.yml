@@ -24,8 +24,8 @@ cases:
   - case: {name: target lost in the promotion, step: promote, cut: controller, host: target, options: {timeout: 6}}
     outcome: unknown
     error: promotion_timeout
-    # On a busy host the module has left the promotion to Sentinel.
-    or: [[incomplete, left_to_do]]
+    # Sentinel fails over by itself about when the timeout ends. On a busy host the module has left the promotion to Sentinel from the start.
+    or: [[unknown, promotion_in_doubt], [incomplete, left_to_do]]
     gap_s: 40
   - case: {name: target lost before the news, step: announce, cut: controller, host: target, options: {timeout: 6}}
     outcome: incomplete
