@@ -7,7 +7,7 @@
 - name: Run it
   ansible.builtin.raw: >-
     ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=true {{ ansible_playbook_python | dirname }}/ansible-playbook {{ playbook }}
-    --inventory={{ inventory_source }} --extra-vars={{ extra | default({}) | to_json | quote }}
+    --inventory={{ inventory_source }} --extra-vars={{ extra | default({}) | combine({'report_directory': report_directory}) | to_json | quote }}
   register: operated
   changed_when: true
   failed_when: operated.rc != expected_rc | default(0)

@@ -69,3 +69,6 @@ access: {}
 # The same for the roles.
 redis_ha_sentinels: "{{ sentinels }}"
 redis_ha_master_name: "{{ master_name }}"
+
+# Without it, reports would be written into the checkout.
+report_directory: "{{ lookup('ansible.builtin.env', 'LAB_RESULTS') }}/reports"
