@@ -377,13 +377,15 @@ def disturbed(lab: Lab, case: Case, options: Mapping[str, Any], places: Mapping[
 def again(lab: Lab, options: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
     """Repeat the run as long as its result asks for that. Return the last result, and the errors of the runs before it.
 
-    A run is refused until the Sentinels see each other again.
+    A run is refused until the Sentinels see each other again. If it joins a failover that Sentinel has begun, the master may end up elsewhere.
     """
     errors: list[str] = []
     deadline_s = time.monotonic() + AGAIN_S
     while True:
         result = program(lab, options, {})
-        once_more = result["outcome"] == "refused" or sentinel_was_faster(result)
+        once_more = (
+            result["outcome"] == "refused" or result["error"] == "master_elsewhere" or sentinel_was_faster(result)
+        )
         if not once_more or time.monotonic() > deadline_s:
             return result, errors
         errors.append(str(result["error"]))

@@ -30,6 +30,9 @@ cases:
   - case: {name: target lost before the news, step: announce, cut: controller, host: target, options: {timeout: 6}}
     outcome: incomplete
     error: left_to_do
+    # If the cut is made so quickly that the leader still gets the hello in time, it ends as the case before.
+    or: [[unknown, promotion_timeout], [unknown, promotion_in_doubt]]
+    gap_s: 40
   - case: {name: target lost while the others follow, step: follow, cut: controller, host: target, options: {timeout: 6}}
     outcome: incomplete
     error: left_to_do
