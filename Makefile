@@ -63,7 +63,7 @@ coverage: setup  ## Show the lines and branches of module_utils and plugin_utils
 	@python tests/tools/check.py coverage -- --cov-report=term-missing $(ARGS)
 
 .PHONY: bench
-bench: setup  ## Measure the figures of docs/benchmark.md; BENCH_ARGS goes to the program
+bench: setup  ## Measure the figures of docs/benchmarks.md; BENCH_ARGS goes to the program
 	@python -m bench $(BENCH_ARGS)
 
 .PHONY: rolling

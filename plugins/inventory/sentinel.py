@@ -115,7 +115,7 @@ from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
 
 from ..module_utils._ansible.argspec import CONNECTION
-from ..module_utils._client.pool import Fleet
+from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
 from ..plugin_utils._guard.names import nearest
 from ..plugin_utils._inventory.connect import opened_fleet
@@ -259,19 +259,19 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
     def _rows_of(self, deployment: str, options: Mapping[str, Any]) -> list[Row]:
         label = _label(deployment)
         try:
-            with opened_fleet(options) as fleet:
-                snapshots = take_snapshots(fleet, self._wanted_masters(fleet), settings=False)
-                rows = server_rows(deployment, snapshots, fleet.options)
+            with opened_fleet(options) as pool:
+                snapshots = take_snapshots(pool, self._wanted_masters(pool), settings=False)
+                rows = server_rows(deployment, snapshots, pool.options)
         except AnsibleError as error:
             raise AnsibleParserError(f"{label}{error}") from error
         for text in warnings(snapshots):
             self.display.warning(f"{label}{text}")
         return rows
 
-    def _wanted_masters(self, fleet: Fleet) -> list[str]:
+    def _wanted_masters(self, pool: ConnectionPool) -> list[str]:
         """The masters of this deployment to look at."""
         wanted = self.get_option("master_names")
-        return [name for name in watched_masters(fleet) if not wanted or name in wanted]
+        return [name for name in watched_masters(pool) if not wanted or name in wanted]
 
     def _fill(self, found: Inventory) -> None:
         for host in found.hosts:

@@ -86,9 +86,9 @@ class LookupModule(LookupBase):
         names = [str(term) for term in terms]
         if not names or not all(name.strip() for name in names):
             raise AnsibleError("Name a master, as Sentinel does.")
-        with opened_fleet({name: self.get_option(name) for name in CONNECTION}) as fleet:
-            views = ask_sentinels(fleet, names)
-            found = [agreement(name, views[name], fleet.endpoint) for name in names]
+        with opened_fleet({name: self.get_option(name) for name in CONNECTION}) as pool:
+            views = ask_sentinels(pool, names)
+            found = [agreement(name, views[name], pool.endpoint) for name in names]
         missing = [voted.reason for voted in found if voted.master is None]
         if missing:
             raise AnsibleError(" ".join(missing))

@@ -290,7 +290,7 @@ from ..module_utils._ansible.argspec import (
 )
 from ..module_utils._ansible.module import run_module, stop_on_signals
 from ..module_utils._ansible.short_forms import find_server, master_names
-from ..module_utils._client.pool import Fleet
+from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.progress_file import ENTRIES_FILE, EntriesFile
 from ..module_utils._client.timeline import Clock
 from ..module_utils._drain.main import drain
@@ -338,14 +338,14 @@ def drain_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindServe
     )
 
 
-def leave(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
+def leave(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """Move every master away from the hosts."""
     sys.setswitchinterval(SWITCH_INTERVAL_S)
     clock = Clock()
-    request = drain_request(module.params, clock.wall_s(), functools.partial(find_server, fleet))
-    request = replace(request, master_names=master_names(fleet, request.master_names))
+    request = drain_request(module.params, clock.wall_s(), functools.partial(find_server, pool))
+    request = replace(request, master_names=master_names(pool, request.master_names))
     with EntriesFile(os.environ.get(ENTRIES_FILE), mask_of(module.params)) as entries:
-        plan, results = drain(fleet, request, clock, module.check_mode, stop_on_signals(), entries.put)
+        plan, results = drain(pool, request, clock, module.check_mode, stop_on_signals(), entries.put)
     return drain_result(plan, request, results, module.check_mode)
 
 

@@ -129,7 +129,7 @@ outcome:
   sample: switched
 phase:
   description:
-    - The step in which the run ended. The documentation of the collection describes each step (docs/failover.md).
+    - The step in which the run ended. The documentation of the collection describes each step (docs/protocol.md).
     - V(check) if the checks refused the move, V(options) if an option cannot be used.
   returned: always
   type: str
@@ -441,7 +441,7 @@ from ..module_utils._ansible.answers import OF_FAILOVER
 from ..module_utils._ansible.argspec import FAILOVER, failover_request, mask_of
 from ..module_utils._ansible.module import run_module, stop_on_signals
 from ..module_utils._ansible.short_forms import find_server
-from ..module_utils._client.pool import Fleet
+from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.progress_file import ENTRIES_FILE, EntriesFile
 from ..module_utils._client.timeline import Clock, Timeline
 from ..module_utils._move.context import Run
@@ -449,14 +449,14 @@ from ..module_utils._move.main import fail_over
 from ..module_utils._move.result import Record, nothing_done
 
 
-def move(module: AnsibleModule, fleet: Fleet) -> dict[str, object]:
+def move(module: AnsibleModule, pool: ConnectionPool) -> dict[str, object]:
     """Move one master."""
     clock = Clock()
-    request = failover_request(module.params, clock.wall_s(), functools.partial(find_server, fleet))
+    request = failover_request(module.params, clock.wall_s(), functools.partial(find_server, pool))
     asked = {name: module.params[name] for name in FAILOVER}
     with EntriesFile(os.environ.get(ENTRIES_FILE), mask_of(module.params)) as entries:
         timeline = Timeline(clock, entries.put)
-        run = Run(fleet, request, clock, timeline, stop_on_signals(), record=Record(asked=asked))
+        run = Run(pool, request, clock, timeline, stop_on_signals(), record=Record(asked=asked))
         result = fail_over(run, check_mode=module.check_mode)
     return {**result, "notes": [*result["notes"], entries.failure]} if entries.failure else result
 

@@ -214,13 +214,21 @@ from ..module_utils._ansible.argspec import HEALTH, invalid, master_name
 from ..module_utils._ansible.module import run_module
 from ..module_utils._checks.commands import PROBED_COMMANDS
 from ..module_utils._checks.result import Check
-from ..module_utils._client.pool import Fleet
+from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._client.timeline import Clock
 from ..module_utils._health.before import planned
 from ..module_utils._health.config_files import role_changers
-from ..module_utils._health.context import BEFORE, Baseline, Evidence, Situation, Thresholds, parse_baseline, unmasked
-from ..module_utils._health.probes import gather_evidence, save_role, save_sentinel_configs
+from ..module_utils._health.context import (
+    BEFORE,
+    Baseline,
+    CheckContext,
+    ProbeResults,
+    Thresholds,
+    parse_baseline,
+    unmasked,
+)
+from ..module_utils._health.probes import run_probes, save_role, save_sentinel_configs
 from ..module_utils._health.registry import examine, is_healthy, may_recover
 from ..module_utils._info.output import deployment_view, require_master
 from ..module_utils._model.formats import BASELINE_FORMAT
@@ -238,10 +246,10 @@ def _baseline(data: Mapping[str, Any] | None) -> Baseline | None:
         raise invalid(f"baseline: {error}") from error
 
 
-def _look(fleet: Fleet, params: Mapping[str, Any], baseline: Baseline | None, clock: Clock) -> Situation:
+def _look(pool: ConnectionPool, params: Mapping[str, Any], baseline: Baseline | None, clock: Clock) -> CheckContext:
     before = params["phase"] == BEFORE
     also = [node.address for node in baseline.nodes if not is_masked(node.address.host)] if baseline else []
-    snapshot = take_snapshot(fleet, master_name(params), PROBED_COMMANDS if before else None, also, listen=True)
+    snapshot = take_snapshot(pool, master_name(params), PROBED_COMMANDS if before else None, also, listen=True)
     require_master(snapshot)
     thresholds = Thresholds(
         min_sentinels=params["min_sentinels"],
@@ -251,33 +259,33 @@ def _look(fleet: Fleet, params: Mapping[str, Any], baseline: Baseline | None, cl
         max_link_silence_s=params["max_link_silence"],
     )
     known = unmasked(baseline, snapshot) if baseline else None
-    plan = planned(Situation(snapshot, Evidence(), thresholds, known)) if before else None
+    plan = planned(CheckContext(snapshot, ProbeResults(), thresholds, known)) if before else None
     promoted = plan.new_master if isinstance(plan, Plan) and plan.action == MOVE else None
-    return Situation(snapshot, gather_evidence(fleet, snapshot, clock, before, promoted), thresholds, known)
+    return CheckContext(snapshot, run_probes(pool, snapshot, clock, before, promoted), thresholds, known)
 
 
-def _save_configs(fleet: Fleet, phase: str, situation: Situation) -> Evidence:
+def _save_configs(pool: ConnectionPool, phase: str, situation: CheckContext) -> ProbeResults:
     return replace(
         situation.evidence,
-        config_saves=save_sentinel_configs(fleet, situation.snapshot),
-        role_saves=save_role(fleet, role_changers(situation, phase)),
+        config_saves=save_sentinel_configs(pool, situation.snapshot),
+        role_saves=save_role(pool, role_changers(situation, phase)),
     )
 
 
-def check_health(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
+def check_health(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """Run the checks, and repeat them for up to ``patience`` seconds while a problem may pass by itself."""
     params, clock = module.params, Clock()
     baseline = _baseline(params["baseline"])
     give_up_s = clock.now_s() + params["patience"]
     while True:
-        situation = _look(fleet, params, baseline, clock)
+        situation = _look(pool, params, baseline, clock)
         checks = examine(situation, params["phase"])
         if not may_recover(checks) or clock.now_s() >= give_up_s:
             break
         clock.sleep(LOOK_AGAIN_S)
     writes = params["check_config_writable"] and not module.check_mode
     if writes:
-        situation = replace(situation, evidence=_save_configs(fleet, params["phase"], situation))
+        situation = replace(situation, evidence=_save_configs(pool, params["phase"], situation))
         checks = examine(situation, params["phase"])
     return {"changed": writes, **_result(checks, situation.snapshot, clock)}
 

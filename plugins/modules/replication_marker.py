@@ -139,7 +139,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._ansible.answers import OF_MARKER
 from ..module_utils._ansible.argspec import MARKER, addresses, invalid, master_name
 from ..module_utils._ansible.module import run_module
-from ..module_utils._client.pool import Fleet
+from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._model.address import Address
 from ..module_utils._model.errors import LinkError, ReplyError
@@ -149,13 +149,13 @@ POLL_S = 0.01
 NOTHING: dict[str, Any] = {"arrived": False, "key": None, "master": None, "replicas": []}
 
 
-def mark(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
+def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """Write the key on the master, and wait until every replica has it."""
     params = module.params
     if params["ttl"] <= params["timeout"]:
         raise invalid(f"ttl={params['ttl']} must be longer than timeout={params['timeout']:g}")
     excused = addresses("excused", params["excused"])
-    snapshot = take_snapshot(fleet, master_name(params), also=excused)
+    snapshot = take_snapshot(pool, master_name(params), also=excused)
     master = snapshot.master_address
     if master is None:
         failure = "; ".join(
@@ -175,12 +175,12 @@ def mark(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
     token = secrets.token_hex(8)
     key = params["key_prefix"] + token
     try:
-        fleet.node(master).order("SET", key, token, "EX", params["ttl"], "NX")
+        pool.node(master).order("SET", key, token, "EX", params["ttl"], "NX")
     except (LinkError, ReplyError) as error:
         sent = isinstance(error, LinkError) and error.sent
         remedy = "The master refuses the write: look at what it says, and at the permissions of the collection's user."
         return {**found, "changed": sent, **_failed("marker_not_written", str(error), remedy)}
-    rows = _arrivals(fleet, replicas, key, token, params["timeout"])
+    rows = _arrivals(pool, replicas, key, token, params["timeout"])
     result = {**found, "changed": True, "key": key, "replicas": rows, "error": None, "remedy": None}
     missing = [f"{row['host']}:{row['port']} ({row['detail']})" for row in rows if not row["arrived"]]
     if missing:
@@ -196,12 +196,14 @@ def _failed(error: str, message: str, remedy: str) -> dict[str, Any]:
     return {"failed": True, "msg": f"{message.rstrip('.')}. {remedy}", "error": error, "remedy": remedy}
 
 
-def _arrivals(fleet: Fleet, replicas: list[Address], key: str, token: str, timeout_s: float) -> list[dict[str, Any]]:
+def _arrivals(
+    pool: ConnectionPool, replicas: list[Address], key: str, token: str, timeout_s: float
+) -> list[dict[str, Any]]:
     began_s = time.monotonic()
     rows: dict[Address, dict[str, Any]] = {}
     waiting = list(replicas)
     while waiting:
-        for address, answer in fleet.gather(waiting, lambda address: fleet.node(address).ask("GET", key)).items():
+        for address, answer in pool.gather(waiting, lambda address: pool.node(address).ask("GET", key)).items():
             after_ms = round(1000 * (time.monotonic() - began_s), 1)
             arrived = answer == token
             missing = str(answer) if isinstance(answer, (LinkError, ReplyError)) else "not there yet"

@@ -161,7 +161,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._ansible.answers import OF_STATUS
 from ..module_utils._ansible.argspec import HEALTH, TOPOLOGY
 from ..module_utils._ansible.module import run_module
-from ..module_utils._client.pool import Fleet
+from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._health.context import Thresholds
 from ..module_utils._input.lists import trimmed
 from ..module_utils._status.main import examine_all, examine_one
@@ -174,12 +174,12 @@ OPTIONS = {
 }
 
 
-def look(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
+def look(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """Check one master, or all."""
     params = module.params
     name = trimmed(params["master_name"])
     thresholds = Thresholds(min_sentinels=params["min_sentinels"], max_lag_bytes=params["max_lag_bytes"])
-    examined = {name: examine_one(fleet, name, thresholds)} if name else examine_all(fleet, thresholds)
+    examined = {name: examine_one(pool, name, thresholds)} if name else examine_all(pool, thresholds)
     return status_result(examined, bool(name), params["fail_on"])
 
 

@@ -389,20 +389,20 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._ansible.answers import OF_TOPOLOGY
 from ..module_utils._ansible.argspec import TOPOLOGY
 from ..module_utils._ansible.module import run_module
-from ..module_utils._client.pool import Fleet
+from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._info.output import deployment_view, require_master
 
 
-def show(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
+def show(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """What every server says about one master, or about all masters."""
     wanted = module.params["master_name"]
     if wanted:
-        snapshot = take_snapshot(fleet, wanted)
+        snapshot = take_snapshot(pool, wanted)
         require_master(snapshot)
         return {"changed": False, "masters": {wanted: deployment_view(snapshot)}}
-    snapshots = take_snapshots(fleet, watched_masters(fleet))
+    snapshots = take_snapshots(pool, watched_masters(pool))
     return {"changed": False, "masters": {name: deployment_view(snapshot) for name, snapshot in snapshots.items()}}
 
 

@@ -222,15 +222,15 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._ansible.answers import OF_REPLICAS
 from ..module_utils._ansible.argspec import WAIT, addresses, master_name
 from ..module_utils._ansible.module import run_module
-from ..module_utils._client.pool import Fleet
+from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._wait.replicas import nobody_knows, replication_progress
 
 
-def look(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
+def look(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """Look once. The action plugin runs the module as often as it is needed."""
     excused = addresses("excused", module.params["excused"])
-    snapshot = take_snapshot(fleet, master_name(module.params), also=excused)
+    snapshot = take_snapshot(pool, master_name(module.params), also=excused)
     progress = replication_progress(snapshot, module.params["max_lag_bytes"], excused)
     result = {"changed": False, **progress.as_result(), "waited_ms": 0.0, "progress": [], "error": None, "remedy": None}
     return result if snapshot.informed_sentinels else {**result, **nobody_knows(result)}

@@ -155,7 +155,7 @@ from ..module_utils._ansible.answers import OF_SERVERS
 from ..module_utils._ansible.argspec import SERVERS, addresses, invalid
 from ..module_utils._ansible.module import run_module
 from ..module_utils._client.demotion import demote
-from ..module_utils._client.pool import Fleet
+from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
 from ..module_utils._model.errors import LinkError, RefusedError
 from ..module_utils._model.snapshot import Snapshot
@@ -191,17 +191,17 @@ def expected_servers(masters: Mapping[str, Any]) -> dict[str, Expected]:
     return found
 
 
-def look(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
+def look(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """Look once. The action plugin runs the module as often as it is needed."""
     expected = expected_servers(module.params["expected"])
     try:
-        names = list(expected) or watched_masters(fleet)
+        names = list(expected) or watched_masters(pool)
     except RefusedError as error:
         silent = error.__cause__
         if not isinstance(silent, LinkError) or silent.code not in PASSING:
             raise
         return seen({}, [no_sentinel(silent)])
-    snapshots = take_snapshots(fleet, names, settings=False)
+    snapshots = take_snapshots(pool, names, settings=False)
     rows = [
         row
         for name, snapshot in snapshots.items()
@@ -213,7 +213,7 @@ def look(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
         Missing(name, str(node), f"came back as a master, and was made a replica of {master}", TIME)
         for name, servers in expected.items()
         for node, master in second_masters(snapshots[name], servers.nodes).items()
-        if demote(fleet.node(node), master, CHANGES_OF_ROLE, module.params["rewrite_config"])
+        if demote(pool.node(node), master, CHANGES_OF_ROLE, module.params["rewrite_config"])
     ]
     return {**seen(snapshots, [*demoted, *rows]), "changed": bool(demoted)}
 

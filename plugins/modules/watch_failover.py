@@ -195,14 +195,14 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._ansible.answers import OF_WATCH
 from ..module_utils._ansible.argspec import WATCH, addresses, master_name
 from ..module_utils._ansible.module import run_module
-from ..module_utils._client.pool import Fleet
+from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._client.timeline import utc
 from ..module_utils._info.output import require_master
 from ..module_utils._model.address import Address
 from ..module_utils._model.errors import RefusedError
 from ..module_utils._model.snapshot import Snapshot
-from ..module_utils._watch.poller import Watcher
+from ..module_utils._watch.poller import Poller
 from ..module_utils._watch.timing import (
     CAME_BACK,
     DONE,
@@ -316,24 +316,24 @@ def telling(path: str | None) -> Iterator[Any]:
             say("over")
 
 
-def watch(module: AnsibleModule, fleet: Fleet) -> dict[str, Any]:
+def watch(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """Watch until the failover is complete, or until it is clear that it will not be."""
     params = module.params
     with telling(None if module.check_mode else params["ready_file"]) as say_ready:
         name = master_name(params)
         expected = addresses("expected_master", [params["expected_master"] or ""])
-        snapshot = take_snapshot(fleet, name, also=expected)
+        snapshot = take_snapshot(pool, name, also=expected)
         master = master_to_watch(snapshot, expected)
         if module.check_mode:
             return {**NOTHING, "changed": False, "old_master": master.as_result(), "new_master": None}
-        with Watcher(fleet, snapshot, master) as watcher:
+        with Poller(pool, snapshot, master) as poller:
             say_ready()
             how = WAIT
             while how == WAIT:
                 time.sleep(POLL_S)
-                seen = watcher.seen()
+                seen = poller.seen()
                 how = verdict(seen, time.monotonic(), params["stop_timeout"], params["timeout"])
-            notes = list(watcher.deaf.values())
+            notes = list(poller.deaf.values())
         return {**shown(seen), "notes": notes, **conclusion(how, seen, params)}
 
 

@@ -20,7 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.doc_fragments import brief, c
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import module as _module
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.answers import BRIEF
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION, MOVE, RANGES
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.fitness import REPLICA_REMEDIES
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.eligibility import REPLICA_REMEDIES
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.names import TAKEOVER_CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import redis_py_to_install
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ERRORS, ONE_CODE

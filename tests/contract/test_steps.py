@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The table of steps in docs/failover.md, ``STEPS``, the lines of a plan, and the steps that a run takes agree."""
+"""The table of steps in docs/protocol.md, ``STEPS``, the lines of a plan, and the steps that a run takes agree."""
 
 from __future__ import annotations
 
@@ -34,10 +34,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps imp
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from unit.builders import L0, L1, NAME, OM, R, S
-from unit.fake_connection import FakeClock, FakeFleet
+from unit.fake_connection import FakeClock, FakePool
 from unit.world import World
 
-PAGE = (Path(__file__).resolve().parents[2] / "docs/failover.md").read_text()
+PAGE = (Path(__file__).resolve().parents[2] / "docs/protocol.md").read_text()
 
 PLAN_LINES: dict[str, Step] = {
     "put back on": REPAIR,
@@ -151,7 +151,7 @@ def test_a_run_goes_through_the_steps_of_its_plan_in_their_order(case: str) -> N
 
 def run_of(world: World, wishes: dict[str, Any]) -> Run:
     clock = FakeClock(world)
-    return Run(FakeFleet(world), replace(Request(NAME), **wishes), clock, Timeline(clock))
+    return Run(FakePool(world), replace(Request(NAME), **wishes), clock, Timeline(clock))
 
 
 def test_a_line_of_a_plan_that_belongs_to_no_step_is_noticed() -> None:

@@ -25,7 +25,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     connection_options,
     failover_request,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import PROGRAM, Clock, Entry, Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address, parse_address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.hello import Route, routes
@@ -163,18 +163,18 @@ def run_with(actions: Mapping[str, Callable[[Run], object]], options: Mapping[st
     defaults = {name: spec.get("default") for name, spec in {**CONNECTION, **FAILOVER}.items()}
     params = {**defaults, **options}
     clock = Clock()
-    fleet = Fleet(connection_options(params))
+    pool = ConnectionPool(connection_options(params))
     to_come = dict(actions)
 
     def act(entry: Entry) -> None:
         for moment in [moment for moment in actions if moment in to_come and is_moment(entry, moment)]:
             to_come.pop(moment)(run)
 
-    run = Run(fleet, failover_request(params), clock, Timeline(clock, act))
+    run = Run(pool, failover_request(params), clock, Timeline(clock, act))
     try:
         return fail_over(run)
     finally:
-        fleet.close()
+        pool.close()
 
 
 if __name__ == "__main__":

@@ -28,7 +28,7 @@ RUN_AS_A_WHOLE = {
 _FLEET = "ansible-playbook redis_ha.sentinel.fleet -i deployments.yml"
 _RESTART = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart"
 RUN_ELSEWHERE = {
-    "make bench BENCH_ARGS='--page docs/benchmark.md'": "tests/integration/bench/test_measure.py",
+    "make bench BENCH_ARGS='--page docs/benchmarks.md'": "tests/integration/bench/test_measure.py",
     "make demo": "tests/integration/lab/test_demo.py",
     "make integration": "tests/integration/pages/test_make.py",
     "make lab": "tests/integration/pages/test_tutorial.py",

@@ -43,7 +43,7 @@ LINKED = {
     "Errors, and what to do": "docs/errors.md",
     "Checks before and after a move": "docs/checks.md",
     "Permissions": "docs/permissions.md",
-    "The failover, step by step": "docs/failover.md",
+    "The failover, step by step": "docs/protocol.md",
 }
 """The pages to which the reference on docs.ansible.com links. It shows only the plugins and roles."""
 FORUM = {"topic": "Ansible Forum: Get Help", "url": "https://forum.ansible.com/c/help/6"}

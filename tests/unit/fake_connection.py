@@ -15,7 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connecti
     Client,
     ConnectionOptions,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError
@@ -239,7 +239,7 @@ class FakeClock(Clock):
         return come.is_set()
 
 
-class FakeFleet(Fleet):
+class FakePool(ConnectionPool):
     """The collection's own clients, on connections to the model."""
 
     def __init__(self, world: World, sentinels: Iterable[Address] | None = None, timeout_s: float = 3.0) -> None:
@@ -251,8 +251,8 @@ class FakeFleet(Fleet):
     def sentinel(self, address: Address) -> Client:
         return self._fake("sentinel", address)
 
-    def with_node_access(self, access: Access) -> Fleet:
-        return FakeFleet(self._world, timeout_s=self._timeout_s)
+    def with_node_access(self, access: Access) -> ConnectionPool:
+        return FakePool(self._world, timeout_s=self._timeout_s)
 
     def close(self) -> None:
         for client in self._fakes.values():

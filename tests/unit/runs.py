@@ -15,7 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from unit.builders import L0, NAME, OM, R, S
-from unit.fake_connection import FakeClock, FakeFleet
+from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault, Killed
 from unit.world import World
 
@@ -35,12 +35,12 @@ def attempt(world: World, check_mode: bool = False, **request: Any) -> dict[str,
     world.killed = False
     wanted = Request(NAME, **{"timeout_s": LONG_ENOUGH_S, **request})
     clock = FakeClock(world)
-    fleet = FakeFleet(world)
+    pool = FakePool(world)
     try:
-        return fail_over(Run(fleet, wanted, clock, Timeline(clock)), check_mode)
+        return fail_over(Run(pool, wanted, clock, Timeline(clock)), check_mode)
     finally:
         world.listeners.clear()
-        fleet.close()
+        pool.close()
 
 
 def killed(world: World, **request: Any) -> None:

@@ -14,7 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connecti
     ConnectionOptions,
     Receive,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError
 
@@ -52,7 +52,7 @@ class ScriptedClient(Client):
         self._closed.append(self.address)
 
 
-class ScriptedFleet(Fleet):
+class ScriptedFleet(ConnectionPool):
     """A fleet of servers that are functions.
 
     Args:
@@ -77,7 +77,7 @@ class ScriptedFleet(Fleet):
     def node(self, address: Address) -> Client:
         return ScriptedClient(address, self.answer(address), self.exchanges, self.closed)
 
-    def with_node_access(self, access: Access) -> Fleet:
+    def with_node_access(self, access: Access) -> ConnectionPool:
         raise NotImplementedError
 
     def asked(self, address: Address) -> int:

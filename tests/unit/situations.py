@@ -14,8 +14,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context 
     AFTER,
     BEFORE,
     Baseline,
-    Evidence,
-    Situation,
+    CheckContext,
+    ProbeResults,
     Thresholds,
     parse_baseline,
 )
@@ -68,7 +68,7 @@ def nodes(*changed: NodeView) -> list[NodeView]:
     return list(known.values())
 
 
-def evidence(snapshot: Snapshot, **changes: Any) -> Evidence:
+def evidence(snapshot: Snapshot, **changes: Any) -> ProbeResults:
     """What a healthy deployment answers to the questions beyond a snapshot."""
     reachable = [node for node in snapshot.nodes if node.reachable]
     fields: dict[str, Any] = {
@@ -84,7 +84,7 @@ def evidence(snapshot: Snapshot, **changes: Any) -> Evidence:
         "write_rate_bytes_s": 0.0,
         "clocks_ahead_ms": {node.address: 0 for node in reachable if not node.is_master},
     }
-    return Evidence(**{**fields, **changes})
+    return ProbeResults(**{**fields, **changes})
 
 
 def before(
@@ -94,10 +94,10 @@ def before(
     baseline: Baseline | None = None,
     thresholds: dict[str, Any] | None = None,
     **changed_evidence: Any,
-) -> Situation:
+) -> CheckContext:
     """A situation before the master is moved. It is healthy, except for what is given."""
     seen = snapshot(sentinels, nodes)
-    return Situation(seen, evidence(seen, **changed_evidence), Thresholds(**(thresholds or {})), baseline)
+    return CheckContext(seen, evidence(seen, **changed_evidence), Thresholds(**(thresholds or {})), baseline)
 
 
 COUNTERS = {"loading": "0", "sync_full": "0", "sync_partial_ok": "0"}
@@ -144,10 +144,10 @@ def after(
     baseline: Baseline | None = BASELINE,
     thresholds: dict[str, Any] | None = None,
     **changed_evidence: Any,
-) -> Situation:
+) -> CheckContext:
     """A situation after R was promoted. It is healthy, except for what is given."""
     seen = snapshot(views_after() if sentinels is None else sentinels, nodes_after() if nodes is None else nodes)
-    return Situation(seen, evidence(seen, **changed_evidence), Thresholds(**(thresholds or {})), baseline)
+    return CheckContext(seen, evidence(seen, **changed_evidence), Thresholds(**(thresholds or {})), baseline)
 
 
 @dataclass(frozen=True)
@@ -156,7 +156,7 @@ class Case:
 
     id: str
     name: str
-    situation: Situation
+    situation: CheckContext
     status: str
     details: tuple[str, ...]
     remedy: str | None = None

@@ -15,7 +15,7 @@ from typing import Any, Callable
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
 from .._client.connection import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, redis_py_to_install, redis_py_version
-from .._client.pool import Fleet
+from .._client.pool import ConnectionPool
 from .._input.secrets import MASK, has_credentials
 from .._model.errors import FailoverError, LinkError, ReplyError
 from .answers import BRIEF, Answer
@@ -29,7 +29,7 @@ from .argspec import (
     mask_of,
 )
 
-Run = Callable[[AnsibleModule, Fleet], "dict[str, Any]"]
+Run = Callable[[AnsibleModule, ConnectionPool], "dict[str, Any]"]
 
 
 def run_module(
@@ -79,11 +79,11 @@ def run_module(
     try:
         options = connection_options(module.params)
         check_tls_files(options)
-        fleet = Fleet(options)
+        pool = ConnectionPool(options)
         try:
-            result = run(module, fleet)
+            result = run(module, pool)
         finally:
-            fleet.close()
+            pool.close()
     except FailoverError as error:
         result = {
             **base,

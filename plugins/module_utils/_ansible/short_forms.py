@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from .._checks.result import critical, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
-from .._client.pool import Fleet
+from .._client.pool import ConnectionPool
 from .._client.snapshot_many import watched_masters
 from .._client.snapshot_one import take_snapshot
 from .._input.lists import words
@@ -18,13 +18,13 @@ from .._model.address import Address
 from .argspec import invalid
 
 
-def find_server(fleet: Fleet, master_name: str, host: str) -> Address:
+def find_server(pool: ConnectionPool, master_name: str, host: str) -> Address:
     """The server that a target without a port means: the one replica on that host, or the master if no replica is there.
 
     Raises:
         RefusedError: No Sentinel knows the master, or the host has no node of it, or several replicas.
     """
-    snapshot = take_snapshot(fleet, master_name, hosts=(host,))
+    snapshot = take_snapshot(pool, master_name, hosts=(host,))
     if not snapshot.informed_sentinels:
         raise refuse(critical([*check_sentinels_reachable(snapshot, None), *check_master_known(snapshot)]))
     listed = {snapshot.identity(node.address): node.address for node in snapshot.nodes}
@@ -37,7 +37,7 @@ def find_server(fleet: Fleet, master_name: str, host: str) -> Address:
     raise invalid(f"the target {host} has no port, and {cause}: write one of {choices}")
 
 
-def master_names(fleet: Fleet, given: tuple[str, ...]) -> tuple[str, ...]:
+def master_names(pool: ConnectionPool, given: tuple[str, ...]) -> tuple[str, ...]:
     """The names of masters. An entry with blanks or semicolons is a list itself, unless a master has just this name.
 
     Raises:
@@ -45,6 +45,6 @@ def master_names(fleet: Fleet, given: tuple[str, ...]) -> tuple[str, ...]:
     """
     if all(words(name) == (name,) for name in given):
         return given
-    watched = watched_masters(fleet)
+    watched = watched_masters(pool)
     found = (part for name in given for part in ((name,) if name in watched else words(name) or (name,)))
     return tuple(dict.fromkeys(found))

@@ -20,7 +20,7 @@ IS_A_DATA_NODE = "this is a data node, not a Sentinel"
 _UNREACHABLE_REMEDIES = {
     "auth": "Set {user} and {password} to a user that this server accepts, or leave them out if it requires no login.",
     "tls": "Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel announces, or the one that "
-    "address_map leads to (docs/tls.md).",
+    "address_map leads to (docs/connecting.md).",
     "not_permitted": "Give the collection's user the permissions of docs/permissions.md.",
     "clients": "Raise maxclients on it (CONFIG SET maxclients, CONFIG REWRITE), or end connections that nobody needs: a run holds up to {connections} "
     "at a time "
@@ -35,7 +35,7 @@ PROTECTED_MODE = (
 
 DEAD_MASTER = (
     "If it is dead, do not start it yet: the replicas would copy what it had saved, and lose every newer write. Sentinel itself moves a dead master, some "
-    "seconds after down-after-milliseconds. If it does not, docs/emergency.md says what to do."
+    "seconds after down-after-milliseconds. If it does not, docs/troubleshooting.md says what to do."
 )
 """What to do about a master that does not answer. It would come back as a master, with old data or none."""
 

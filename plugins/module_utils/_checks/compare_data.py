@@ -12,7 +12,7 @@ from collections.abc import Iterator
 
 from .._model.profile import keys_by_database
 from .difference import Difference, Pair, Weight, counter
-from .fitness import skipped_writes
+from .eligibility import skipped_writes
 from .names import DATA
 
 LEAST_BYTES_OF_A_KEY = 7

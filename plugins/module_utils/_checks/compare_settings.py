@@ -13,7 +13,7 @@ from collections.abc import Iterator
 
 from .._model.snapshot import NodeView
 from .difference import Difference, Pair, Weight, counter, shown
-from .fitness import NEARLY_FULL, NO_EVICTION
+from .eligibility import NEARLY_FULL, NO_EVICTION
 from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from .names import MODULES, REPLICATION, SETTINGS
 from .settings_table import HIDDEN, MATTERS, MAY_DIFFER, NEEDS_RESTART, ON_OR_OFF, consequence_within_a_version

@@ -14,7 +14,7 @@ from .._model.identity import (
 )
 from .._model.snapshot import Snapshot
 
-STEERING = 1_000_000_000
+OVERRIDE_PRIORITY = 1_000_000_000
 """Added to the ``replica-priority`` of replicas that Sentinel must not choose. The old value can be read off the sum."""
 
 FENCE_MIN_REPLICAS = 2_000_000_000
@@ -25,19 +25,19 @@ FENCE_MAX_LAG = 1_000_000_000
 
 
 def plain_priority(priority: int) -> int:
-    """A ``replica-priority`` without the ``STEERING`` that a run may have added."""
-    return priority - STEERING if priority >= STEERING else priority
+    """A ``replica-priority`` without the ``OVERRIDE_PRIORITY`` that a run may have added."""
+    return priority - OVERRIDE_PRIORITY if priority >= OVERRIDE_PRIORITY else priority
 
 
-def steered_nodes(snapshot: Snapshot) -> dict[Address, int]:
+def overridden_nodes(snapshot: Snapshot) -> dict[Address, int]:
     """Nodes on which an interrupted run left a raised ``replica-priority``, with the value to put back."""
     found = {}
     for node in own_nodes(snapshot):
         value = node.number("replica-priority")
         if value is None and node.replication is not None:
             value = node.replication.priority
-        if value is not None and value >= STEERING:
-            found[node.address] = value - STEERING
+        if value is not None and value >= OVERRIDE_PRIORITY:
+            found[node.address] = value - OVERRIDE_PRIORITY
     return found
 
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from .._model.address import Address
-from .._model.identity import OtherName, foreign_nodes, other_names, twins
+from .._model.identity import OtherName, duplicate_addresses, foreign_nodes, other_names
 from .._model.snapshot import Snapshot
 from .result import CRITICAL, OK, Check, joined
 
@@ -114,9 +114,9 @@ def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
     ]
 
 
-def check_twins(snapshot: Snapshot) -> list[Check]:
+def check_duplicate_addresses(snapshot: Snapshot) -> list[Check]:
     """No Sentinel takes one server for two."""
-    found = twins(snapshot)
+    found = duplicate_addresses(snapshot)
     if not found:
         return [Check("one_address", OK, "every server is known at one address")]
     said = dict.fromkeys(f"{joined(it.addresses)} are one server, and Sentinel takes it for several" for it in found)

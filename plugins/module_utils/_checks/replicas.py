@@ -12,7 +12,7 @@ from collections.abc import Iterable
 
 from .._model.identity import unlisted_replicas
 from .._model.snapshot import Snapshot
-from .fitness import Fitness, assess_replicas
+from .eligibility import Eligibility, assess_replicas
 from .result import CRITICAL, OK, Check, joined
 
 _SHOW_IT = (
@@ -35,7 +35,7 @@ def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]
     return [hidden_check(behind, "may lack writes, and Sentinel could promote it although it does not show it")]
 
 
-def hidden_check(replicas: Iterable[Fitness], what: str) -> Check:
+def hidden_check(replicas: Iterable[Eligibility], what: str) -> Check:
     """The failed check for replicas that Sentinel does not show (``replica-announced no``, or new)."""
     listed = list(replicas)
     return Check(

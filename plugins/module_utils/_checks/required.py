@@ -11,7 +11,7 @@ from __future__ import annotations
 from typing import Callable
 
 from .._model.snapshot import Snapshot
-from .membership import check_foreign_nodes, check_other_names, check_twins
+from .membership import check_duplicate_addresses, check_foreign_nodes, check_other_names
 from .replicas import check_replicas_exist
 from .result import Check
 from .sentinels import (
@@ -35,7 +35,12 @@ SENTINEL_CHECKS: tuple[HardCheck, ...] = (
 )
 """What every strategy requires of the Sentinels."""
 
-MOVE_CHECKS: tuple[HardCheck, ...] = (check_sentinel_ids, check_other_names, check_foreign_nodes, check_twins)
+MOVE_CHECKS: tuple[HardCheck, ...] = (
+    check_sentinel_ids,
+    check_other_names,
+    check_foreign_nodes,
+    check_duplicate_addresses,
+)
 """What every strategy requires before it moves anything."""
 
 LOSSLESS_CHECKS: tuple[HardCheck, ...] = (check_master_seen, check_sentinels_meet)

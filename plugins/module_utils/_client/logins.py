@@ -18,7 +18,7 @@ from .._model.errors import AuthError, LinkError, ReplyError
 from .._model.identity import own_nodes
 from .._model.snapshot import Snapshot
 from .connection import Access
-from .pool import Fleet
+from .pool import ConnectionPool
 
 REPLICATION_COMMANDS: dict[str, tuple[object, ...]] = {
     "PSYNC": ("PSYNC", "?", "-1"),
@@ -53,7 +53,7 @@ def possible_links(snapshot: Snapshot, promoted: Address | None) -> tuple[list[A
 
 
 def try_logins(
-    fleet: Fleet, nodes: Iterable[Address], leaders: Sequence[Address]
+    pool: ConnectionPool, nodes: Iterable[Address], leaders: Sequence[Address]
 ) -> dict[tuple[Address, Address], str | None]:
     """Whether each of these nodes could log in, as a replica, to each other node in ``leaders``.
 
@@ -63,30 +63,30 @@ def try_logins(
         For each pair of a node and a leader: empty if the node could log in, else the reason. ``None`` if this cannot be found out from here.
     """
     questions: list[tuple[object, ...]] = [("CONFIG", "GET", "masteruser"), ("CONFIG", "GET", "masterauth")]
-    settings = fleet.gather(nodes, lambda address: fleet.node(address).ask_many(questions))
+    settings = pool.gather(nodes, lambda address: pool.node(address).ask_many(questions))
     followers_by_access: dict[Access, list[Address]] = {}
     logins: dict[tuple[Address, Address], str | None] = {}
     for follower, answer in settings.items():
         if isinstance(answer, Exception):
             logins.update({(follower, leader): None for leader in leaders if leader != follower})
         else:
-            followers_by_access.setdefault(_replica_access(fleet, answer), []).append(follower)
+            followers_by_access.setdefault(_replica_access(pool, answer), []).append(follower)
     for access, followers in followers_by_access.items():
         wanted = [leader for leader in leaders if any(follower != leader for follower in followers)]
-        answers = _log_in(fleet, access, wanted)
+        answers = _log_in(pool, access, wanted)
         logins.update(
             {(follower, leader): answers[leader] for follower in followers for leader in wanted if follower != leader}
         )
     return logins
 
 
-def _replica_access(fleet: Fleet, settings: list[Any]) -> Access:
+def _replica_access(pool: ConnectionPool, settings: list[Any]) -> Access:
     username, password = (str(reply[1]) if len(reply) == 2 and reply[1] else None for reply in settings)
-    return Access(username if password else None, password, fleet.options.node_access.tls)
+    return Access(username if password else None, password, pool.options.node_access.tls)
 
 
-def _log_in(fleet: Fleet, access: Access, leaders: list[Address]) -> dict[Address, str | None]:
-    replica = fleet.with_node_access(access)
+def _log_in(pool: ConnectionPool, access: Access, leaders: list[Address]) -> dict[Address, str | None]:
+    replica = pool.with_node_access(access)
     try:
         answers = replica.gather(leaders, lambda address: replica.node(address).ask("PING"))
     finally:
@@ -99,21 +99,21 @@ def _log_in(fleet: Fleet, access: Access, leaders: list[Address]) -> dict[Addres
             results[leader] = None
         else:
             # Any other error came after the login, so the login works.
-            results[leader] = _may_replicate(fleet, leader, access)
+            results[leader] = _may_replicate(pool, leader, access)
     return results
 
 
-def _may_replicate(fleet: Fleet, leader: Address, access: Access) -> str:
+def _may_replicate(pool: ConnectionPool, leader: Address, access: Access) -> str:
     user = access.username or "default"
     try:
-        refused = dry_run(fleet, leader, user, REPLICATION_COMMANDS)
+        refused = dry_run(pool, leader, user, REPLICATION_COMMANDS)
     except LinkError:
         return ""
     return f"user {user} may not send {', '.join(refused)} there" if refused else ""
 
 
 def coordination_refused(
-    fleet: Fleet, snapshot: Snapshot, nodes: Iterable[Address]
+    pool: ConnectionPool, snapshot: Snapshot, nodes: Iterable[Address]
 ) -> dict[tuple[Address, str], tuple[str, ...]]:
     """For each node and each user of the Sentinels: the commands of a ``COORDINATED`` failover that it may not send, as far as the node tells."""
     master = snapshot.node(snapshot.master_address)
@@ -121,28 +121,30 @@ def coordination_refused(
     asked = [address for address in nodes if is_asked(snapshot, address)]
     refused = {}
     for user in sorted(clients.of_sentinels) if clients else ():
-        answers = fleet.gather(asked, partial(dry_run, fleet, user=user, commands=COORDINATED_COMMANDS))
+        answers = pool.gather(asked, partial(dry_run, pool, user=user, commands=COORDINATED_COMMANDS))
         refused.update({(address, user): it for address, it in answers.items() if it and isinstance(it, tuple)})
     return refused
 
 
-def full_sync_refused(fleet: Fleet, snapshot: Snapshot, leaders: Iterable[Address]) -> dict[Address, tuple[str, ...]]:
+def full_sync_refused(
+    pool: ConnectionPool, snapshot: Snapshot, leaders: Iterable[Address]
+) -> dict[Address, tuple[str, ...]]:
     """For each of these nodes: the users of replicas that may not send SYNC. Valkey's second channel needs it for a full synchronisation."""
     dual = [node for node in own_nodes(snapshot) if node.setting("dual-channel-replication-enabled") == "yes"]
     users = sorted({node.setting("masteruser") or "default" for node in dual})
-    answers = fleet.gather(
+    answers = pool.gather(
         [address for address in leaders if any(snapshot.same(address, node.address) for node in dual)],
-        lambda address: tuple(user for user in users if dry_run(fleet, address, user, {"SYNC": ("SYNC",)})),
+        lambda address: tuple(user for user in users if dry_run(pool, address, user, {"SYNC": ("SYNC",)})),
     )
     return {address: it for address, it in answers.items() if it and isinstance(it, tuple)}
 
 
 def dry_run(
-    fleet: Fleet, address: Address, user: str, commands: Mapping[str, tuple[object, ...]]
+    pool: ConnectionPool, address: Address, user: str, commands: Mapping[str, tuple[object, ...]]
 ) -> tuple[str, ...] | None:
     """The commands, by name, that a user may not send. ``None`` if the server does not tell: before 7.0, or without the permission to ask."""
     questions: list[tuple[object, ...]] = [("ACL", "DRYRUN", user, *command) for command in commands.values()]
-    answers = fleet.node(address).ask_many(questions, keep_errors=True)
+    answers = pool.node(address).ask_many(questions, keep_errors=True)
     if any(isinstance(answer, ReplyError) and not _is_unknown_command(answer) for answer in answers):
         return None
     return tuple(

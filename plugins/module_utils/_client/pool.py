@@ -169,7 +169,7 @@ def _attempt(ask: Callable[[Key], Value], key: Key) -> Value | LinkError | Reply
         return error
 
 
-class Fleet:
+class ConnectionPool:
     """The clients of one deployment, by the address that Sentinel announces. Call ``close`` at the end."""
 
     def __init__(self, options: ConnectionOptions) -> None:
@@ -179,15 +179,15 @@ class Fleet:
         self._resolved: dict[str, str] = {}
         self._pool = ThreadPoolExecutor(max_workers=16, thread_name_prefix="asks")
 
-    def with_node_access(self, access: Access) -> Fleet:
+    def with_node_access(self, access: Access) -> ConnectionPool:
         """A second fleet for the same deployment that logs in to the nodes with another ``Access``. It needs its own ``close``."""
-        return Fleet(replace(self.options, node_access=access))
+        return ConnectionPool(replace(self.options, node_access=access))
 
-    def another(self) -> Fleet:
+    def another(self) -> ConnectionPool:
         """A second fleet with its own connections, for another thread. It shares the resolved names, and needs its own ``close``."""
-        fleet = Fleet(self.options)
-        fleet._resolved = self._resolved
-        return fleet
+        pool = ConnectionPool(self.options)
+        pool._resolved = self._resolved
+        return pool
 
     def sentinel(self, address: Address) -> Client:
         """The client of the Sentinel that is announced as ``address``."""

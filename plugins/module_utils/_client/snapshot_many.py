@@ -22,7 +22,7 @@ from .._model.identity import own_nodes
 from .._model.replies import MasterEntry, parse_master_entry
 from .._model.snapshot import Host, NodeView, SentinelView, Snapshot
 from .connection import Client
-from .pool import Fleet
+from .pool import ConnectionPool
 from .snapshot_one import PROBES, QUESTIONS, about_master, ask_node, ask_settings, permitted, sentinel_of, snapshot_of
 
 MASTERS_AT_ONCE = 50
@@ -31,14 +31,14 @@ MASTERS_AT_ONCE = 50
 Failure = (LinkError, ReplyError)
 
 
-def watched_masters(fleet: Fleet) -> list[str]:
+def watched_masters(pool: ConnectionPool) -> list[str]:
     """The names of all masters that the named Sentinels watch.
 
     Raises:
         RefusedError: None of these Sentinels can be asked.
     """
     try:
-        return _names(fleet, fleet.options.sentinels)
+        return _names(pool, pool.options.sentinels)
     except LinkError as error:
         raise refuse([access_check("sentinel", parse_address(error.address), error.message, error.code)]) from error
     except ReplyError as error:
@@ -52,13 +52,13 @@ def watched_masters(fleet: Fleet) -> list[str]:
         raise refuse([check]) from error
 
 
-def _names(fleet: Fleet, sentinels: Iterable[Address]) -> list[str]:
+def _names(pool: ConnectionPool, sentinels: Iterable[Address]) -> list[str]:
     """The names of all masters that these Sentinels watch.
 
     Raises:
         LinkError, ReplyError: No Sentinel has answered; this is the error of the first.
     """
-    answers = fleet.gather(sentinels, lambda address: fleet.sentinel(address).ask("SENTINEL", "MASTERS"))
+    answers = pool.gather(sentinels, lambda address: pool.sentinel(address).ask("SENTINEL", "MASTERS"))
     names: set[str] = set()
     failure: LinkError | ReplyError | None = None
     answered = False
@@ -74,7 +74,7 @@ def _names(fleet: Fleet, sentinels: Iterable[Address]) -> list[str]:
 
 
 def take_snapshots(
-    fleet: Fleet,
+    pool: ConnectionPool,
     master_names: Iterable[str],
     settings: bool = True,
     probe: bool = False,
@@ -84,7 +84,7 @@ def take_snapshots(
     """Take a snapshot of each master. All Sentinels and nodes are asked once for all masters.
 
     Args:
-        fleet: The clients.
+        pool: The clients.
         master_names: The names of the masters.
         settings: Also ask the nodes of each deployment for their settings.
         probe: Also find out, by harmless commands, what the Sentinels permit, and which masters each of them watches.
@@ -94,23 +94,23 @@ def take_snapshots(
     Raises:
         RefusedError: There are more masters or servers than the limits allow.
     """
-    resolved = {host: fleet.resolve(fleet.options.reachable_host(host)) for host in hosts}
-    views = ask_sentinels(fleet, master_names, probe)
+    resolved = {host: pool.resolve(pool.options.reachable_host(host)) for host in hosts}
+    views = ask_sentinels(pool, master_names, probe)
     members = {name: _named_addresses(of_master) for name, of_master in views.items()}
     asked: dict[Address, NodeView] = {}
-    _ask_those_not_asked(fleet, asked, members)
+    _ask_those_not_asked(pool, asked, members)
     for name, of_master in views.items():
-        members[name] += _attached(fleet, of_master, asked)
-    _ask_those_not_asked(fleet, asked, members)
-    watched = Watched(fleet, views.values())
+        members[name] += _attached(pool, of_master, asked)
+    _ask_those_not_asked(pool, asked, members)
+    watched = Watched(pool, views.values())
     snapshots = {}
     for name, of_master in views.items():
-        answered = {endpoint: asked[endpoint] for endpoint in _endpoints(fleet, members[name])}
+        answered = {endpoint: asked[endpoint] for endpoint in _endpoints(pool, members[name])}
         sentinels = watched.of_these_servers(of_master, answered)
         also = [targets[name]] if targets and name in targets else []
-        snapshot = snapshot_of(fleet, name, sentinels, list(answered.values()), also, resolved)
+        snapshot = snapshot_of(pool, name, sentinels, list(answered.values()), also, resolved)
         snapshots[name] = replace(snapshot, master_hosts=watched.hosts)
-    return with_settings(fleet, snapshots) if settings else snapshots
+    return with_settings(pool, snapshots) if settings else snapshots
 
 
 class Watched:
@@ -122,18 +122,18 @@ class Watched:
         hosts: The host of each master, by the name of the master.
     """
 
-    def __init__(self, fleet: Fleet, views: Iterable[Iterable[SentinelView]]) -> None:
+    def __init__(self, pool: ConnectionPool, views: Iterable[Iterable[SentinelView]]) -> None:
         self.hosts: dict[str, Host] = {}
         self._by_server: dict[int, dict[Address | str, list[MasterEntry]]] = {}
         for view in (view for of_master in views for view in of_master):
             # All views of one Sentinel share the same ``masters``, so each table is indexed once.
             if id(view.masters) not in self._by_server:
-                self._by_server[id(view.masters)] = self._index(fleet, view.masters)
+                self._by_server[id(view.masters)] = self._index(pool, view.masters)
 
-    def _index(self, fleet: Fleet, masters: Iterable[MasterEntry]) -> dict[Address | str, list[MasterEntry]]:
+    def _index(self, pool: ConnectionPool, masters: Iterable[MasterEntry]) -> dict[Address | str, list[MasterEntry]]:
         found: dict[Address | str, list[MasterEntry]] = {}
         for entry in masters:
-            endpoint = fleet.endpoint(entry.address)
+            endpoint = pool.endpoint(entry.address)
             self.hosts.setdefault(entry.name, Host(endpoint.host, entry.address.host))
             for server in (endpoint, entry.run_id):
                 if server:
@@ -153,7 +153,7 @@ class Watched:
 
 
 def ask_sentinels(
-    fleet: Fleet, master_names: Iterable[str], probe: bool = False
+    pool: ConnectionPool, master_names: Iterable[str], probe: bool = False
 ) -> dict[str, tuple[SentinelView, ...]]:
     """What every Sentinel says about each of these masters.
 
@@ -161,22 +161,22 @@ def ask_sentinels(
     at several addresses appears once, by the first of them.
 
     Args:
-        fleet: The clients.
+        pool: The clients.
         master_names: The names of the masters.
         probe: Also find out, by harmless commands, what the Sentinels permit, and which masters each of them watches.
     """
     views: dict[str, list[SentinelView]] = {name: [] for name in master_names}
     require_few_masters(len(views))
     asked: dict[str, set[Address]] = {name: set() for name in views}
-    to_ask = {address: list(views) for address in _first_of_each(fleet, fleet.options.sentinels)}
+    to_ask = {address: list(views) for address in _first_of_each(pool, pool.options.sentinels)}
     while views and to_ask:
-        for address, answer in _ask_side_by_side(fleet, to_ask, probe).items():
+        for address, answer in _ask_side_by_side(pool, to_ask, probe).items():
             for name in to_ask[address]:
-                asked[name].add(fleet.endpoint(address))
+                asked[name].add(pool.endpoint(address))
                 _add_view(views[name], _view_of(address, answer, name))
         to_ask = {}
         for name, of_master in views.items():
-            unasked = _unasked_peers(fleet, of_master, asked[name])
+            unasked = _unasked_peers(pool, of_master, asked[name])
             require_few_servers(name, sentinels=len(asked[name]) + len(unasked))
             for address in unasked:
                 to_ask.setdefault(address, []).append(name)
@@ -184,15 +184,15 @@ def ask_sentinels(
 
 
 def _ask_side_by_side(
-    fleet: Fleet, to_ask: Mapping[Address, Sequence[str]], probe: bool
+    pool: ConnectionPool, to_ask: Mapping[Address, Sequence[str]], probe: bool
 ) -> dict[Address, dict[str, SentinelView] | LinkError | ReplyError]:
-    return fleet.gather(to_ask, lambda address: ask_about(fleet.sentinel(address), to_ask[address], probe))
+    return pool.gather(to_ask, lambda address: ask_about(pool.sentinel(address), to_ask[address], probe))
 
 
-def _first_of_each(fleet: Fleet, addresses: Iterable[Address]) -> list[Address]:
+def _first_of_each(pool: ConnectionPool, addresses: Iterable[Address]) -> list[Address]:
     found: dict[Address, Address] = {}
     for address in addresses:
-        found.setdefault(fleet.endpoint(address), address)
+        found.setdefault(pool.endpoint(address), address)
     return list(found.values())
 
 
@@ -210,10 +210,10 @@ def _add_view(views: list[SentinelView], view: SentinelView) -> None:
         views.append(view)
 
 
-def _unasked_peers(fleet: Fleet, views: Sequence[SentinelView], asked: set[Address]) -> list[Address]:
+def _unasked_peers(pool: ConnectionPool, views: Sequence[SentinelView], asked: set[Address]) -> list[Address]:
     known = {view.run_id for view in views if view.run_id}
     peers = (entry for view in views for entry in view.peers if entry.run_id not in known)
-    return _first_of_each(fleet, (entry.address for entry in peers if fleet.endpoint(entry.address) not in asked))
+    return _first_of_each(pool, (entry.address for entry in peers if pool.endpoint(entry.address) not in asked))
 
 
 def _said(error: LinkError | ReplyError) -> tuple[str, str]:
@@ -272,37 +272,37 @@ def _named_addresses(views: Iterable[SentinelView]) -> list[Address]:
     return list(found)
 
 
-def _endpoints(fleet: Fleet, addresses: Iterable[Address]) -> list[Address]:
-    return list(dict.fromkeys(fleet.endpoint(address) for address in addresses))
+def _endpoints(pool: ConnectionPool, addresses: Iterable[Address]) -> list[Address]:
+    return list(dict.fromkeys(pool.endpoint(address) for address in addresses))
 
 
-def _resolve(fleet: Fleet, hosts: Iterable[str]) -> None:
+def _resolve(pool: ConnectionPool, hosts: Iterable[str]) -> None:
     """Resolve hosts side by side, because a name server may be slow. The fleet remembers the results."""
-    fleet.gather({fleet.options.reachable(Address(host, 1)).host for host in hosts}, fleet.resolve)
+    pool.gather({pool.options.reachable(Address(host, 1)).host for host in hosts}, pool.resolve)
 
 
 def _ask_those_not_asked(
-    fleet: Fleet, asked: dict[Address, NodeView], members: Mapping[str, Sequence[Address]]
+    pool: ConnectionPool, asked: dict[Address, NodeView], members: Mapping[str, Sequence[Address]]
 ) -> None:
     """Ask the members that were not asked yet, and add their answers to ``asked``, by the address at which each node is reached."""
     for name, of_master in members.items():
         require_few_servers(name, replicas=len(set(of_master)) - 1)
     addresses = [address for of_master in members.values() for address in of_master]
-    _resolve(fleet, {address.host for address in addresses})
+    _resolve(pool, {address.host for address in addresses})
     seen: dict[Address, Address] = {}
     for address in addresses:
-        if fleet.endpoint(address) not in asked:
-            seen.setdefault(fleet.endpoint(address), address)
-    for address, answer in _ask_nodes(fleet, seen.values(), ask_node).items():
+        if pool.endpoint(address) not in asked:
+            seen.setdefault(pool.endpoint(address), address)
+    for address, answer in _ask_nodes(pool, seen.values(), ask_node).items():
         if isinstance(answer, Failure):
             error, code = _said(answer)
-            asked[fleet.endpoint(address)] = NodeView(address, error=error, error_code=code)
+            asked[pool.endpoint(address)] = NodeView(address, error=error, error_code=code)
         else:
-            asked[fleet.endpoint(address)] = answer
+            asked[pool.endpoint(address)] = answer
 
 
 def _ask_nodes(
-    fleet: Fleet, addresses: Iterable[Address], ask: Callable[[Client], NodeView]
+    pool: ConnectionPool, addresses: Iterable[Address], ask: Callable[[Client], NodeView]
 ) -> dict[Address, NodeView | LinkError | ReplyError]:
     """The answer of each node.
 
@@ -310,18 +310,18 @@ def _ask_nodes(
     """
 
     def ask_and_close(address: Address) -> NodeView:
-        client = fleet.node(address)
+        client = pool.node(address)
         try:
             return ask(client)
         finally:
             client.close()
 
-    return fleet.gather(addresses, ask_and_close)
+    return pool.gather(addresses, ask_and_close)
 
 
-def _attached(fleet: Fleet, views: Iterable[SentinelView], asked: Mapping[Address, NodeView]) -> list[Address]:
+def _attached(pool: ConnectionPool, views: Iterable[SentinelView], asked: Mapping[Address, NodeView]) -> list[Address]:
     """The replicas that are attached to the master. Sentinel may know some of them and not list them."""
-    masters = {fleet.endpoint(view.current) for view in views if view.current is not None}
+    masters = {pool.endpoint(view.current) for view in views if view.current is not None}
     replications = (asked[endpoint].replication for endpoint in masters)
     return [
         replica.address
@@ -334,17 +334,17 @@ def _attached(fleet: Fleet, views: Iterable[SentinelView], asked: Mapping[Addres
 
 
 def with_settings(
-    fleet: Fleet, snapshots: Mapping[str, Snapshot], probe: Mapping[str, tuple[object, ...]] | None = None
+    pool: ConnectionPool, snapshots: Mapping[str, Snapshot], probe: Mapping[str, tuple[object, ...]] | None = None
 ) -> dict[str, Snapshot]:
     """The snapshots with the further answers of ``ask_settings``, for the nodes of each deployment. All nodes are asked side by side.
 
     Args:
-        fleet: The clients.
+        pool: The clients.
         snapshots: The snapshot of each master, by the name of the master.
         probe: Commands to try on each of these nodes without running them, by name.
     """
     own = {node.address: node for snapshot in snapshots.values() for node in own_nodes(snapshot) if node.reachable}
-    answers = _ask_nodes(fleet, own, lambda client: ask_settings(client, own[client.address], probe))
+    answers = _ask_nodes(pool, own, lambda client: ask_settings(client, own[client.address], probe))
     for address, answer in answers.items():
         if isinstance(answer, Failure):
             error, code = _said(answer)

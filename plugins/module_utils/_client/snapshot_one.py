@@ -34,7 +34,7 @@ from .._model.replies import (
 )
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .connection import Client
-from .pool import Fleet
+from .pool import ConnectionPool
 from .profile import profile_of, profile_questions
 
 QUESTIONS = ("MASTER", "GET-MASTER-ADDR-BY-NAME", "REPLICAS", "SENTINELS", "CKQUORUM")
@@ -270,7 +270,7 @@ def _refused(client: Client, probe: Mapping[str, tuple[object, ...]]) -> dict[st
 
 
 def take_snapshot(
-    fleet: Fleet,
+    pool: ConnectionPool,
     master_name: str,
     probe: Mapping[str, tuple[object, ...]] | None = None,
     also: Iterable[Address] = (),
@@ -280,7 +280,7 @@ def take_snapshot(
     """Ask the given Sentinels, all other Sentinels that they list, and all their nodes, including replicas that only the master shows.
 
     Args:
-        fleet: The clients.
+        pool: The clients.
         master_name: The name of the master.
         probe: Commands to try on each node without running them, by name. If given, the Sentinels are probed, too.
         also: Further addresses to resolve: those that the user named. Their host may be the run id of a server.
@@ -290,15 +290,15 @@ def take_snapshot(
     Raises:
         RefusedError: More servers are listed than the limits allow.
     """
-    sentinels = _ask_all_sentinels(fleet, master_name, probe is not None)
-    answered = _ask_all_nodes(fleet, master_name, sentinels)
-    resolved = {host: fleet.resolve(fleet.options.reachable_host(host)) for host in hosts}
-    snapshot = _with_settings(fleet, snapshot_of(fleet, master_name, sentinels, answered, also, resolved), probe)
-    return with_hellos(fleet, snapshot) if listen or (listen is None and probe is not None) else snapshot
+    sentinels = _ask_all_sentinels(pool, master_name, probe is not None)
+    answered = _ask_all_nodes(pool, master_name, sentinels)
+    resolved = {host: pool.resolve(pool.options.reachable_host(host)) for host in hosts}
+    snapshot = _with_settings(pool, snapshot_of(pool, master_name, sentinels, answered, also, resolved), probe)
+    return with_hellos(pool, snapshot) if listen or (listen is None and probe is not None) else snapshot
 
 
 def snapshot_of(
-    fleet: Fleet,
+    pool: ConnectionPool,
     master_name: str,
     sentinels: tuple[SentinelView, ...],
     answered: Sequence[NodeView],
@@ -306,11 +306,11 @@ def snapshot_of(
     hosts: Mapping[str, str],
 ) -> Snapshot:
     """What these Sentinels and nodes said, as one snapshot. Every address in it, and those in ``also``, are resolved."""
-    nodes, twins = one_server_once(answered)
+    nodes, duplicate_addresses = one_server_once(answered)
     by_run_id = {node.run_id: node.address for node in nodes if node.run_id}
-    merged = {fleet.endpoint(second): fleet.endpoint(first) for second, first in twins.items()}
+    merged = {pool.endpoint(second): pool.endpoint(first) for second, first in duplicate_addresses.items()}
     endpoints = {
-        address: fleet.endpoint(by_run_id.get(address.host, address))
+        address: pool.endpoint(by_run_id.get(address.host, address))
         for address in {*also, *_addresses(sentinels, answered)}
     }
     return Snapshot(
@@ -322,31 +322,31 @@ def snapshot_of(
     )
 
 
-def _ask_all_nodes(fleet: Fleet, master_name: str, sentinels: Iterable[SentinelView]) -> list[NodeView]:
+def _ask_all_nodes(pool: ConnectionPool, master_name: str, sentinels: Iterable[SentinelView]) -> list[NodeView]:
     """Ask the nodes that the Sentinels list, and the replicas attached to the master. Sentinel may know a replica and not list it."""
     seen: dict[Address, Address] = {}
     for view in sentinels:
         for address in (view.current, *(entry.address for entry in view.replicas)):
             if address is not None:
-                seen.setdefault(fleet.endpoint(address), address)
+                seen.setdefault(pool.endpoint(address), address)
     require_few_servers(master_name, replicas=len(seen) - 1)
-    nodes = _ask_each(fleet, seen.values(), lambda address: ask_node(fleet.node(address)))
-    named = {fleet.endpoint(view.current) for view in sentinels if view.current is not None}
+    nodes = _ask_each(pool, seen.values(), lambda address: ask_node(pool.node(address)))
+    named = {pool.endpoint(view.current) for view in sentinels if view.current is not None}
     attached = {
-        fleet.endpoint(replica.address): replica.address
+        pool.endpoint(replica.address): replica.address
         for node in nodes
-        if node.replication is not None and node.replication.is_master and fleet.endpoint(node.address) in named
+        if node.replication is not None and node.replication.is_master and pool.endpoint(node.address) in named
         for replica in node.replication.attached
         # A program that only reads the stream of changes attaches with port 0.
         if replica.address.port
     }
     unlisted = [address for endpoint, address in attached.items() if endpoint not in seen]
     require_few_servers(master_name, replicas=len(seen) + len(unlisted) - 1)
-    return nodes + _ask_each(fleet, unlisted, lambda address: ask_node(fleet.node(address)))
+    return nodes + _ask_each(pool, unlisted, lambda address: ask_node(pool.node(address)))
 
 
-def _ask_each(fleet: Fleet, addresses: Iterable[Address], ask: Callable[[Address], NodeView]) -> list[NodeView]:
-    answers = fleet.gather(addresses, ask)
+def _ask_each(pool: ConnectionPool, addresses: Iterable[Address], ask: Callable[[Address], NodeView]) -> list[NodeView]:
+    answers = pool.gather(addresses, ask)
     return [
         _unasked_node(address, answer) if isinstance(answer, (LinkError, ReplyError)) else answer
         for address, answer in answers.items()
@@ -368,28 +368,30 @@ def _addresses(sentinels: Iterable[SentinelView], nodes: Iterable[NodeView]) -> 
     return found
 
 
-def _with_settings(fleet: Fleet, snapshot: Snapshot, probe: Mapping[str, tuple[object, ...]] | None) -> Snapshot:
+def _with_settings(
+    pool: ConnectionPool, snapshot: Snapshot, probe: Mapping[str, tuple[object, ...]] | None
+) -> Snapshot:
     """The snapshot with the further answers of ``ask_settings``, for the nodes of this deployment."""
     foreign = {node.address for node in foreign_nodes(snapshot)}
     views = {node.address: node for node in snapshot.nodes if node.reachable and node.address not in foreign}
-    asked = _ask_each(fleet, views, lambda address: ask_settings(fleet.node(address), views[address], probe))
+    asked = _ask_each(pool, views, lambda address: ask_settings(pool.node(address), views[address], probe))
     known = {node.address: node for node in asked}
     return replace(snapshot, nodes=tuple(known.get(node.address, node) for node in snapshot.nodes))
 
 
-def with_hellos(fleet: Fleet, snapshot: Snapshot) -> Snapshot:
+def with_hellos(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot:
     """The snapshot with the hellos heard on nodes with ``unexplained_watchers``. Listening takes seconds, and is seldom needed."""
     strange = unexplained_watchers(snapshot)
     if not strange:
         return snapshot
-    heard = fleet.gather(strange, lambda address: _hear(fleet, snapshot, address, strange[address]))
+    heard = pool.gather(strange, lambda address: _hear(pool, snapshot, address, strange[address]))
     hellos = {address: answer for address, answer in heard.items() if not isinstance(answer, (LinkError, ReplyError))}
     everything = {address for said in hellos.values() for hello in said for address in (hello.sentinel, hello.master)}
-    identities = {**{address: fleet.endpoint(address) for address in everything}, **snapshot.identities}
+    identities = {**{address: pool.endpoint(address) for address in everything}, **snapshot.identities}
     return replace(snapshot, hellos=hellos, identities=identities)
 
 
-def _hear(fleet: Fleet, snapshot: Snapshot, address: Address, strangers: set[str]) -> tuple[Hello, ...]:
+def _hear(pool: ConnectionPool, snapshot: Snapshot, address: Address, strangers: set[str]) -> tuple[Hello, ...]:
     """The hellos heard on a node until every Sentinel in ``strangers`` has named another master, or the time is up."""
     hellos: set[Hello] = set()
 
@@ -401,7 +403,7 @@ def _hear(fleet: Fleet, snapshot: Snapshot, address: Address, strangers: set[str
                 strangers.discard(hello.run_id[:ID_DIGITS])
         return not strangers
 
-    fleet.hear(address, HELLO_CHANNEL, HELLO_WAIT_S, is_explained)
+    pool.hear(address, HELLO_CHANNEL, HELLO_WAIT_S, is_explained)
     return tuple(sorted(hellos))
 
 
@@ -410,18 +412,18 @@ def _unasked_node(address: Address, failure: LinkError | ReplyError) -> NodeView
     return NodeView(address, error=error, error_code=code)
 
 
-def _ask_all_sentinels(fleet: Fleet, master_name: str, probe: bool) -> tuple[SentinelView, ...]:
+def _ask_all_sentinels(pool: ConnectionPool, master_name: str, probe: bool) -> tuple[SentinelView, ...]:
     """Ask the given Sentinels and all that they list. A Sentinel that answers at several addresses appears once, by the first of them."""
     views: dict[Address, SentinelView] = {}
     asked: set[Address] = set()
-    frontier = {fleet.endpoint(address): address for address in reversed(fleet.options.sentinels)}
+    frontier = {pool.endpoint(address): address for address in reversed(pool.options.sentinels)}
     frontier = dict(reversed(frontier.items()))
     while frontier:
         asked_now = frontier
         asked |= asked_now.keys()
         require_few_servers(master_name, sentinels=len(asked))
-        answers = fleet.gather(
-            asked_now.values(), lambda address: ask_sentinel(fleet.sentinel(address), master_name, probe)
+        answers = pool.gather(
+            asked_now.values(), lambda address: ask_sentinel(pool.sentinel(address), master_name, probe)
         )
         for endpoint, address in asked_now.items():
             answer = answers[address]
@@ -434,6 +436,6 @@ def _ask_all_sentinels(fleet: Fleet, master_name: str, probe: bool) -> tuple[Sen
         frontier = {}
         for view in list(views.values()):
             for peer in view.peers:
-                if peer.run_id not in known and fleet.endpoint(peer.address) not in asked:
-                    frontier[fleet.endpoint(peer.address)] = peer.address
+                if peer.run_id not in known and pool.endpoint(peer.address) not in asked:
+                    frontier[pool.endpoint(peer.address)] = peer.address
     return tuple(views.values())

@@ -18,7 +18,7 @@ from dataclasses import dataclass, field
 from typing import Any, Callable
 
 from .._checks.commands import PROBED_COMMANDS
-from .._client.pool import Fleet
+from .._client.pool import ConnectionPool
 from .._client.snapshot_many import take_snapshots, watched_masters, with_settings
 from .._client.snapshot_one import with_hellos
 from .._client.timeline import Clock, Timeline
@@ -48,7 +48,7 @@ OnEnded = Callable[[Ended], None]
 
 
 def drain(
-    fleet: Fleet,
+    pool: ConnectionPool,
     request: DrainRequest,
     clock: Clock,
     check_mode: bool = False,
@@ -58,7 +58,7 @@ def drain(
     """Move every master that is on the hosts to leave, or in check mode only plan it.
 
     Args:
-        fleet: The clients.
+        pool: The clients.
         request: What the caller asks for.
         clock: The clock.
         check_mode: Whether to change nothing.
@@ -72,37 +72,37 @@ def drain(
         RefusedError: No Sentinel can be asked, or no server is on these hosts.
     """
     began_s = clock.now_s()
-    snapshots = ask_everybody(fleet, request)
+    snapshots = ask_everybody(pool, request)
     asked_at_s = clock.now_s()
     plan = plan_drain(snapshots, request)
     refused = any(row.refused for row in plan.rows)
     if check_mode or (refused and request.stop_on_failure):
         return plan, {}
-    moves = Moves(fleet, request, clock, stop_requested, snapshots, asked_at_s, began_s, on_ended)
+    moves = Moves(pool, request, clock, stop_requested, snapshots, asked_at_s, began_s, on_ended)
     # Interrupted moves come first: they may have left no master, and then writes stand still until they are finished.
     to_do = sorted((row for row in plan.rows if row.is_to_do), key=lambda row: row.moves)
     return plan, moves.make(to_do)
 
 
-def ask_everybody(fleet: Fleet, request: DrainRequest) -> dict[str, Snapshot]:
+def ask_everybody(pool: ConnectionPool, request: DrainRequest) -> dict[str, Snapshot]:
     """Take a snapshot of each master. If one of its servers is on a host to leave, the snapshot has all that a move needs."""
-    names = request.master_names or watched_masters(fleet)
+    names = request.master_names or watched_masters(pool)
     snapshots = take_snapshots(
-        fleet, names, settings=False, probe=True, hosts=(*request.hosts, *request.avoid), targets=request.targets
+        pool, names, settings=False, probe=True, hosts=(*request.hosts, *request.avoid), targets=request.targets
     )
     concerned = {name: it for name, it in snapshots.items() if servers_on(it, request.hosts)}
-    concerned = with_settings(fleet, concerned, PROBED_COMMANDS)
+    concerned = with_settings(pool, concerned, PROBED_COMMANDS)
     strange = {name: it for name, it in concerned.items() if unexplained_watchers(it)}
-    with ThreadPoolExecutor(max_workers=max(1, len(strange)), thread_name_prefix="hears") as pool:
-        heard = dict(zip(strange, pool.map(lambda snapshot: with_hellos(fleet, snapshot), strange.values())))
+    with ThreadPoolExecutor(max_workers=max(1, len(strange)), thread_name_prefix="hears") as executor:
+        heard = dict(zip(strange, executor.map(lambda snapshot: with_hellos(pool, snapshot), strange.values())))
     return {**snapshots, **concerned, **heard}
 
 
 class Events:
     """Receives the events of each Sentinel over one connection, and passes them to the runs whose masters they are about."""
 
-    def __init__(self, fleet: Fleet) -> None:
-        self._fleet = fleet
+    def __init__(self, pool: ConnectionPool) -> None:
+        self._fleet = pool
         self._lock = threading.Lock()
         self._heard: dict[Address, str] = {}
         self._runs: dict[str, dict[Address, OnEvent]] = {}
@@ -149,7 +149,7 @@ class Moves:
     """The moves of a drain. Several run at the same time, each in its own thread.
 
     Attributes:
-        fleet: The clients that all moves share for events. Each thread also has its own clients.
+        pool: The clients that all moves share for events. Each thread also has its own clients.
         request: What the caller asks for.
         clock: The clock.
         stop_requested: Whether the user wants the drain to end.
@@ -160,7 +160,7 @@ class Moves:
         results: The result of each move that has ended, by the name of the master.
     """
 
-    fleet: Fleet
+    pool: ConnectionPool
     request: DrainRequest
     clock: Clock
     stop_requested: Callable[[], bool]
@@ -172,7 +172,7 @@ class Moves:
 
     def make(self, rows: Sequence[Row]) -> dict[str, dict[str, Any]]:
         """Make the moves. Return the result of each, by the name of the master. A move that did not begin has no result."""
-        self._events = Events(self.fleet)
+        self._events = Events(self.pool)
         self._write_stop = threading.Lock()
         self._failed = threading.Event()
         self._turn = threading.Condition()
@@ -184,8 +184,8 @@ class Moves:
         workers = min(self.request.max_parallel, len(rows))
         self._sending_away: list[tuple[str, Future[str]]] = []
         self._senders = ThreadPoolExecutor(max_workers=max(1, len(rows)), thread_name_prefix="sends away")
-        with self._senders, ThreadPoolExecutor(max_workers=max(1, workers), thread_name_prefix="moves") as pool:
-            for ended in [pool.submit(self._work, waiting) for _worker in range(workers)]:
+        with self._senders, ThreadPoolExecutor(max_workers=max(1, workers), thread_name_prefix="moves") as executor:
+            for ended in [executor.submit(self._work, waiting) for _worker in range(workers)]:
                 ended.result()
         for name, sending in self._sending_away:
             self.results[name]["notes"] += filter(None, [sending.result()])
@@ -196,18 +196,18 @@ class Moves:
         self._sending_away.append((name, self._senders.submit(self._send_away, stranded)))
 
     def _send_away(self, stranded: Stranded) -> str:
-        with closing(self.fleet.another()) as fleet:
-            return stranded.wait(fleet.node(stranded.address), self.stop_requested, lambda: None)
+        with closing(self.pool.another()) as pool:
+            return stranded.wait(pool.node(stranded.address), self.stop_requested, lambda: None)
 
     def _work(self, waiting: queue.SimpleQueue[Row]) -> None:
-        fleet = self.fleet.another()
+        pool = self.pool.another()
         try:
-            while self._work_on_next(fleet, waiting):
+            while self._work_on_next(pool, waiting):
                 pass
         finally:
-            fleet.close()
+            pool.close()
 
-    def _work_on_next(self, fleet: Fleet, waiting: queue.SimpleQueue[Row]) -> bool:
+    def _work_on_next(self, pool: ConnectionPool, waiting: queue.SimpleQueue[Row]) -> bool:
         """Wait for a turn, and move one master. Return whether to go on with another one."""
         with self._turn:
             self._turn.wait_for(lambda: self._under_way < self._at_once)
@@ -217,7 +217,7 @@ class Moves:
             if self.stop_requested() or (self.request.stop_on_failure and self._failed.is_set()):
                 return False
             row = waiting.get_nowait()
-            result = self._move(fleet, row)
+            result = self._move(pool, row)
             self._put_down(row, result)
             recheck_ms = result["phases_ms"].get("recheck")
             if result.get("failed"):
@@ -237,14 +237,14 @@ class Moves:
             at_ms = 1000 * (self.clock.now_s() - self.began_s)
             self.on_ended(Ended(at_ms, len(self.results), self._count, row, result))
 
-    def _move(self, fleet: Fleet, row: Row) -> dict[str, Any]:
+    def _move(self, pool: ConnectionPool, row: Row) -> dict[str, Any]:
         is_good = row.moves and self.clock.now_s() - self.asked_at_s <= SNAPSHOT_IS_GOOD_S
-        result = self._fail_over(fleet, row, self.snapshots[row.name] if is_good else None)
+        result = self._fail_over(pool, row, self.snapshots[row.name] if is_good else None)
         if is_good and result["error"] in CHANGED_SINCE:
-            result = tried_again(result, self._fail_over(fleet, row, None))
+            result = tried_again(result, self._fail_over(pool, row, None))
         return result
 
-    def _fail_over(self, fleet: Fleet, row: Row, snapshot: Snapshot | None) -> dict[str, Any]:
+    def _fail_over(self, pool: ConnectionPool, row: Row, snapshot: Snapshot | None) -> dict[str, Any]:
         timeline = Timeline(self.clock)
         shared = Shared(
             snapshot=snapshot,
@@ -252,10 +252,10 @@ class Moves:
             write_stop=lambda: self._write_stop,
             take_over=lambda stranded: self._take_over(row.name, stranded),
         )
-        run = Run(fleet, row.request, self.clock, timeline, self.stop_requested, record=Record(), shared=shared)
+        run = Run(pool, row.request, self.clock, timeline, self.stop_requested, record=Record(), shared=shared)
         try:
             return fail_over(run)
         finally:
             # This also releases the lock on the old master, which ends with its connection.
-            fleet.close_nodes()
+            pool.close_nodes()
             self._events.leave(row.name)

@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from .._checks.access import node_check
-from .._checks.fitness import REPLICA_REMEDIES
+from .._checks.eligibility import REPLICA_REMEDIES
 from .._checks.markers import plain_priority
 from .._checks.min_replicas import good_replicas, refuses_writes, wanted_replicas
 from .._checks.result import CRITICAL, OK, WARNING, Check
@@ -19,13 +19,13 @@ from .._model.address import Address
 from .._model.refusals import MAY_WRITE, clients_in_words, parse_refusals, writers
 from .._model.replies import Replication
 from .._model.snapshot import NodeView, lag_bytes
-from .context import UNKNOWN, Situation, counted, listed
+from .context import UNKNOWN, CheckContext, counted, listed
 
 STILL_THERE_S = 10
 """A connection whose write was refused counts for so long after its last command."""
 
 
-def check_nodes_reachable(s: Situation) -> list[Check]:
+def check_nodes_reachable(s: CheckContext) -> list[Check]:
     """``nodes_reachable``: every node that the Sentinels know can be asked. A node that did not answer in the baseline is only a warning."""
     checks = []
     for node in s.snapshot.nodes:
@@ -39,7 +39,7 @@ def check_nodes_reachable(s: Situation) -> list[Check]:
     return checks or [Check("nodes_reachable", OK, f"all {counted(len(s.snapshot.nodes), 'node')} answer")]
 
 
-def check_one_master(s: Situation) -> list[Check]:
+def check_one_master(s: CheckContext) -> list[Check]:
     """``one_master``: exactly one node says that it is a master, and the Sentinels name this node."""
     masters = [node.address for node in s.nodes if node.is_master]
     named = s.snapshot.master_address
@@ -73,7 +73,7 @@ def check_one_master(s: Situation) -> list[Check]:
     ]
 
 
-def check_master_moved(s: Situation) -> list[Check]:
+def check_master_moved(s: CheckContext) -> list[Check]:
     """``master_moved``: the master is another node than in the baseline, and the configuration epoch is higher."""
     if s.baseline is None or s.snapshot.master_address is None:
         return []
@@ -108,7 +108,7 @@ def check_master_moved(s: Situation) -> list[Check]:
     ]
 
 
-def check_baseline(s: Situation) -> list[Check]:
+def check_baseline(s: CheckContext) -> list[Check]:
     """``baseline_read``: everything in the baseline can be read. Checked only if there is a baseline."""
     if s.baseline is None:
         return []
@@ -124,7 +124,7 @@ def check_baseline(s: Situation) -> list[Check]:
     ]
 
 
-def check_history(s: Situation) -> list[Check]:
+def check_history(s: CheckContext) -> list[Check]:
     """``history_kept``: the new master took over the old master's history, at or after the offset of the baseline."""
     master = s.master
     old = s.before(s.old_master) if s.old_master else None
@@ -162,7 +162,7 @@ def check_history(s: Situation) -> list[Check]:
     ]
 
 
-def check_old_master(s: Situation) -> list[Check]:
+def check_old_master(s: CheckContext) -> list[Check]:
     """``old_master``: the master of the baseline is a replica now and, as far as can be seen, still will be one after a restart."""
     if s.old_master is None:
         return []
@@ -211,7 +211,7 @@ def check_old_master(s: Situation) -> list[Check]:
     ]
 
 
-def check_followers(s: Situation) -> list[Check]:
+def check_followers(s: CheckContext) -> list[Check]:
     """``replica_follows``, one for each replica: it follows the master directly, its link is up, and it is in step."""
     master = s.master
     address = s.snapshot.master_address
@@ -237,7 +237,7 @@ _SENTINEL_WILL = (
 )
 
 
-def _not_following(s: Situation, node: NodeView, master: NodeView | None) -> tuple[str, str]:
+def _not_following(s: CheckContext, node: NodeView, master: NodeView | None) -> tuple[str, str]:
     """Why a node does not follow as it should, and what to do; two empty texts if it does."""
     replication = node.replication
     if replication is None:
@@ -261,7 +261,7 @@ def _not_following(s: Situation, node: NodeView, master: NodeView | None) -> tup
     return _out_of_step(s, node.address, replication, master.replication)
 
 
-def _out_of_step(s: Situation, address: Address, replica: Replication, master: Replication) -> tuple[str, str]:
+def _out_of_step(s: CheckContext, address: Address, replica: Replication, master: Replication) -> tuple[str, str]:
     if stale := replica.why_link_is_stale(master):
         return f"calls its link up, but {stale}", REPLICA_REMEDIES["target_link_down"]
     later = s.evidence.later.get(address)
@@ -279,7 +279,7 @@ def _out_of_step(s: Situation, address: Address, replica: Replication, master: R
     return "", ""
 
 
-def check_not_chained(s: Situation) -> list[Check]:
+def check_not_chained(s: CheckContext) -> list[Check]:
     """``no_chain``: no replica that should follow the master follows another replica.
 
     A replica that Sentinel does not list may be part of a cascade that somebody wants, so it does not count. It counts behind the old master,
@@ -306,11 +306,11 @@ def check_not_chained(s: Situation) -> list[Check]:
     ]
 
 
-def _is_listed(s: Situation, address: Address) -> bool:
+def _is_listed(s: CheckContext, address: Address) -> bool:
     return any(s.snapshot.same(row.address, address) for view in s.snapshot.informed_sentinels for row in view.replicas)
 
 
-def check_refused_clients(s: Situation) -> list[Check]:
+def check_refused_clients(s: CheckContext) -> list[Check]:
     """``refused_clients``: no client still sends writes to a replica."""
     replicas = [node for node in s.nodes if node.replication and not node.is_master and node.replication.read_only]
     checks = [
@@ -331,7 +331,7 @@ def check_refused_clients(s: Situation) -> list[Check]:
     return checks or [Check("refused_clients", OK, fine)]
 
 
-def _refused_writes(s: Situation, replica: NodeView) -> str:
+def _refused_writes(s: CheckContext, replica: NodeView) -> str:
     """Whose writes a replica refuses. Empty if nothing shows that it refuses any."""
     now = s.evidence.refusals.get(replica.address)
     count = now.since(parse_refusals(replica.info)).writes if now is not None else None
@@ -341,7 +341,7 @@ def _refused_writes(s: Situation, replica: NodeView) -> str:
     return f"writes ({count} during this check) of clients that its list does not show" if count else ""
 
 
-def check_resyncs(s: Situation) -> list[Check]:
+def check_resyncs(s: CheckContext) -> list[Check]:
     """``resynchronised``: how many partial and full synchronisations the new master has served since the baseline, if that can be told."""
     master = s.master
     before = s.before(master.address) if master is not None and s.old_master else None
@@ -366,7 +366,7 @@ def check_resyncs(s: Situation) -> list[Check]:
     ]
 
 
-def check_min_replicas_after(s: Situation) -> list[Check]:
+def check_min_replicas_after(s: CheckContext) -> list[Check]:
     """``min_replicas``: the master accepts writes."""
     master = s.master
     if master is None:
@@ -377,7 +377,7 @@ def check_min_replicas_after(s: Situation) -> list[Check]:
     return [Check("min_replicas", OK, "min-replicas-to-write is met")]
 
 
-def check_priorities(s: Situation) -> list[Check]:
+def check_priorities(s: CheckContext) -> list[Check]:
     """``priorities_restored``: every node has the ``replica-priority`` that it had in the baseline."""
     if s.baseline is None:
         return []

@@ -20,7 +20,7 @@ from .._checks.commands import (
     is_out_of_memory,
     out_of_memory,
 )
-from .._checks.fitness import REPLICA_REMEDIES, Fitness, assess_replicas, evicts_less, skipped_writes
+from .._checks.eligibility import REPLICA_REMEDIES, Eligibility, assess_replicas, evicts_less, skipped_writes
 from .._checks.master import check_last_copies, check_master_node
 from .._checks.min_replicas import good_replicas, refuses_writes, too_few_after, wanted_replicas, would_refuse_writes
 from .._checks.names import TAKEOVER_CHECKS
@@ -34,7 +34,7 @@ from .._model.request import COORDINATED, Request
 from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
 from .._plan.decide import decide
 from .._plan.plan import MOVE, Plan
-from .context import UNKNOWN, Situation, counted, listed, named
+from .context import UNKNOWN, CheckContext, counted, listed, named
 from .sentinels import replica_entries
 
 LEAST_DOWN_AFTER_MS = 2_000
@@ -55,7 +55,7 @@ SEARCH_MODULES = frozenset({"search", "searchlight"})
 """RediSearch drops an index that is ``TEMPORARY`` from a timer (``IndexSpec_TimedOutProc``). Valkey's module of the same name has no such index."""
 
 
-def check_master_role(s: Situation) -> list[Check]:
+def check_master_role(s: CheckContext) -> list[Check]:
     """``master_role``: the master is the only node that says that it is a master, lacks no data of another node, and is fit to be demoted."""
     return named("master_role", check_last_copies(s.snapshot) or check_master_node(s.snapshot))
 
@@ -72,7 +72,7 @@ EXPLAINED_BY = {
 """Reason to refuse a move -> the check that says more about it."""
 
 
-def planned(s: Situation) -> Plan | RefusedError:
+def planned(s: CheckContext) -> Plan | RefusedError:
     """What the failover module would do if it were asked to move this master, without further wishes."""
     request = Request(
         s.snapshot.master_name, min_sentinels=s.thresholds.min_sentinels, max_lag_bytes=s.thresholds.max_lag_bytes
@@ -89,7 +89,7 @@ def _says(detail: str, reason: str) -> bool:
     return reason in detail or (reason.startswith("node ") and server in detail and error in detail)
 
 
-def check_move(s: Situation, others: Iterable[Check]) -> list[Check]:
+def check_move(s: CheckContext, others: Iterable[Check]) -> list[Check]:
     """``move_possible``: the failover module would move this master. The check decides by the same list as the move itself.
 
     Return no check if other checks have failed for the same reasons.
@@ -128,35 +128,37 @@ class ReplicaHealth:
     """One replica: why it could not be promoted, and what would be worse after its promotion.
 
     Attributes:
-        fitness: How the failover itself assesses it.
-        objections: Why it is not fit, as (code, text).
+        eligibility: How the failover itself assesses it.
+        reasons: Why it is not fit, as (code, text).
         reservations: What speaks against it although it is fit, as (code, text).
         info_age_ms: The age of the oldest INFO that a Sentinel has of it.
     """
 
-    fitness: Fitness
-    objections: tuple[tuple[str, str], ...]
+    eligibility: Eligibility
+    reasons: tuple[tuple[str, str], ...]
     reservations: tuple[tuple[str, str], ...]
     info_age_ms: int
 
     @property
     def address(self) -> Address:
-        return self.fitness.address
+        return self.eligibility.address
 
     @property
     def fit(self) -> bool:
-        return not self.objections
+        return not self.reasons
 
     def as_check(self) -> Check:
-        if self.objections:
-            reasons = self.objections + self.reservations
+        if self.reasons:
+            reasons = self.reasons + self.reservations
             return self._check(WARNING, f"replica {self.address} is not fit: {_texts(reasons)}", reasons)
         if self.reservations:
             return self._check(
                 WARNING, f"replica {self.address} is fit, but: {_texts(self.reservations)}", self.reservations
             )
-        lag = "lag not known" if self.fitness.lag_bytes < 0 else f"{self.fitness.lag_bytes} bytes behind"
-        facts = f"link up, {lag}, priority {self.fitness.priority}, seen by Sentinel {self.info_age_ms} ms ago or less"
+        lag = "lag not known" if self.eligibility.lag_bytes < 0 else f"{self.eligibility.lag_bytes} bytes behind"
+        facts = (
+            f"link up, {lag}, priority {self.eligibility.priority}, seen by Sentinel {self.info_age_ms} ms ago or less"
+        )
         return Check("replica", OK, f"replica {self.address} is fit: {facts}")
 
     def _check(self, status: str, detail: str, reasons: Sequence[tuple[str, str]]) -> Check:
@@ -189,44 +191,44 @@ def _replica_remedy(address: Address, code: str) -> str:
     return _HEALTH_REMEDIES.get(code) or REPLICA_REMEDIES.get(code, "")
 
 
-def assess(s: Situation) -> list[ReplicaHealth]:
+def assess(s: CheckContext) -> list[ReplicaHealth]:
     """Assess every replica of this deployment."""
-    return [_assess(s, fitness) for fitness in assess_replicas(s.snapshot, s.thresholds.max_lag_bytes)]
+    return [_assess(s, eligibility) for eligibility in assess_replicas(s.snapshot, s.thresholds.max_lag_bytes)]
 
 
-def _assess(s: Situation, fitness: Fitness) -> ReplicaHealth:
-    node = s.snapshot.node(fitness.address)
-    rows = replica_entries(s.snapshot).get(s.snapshot.identity(fitness.address), {})
+def _assess(s: CheckContext, eligibility: Eligibility) -> ReplicaHealth:
+    node = s.snapshot.node(eligibility.address)
+    rows = replica_entries(s.snapshot).get(s.snapshot.identity(eligibility.address), {})
     age_ms = max((entry.info_age_ms for entry in rows.values()), default=NEVER_MS)
-    objections = list(fitness.objections)
-    codes = {code for code, _text in objections}
+    reasons = list(eligibility.reasons)
+    codes = {code for code, _text in reasons}
     if age_ms > s.thresholds.max_info_age_s * 1000 and not codes & {"target_stale", "target_down"}:
         age = "never" if age_ms >= NEVER_MS else f"{age_ms} ms ago"
-        objections.append(("target_stale", f"a Sentinel had its last INFO {age}"))
+        reasons.append(("target_stale", f"a Sentinel had its last INFO {age}"))
     reservations: list[tuple[str, str]] = []
     if any(not entry.announced for entry in rows.values()):
         reservations.append(("unannounced", "it says replica-announced no: applications do not see it"))
     if node is None or not node.reachable:
         error, code = (node.error, node.error_code) if node else ("nobody asked it", "unreachable")
-        objections.append((f"node_{code}", f"it cannot be asked: {error}"))
+        reasons.append((f"node_{code}", f"it cannot be asked: {error}"))
     else:
-        objections += _own_objections(s, node)
+        reasons += _own_objections(s, node)
         reservations += _reservations(s, node)
-    return ReplicaHealth(fitness, tuple(objections), tuple(reservations), age_ms)
+    return ReplicaHealth(eligibility, tuple(reasons), tuple(reservations), age_ms)
 
 
-def _own_objections(s: Situation, node: NodeView) -> list[tuple[str, str]]:
-    objections = []
+def _own_objections(s: CheckContext, node: NodeView) -> list[tuple[str, str]]:
+    reasons = []
     held = s.evidence.held.get(node.address)
     if held:
-        objections.append(("target_paused", f"writes are held on it: {held}"))
+        reasons.append(("target_paused", f"writes are held on it: {held}"))
     silence_s = int(node.info.get("master_last_io_seconds_ago", "-1"))
     if silence_s > s.thresholds.max_link_silence_s:
-        objections.append(("target_silent", f"it has heard nothing from the master for {silence_s} s"))
-    return objections
+        reasons.append(("target_silent", f"it has heard nothing from the master for {silence_s} s"))
+    return reasons
 
 
-def _reservations(s: Situation, node: NodeView) -> list[tuple[str, str]]:
+def _reservations(s: CheckContext, node: NodeView) -> list[tuple[str, str]]:
     master, replication = s.master, node.replication
     reservations = []
     if replication is not None and not replication.is_master and not replication.read_only:
@@ -262,7 +264,7 @@ def _answering(snapshot: Snapshot) -> tuple[tuple[NodeView, ...], int]:
     return nodes, min((it.replication.applied_offset for it in nodes if it.replication and not it.is_master), default=0)
 
 
-def _backlog_reservations(s: Situation, node: NodeView, master: NodeView) -> list[tuple[str, str]]:
+def _backlog_reservations(s: CheckContext, node: NodeView, master: NodeView) -> list[tuple[str, str]]:
     """Why other replicas may need a full synchronisation once this replica is the master."""
     replication = node.replication
     if replication is None or replication.is_master or not replication.link_up:
@@ -302,7 +304,7 @@ def _backlog_reservations(s: Situation, node: NodeView, master: NodeView) -> lis
     return reservations
 
 
-def check_replicas(s: Situation) -> list[Check]:
+def check_replicas(s: CheckContext) -> list[Check]:
     """``replica``, one for each: whether it is fit to be promoted, and why not. ``fit_replicas``: whether enough replicas are fit."""
     nobody = [check for check in check_replicas_exist(s.snapshot) if check.status != OK]
     if nobody:
@@ -316,9 +318,9 @@ def check_replicas(s: Situation) -> list[Check]:
         )
     else:
         unfit = sorted((replica for replica in replicas if not replica.fit), key=lambda replica: str(replica.address))
-        reasons = "; ".join(f"{replica.address}: {_texts(replica.objections)}" for replica in unfit)
+        reasons = "; ".join(f"{replica.address}: {_texts(replica.reasons)}" for replica in unfit)
         remedies = dict.fromkeys(
-            _replica_remedy(replica.address, code) for replica in unfit for code, _text in replica.objections
+            _replica_remedy(replica.address, code) for replica in unfit for code, _text in replica.reasons
         )
         enough = Check(
             "fit_replicas",
@@ -330,12 +332,12 @@ def check_replicas(s: Situation) -> list[Check]:
     return [enough, *(replica.as_check() for replica in replicas)]
 
 
-def check_hidden(s: Situation) -> list[Check]:
+def check_hidden(s: CheckContext) -> list[Check]:
     """``hidden_replicas``: no hidden replica that Sentinel could promote is behind the master."""
     return named("hidden_replicas", check_hidden_replicas(s.snapshot, s.thresholds.max_lag_bytes))
 
 
-def check_logins(s: Situation) -> list[Check]:
+def check_logins(s: CheckContext) -> list[Check]:
     """``replication_login``: the old master, and every other replica, can log in to each replica that may be promoted."""
     logins = s.evidence.logins
     if failed := failed_logins(s.snapshot, logins):
@@ -363,7 +365,7 @@ def _full_sync_check(address: Address, users: Sequence[str]) -> Check:
     )
 
 
-def check_min_replicas_before(s: Situation) -> list[Check]:
+def check_min_replicas_before(s: CheckContext) -> list[Check]:
     """``min_replicas``: the master has as many replicas as its ``min-replicas-to-write`` demands, and so will the promoted replica."""
     checks = []
     master = s.master
@@ -371,7 +373,7 @@ def check_min_replicas_before(s: Situation) -> list[Check]:
         good, wanted = good_replicas(master), wanted_replicas(master)
         if good is not None and good < wanted:
             checks.append(refuses_writes(master, good, wanted))
-    candidates = [replica for replica in assess(s) if replica.fitness.electable]
+    candidates = [replica for replica in assess(s) if replica.eligibility.electable]
     short = [text for replica in candidates if (text := too_few_after(s.snapshot, replica.address))]
     if short:
         unmet = would_refuse_writes(short)
@@ -382,7 +384,7 @@ def check_min_replicas_before(s: Situation) -> list[Check]:
 # ---- permissions, modules, settings ----------------------------------------------------------------------------------
 
 
-def check_node_permissions(s: Situation) -> list[Check]:
+def check_node_permissions(s: CheckContext) -> list[Check]:
     """``node_permissions``: the collection's user may send to the nodes what a failover without loss needs."""
     checks = []
     for node in s.nodes:
@@ -409,7 +411,7 @@ def check_node_permissions(s: Situation) -> list[Check]:
     ]
 
 
-def check_sentinel_user(s: Situation) -> list[Check]:
+def check_sentinel_user(s: CheckContext) -> list[Check]:
     """``sentinel_user``: the user as which Sentinel logs in to the nodes may change their roles."""
     found = s.evidence.sentinel_refused
     checks = [
@@ -433,7 +435,7 @@ def check_sentinel_user(s: Situation) -> list[Check]:
     return [Check("sentinel_user", OK, f"Sentinel's user ({listed(users)}) may change the role of every node")]
 
 
-def _coordination_checks(s: Situation) -> list[Check]:
+def _coordination_checks(s: CheckContext) -> list[Check]:
     """What Sentinel's user lacks for the strategy ``coordinated``. It is critical only if the module would take that strategy by itself."""
     refused = s.evidence.coordination_refused
     plan = planned(s) if refused else None
@@ -444,14 +446,14 @@ def _coordination_checks(s: Situation) -> list[Check]:
     ]
 
 
-def _writes_by_itself(s: Situation, node: NodeView, module: str) -> bool:
+def _writes_by_itself(s: CheckContext, node: NodeView, module: str) -> bool:
     if module.lower() in SEARCH_MODULES and node.product == "redis":
         profile = s.master.profile if s.master else None
         return profile is not None and any(command.startswith("ft.") for command in profile.commands)
     return module.lower() not in HARMLESS_MODULES
 
 
-def check_modules(s: Situation) -> list[Check]:
+def check_modules(s: CheckContext) -> list[Check]:
     """``modules``: no node has loaded a module that may write by itself while writes stand still."""
     unknown = [node.address for node in s.nodes if node.modules is None]
     doubtful = {
@@ -477,7 +479,7 @@ def check_modules(s: Situation) -> list[Check]:
     return [Check("modules", OK, "no module that may write by itself is loaded")]
 
 
-def check_pause_budget(s: Situation) -> list[Check]:
+def check_pause_budget(s: CheckContext) -> list[Check]:
     """``pause_budget``: ``down-after-milliseconds`` is long enough for a write stop."""
     if not s.snapshot.informed_sentinels:
         return []
@@ -501,7 +503,7 @@ def check_pause_budget(s: Situation) -> list[Check]:
     ]
 
 
-def check_clocks(s: Situation) -> list[Check]:
+def check_clocks(s: CheckContext) -> list[Check]:
     """``clocks``: every replica has the time of the master. A key expires by the clock of the node that is the master."""
     found = s.evidence.clocks_ahead_ms
     apart = [
@@ -524,7 +526,7 @@ def check_clocks(s: Situation) -> list[Check]:
     return [Check("clocks", OK, "every replica that answers has the time of the master")]
 
 
-def check_config_files(s: Situation) -> list[Check]:
+def check_config_files(s: CheckContext) -> list[Check]:
     """``config_file``: every node has a configuration file, so that it keeps its role after a restart."""
     without = [node.address for node in s.nodes if "config_file" in node.info and not node.info["config_file"]]
     if not without:

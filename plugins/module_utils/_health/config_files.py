@@ -8,19 +8,19 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._checks.markers import fenced_nodes, steered_nodes
+from .._checks.markers import fenced_nodes, overridden_nodes
 from .._checks.result import CRITICAL, OK, Check
 from .._model.address import Address
-from .context import AFTER, Situation, counted
+from .context import AFTER, CheckContext, counted
 
 
-def role_changers(s: Situation, phase: str) -> list[Address]:
+def role_changers(s: CheckContext, phase: str) -> list[Address]:
     """The nodes whose configuration files are to be written: those whose role may change, or has changed.
 
     A node that was started without a file is left out; it has a check of its own. So is a node with settings that an interrupted run left,
     because a file must not keep them. So is an old master that is still a master.
     """
-    left = {*steered_nodes(s.snapshot), *fenced_nodes(s.snapshot)}
+    left = {*overridden_nodes(s.snapshot), *fenced_nodes(s.snapshot)}
     nodes = [node for node in s.nodes if node.address not in left and node.info.get("config_file")]
     if phase == AFTER:
         changed = [address for address in (s.old_master, s.snapshot.master_address) if address and s.old_master]
@@ -29,7 +29,7 @@ def role_changers(s: Situation, phase: str) -> list[Address]:
     return [node.address for node in nodes]
 
 
-def check_node_files(s: Situation) -> list[Check]:
+def check_node_files(s: CheckContext) -> list[Check]:
     """``node_config_writable``: every node whose role changes can write its configuration file. The old master has a check of its own."""
     saves = {
         address: text for address, text in s.evidence.role_saves.items() if not s.snapshot.same(address, s.old_master)

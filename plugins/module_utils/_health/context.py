@@ -29,7 +29,7 @@ UNKNOWN = "not known: "
 
 
 @dataclass(frozen=True)
-class Evidence:
+class ProbeResults:
     """What was asked beyond a snapshot. A missing key was not asked. ``None`` means that the answer is not known.
 
     Attributes:
@@ -178,11 +178,11 @@ def _optional_int(value: Any) -> int | None:
 
 
 @dataclass(frozen=True)
-class Situation:
+class CheckContext:
     """All that a check may look at."""
 
     snapshot: Snapshot
-    evidence: Evidence = field(default_factory=Evidence)
+    evidence: ProbeResults = field(default_factory=ProbeResults)
     thresholds: Thresholds = field(default_factory=Thresholds)
     baseline: Baseline | None = None
 
@@ -220,7 +220,7 @@ class Situation:
         return node if node is not None and node.reachable else None
 
 
-CheckFunction = Callable[[Situation], "list[Check]"]
+CheckFunction = Callable[[CheckContext], "list[Check]"]
 """One check. It returns several results if it looks at each replica or finds several faults, and none if there is nothing to look at."""
 
 

@@ -8,12 +8,12 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._checks.markers import fenced_nodes, steered_nodes
+from .._checks.markers import fenced_nodes, overridden_nodes
 from .._checks.result import CRITICAL, OK, WARNING, Check
-from .context import UNKNOWN, Situation, listed
+from .context import UNKNOWN, CheckContext, listed
 
 
-def _no_fence(s: Situation, status: str, remedy: str) -> list[Check]:
+def _no_fence(s: CheckContext, status: str, remedy: str) -> list[Check]:
     fenced = fenced_nodes(s.snapshot)
     if not fenced:
         unread = [node.address for node in s.nodes if node.number("min-replicas-to-write") is None]
@@ -30,8 +30,8 @@ def _no_fence(s: Situation, status: str, remedy: str) -> list[Check]:
     ]
 
 
-def _no_steering(s: Situation, status: str, remedy: str) -> list[Check]:
-    steered = steered_nodes(s.snapshot)
+def _no_steering(s: CheckContext, status: str, remedy: str) -> list[Check]:
+    steered = overridden_nodes(s.snapshot)
     if not steered:
         return [Check("no_steering", OK, "no node has a priority that an interrupted run left")]
     return [
@@ -45,7 +45,7 @@ def _no_steering(s: Situation, status: str, remedy: str) -> list[Check]:
     ]
 
 
-def _no_pause(s: Situation, status: str) -> list[Check]:
+def _no_pause(s: CheckContext, status: str) -> list[Check]:
     held = s.evidence.held
     paused = {address: text for address, text in held.items() if text}
     if paused:
@@ -70,31 +70,31 @@ def _no_pause(s: Situation, status: str) -> list[Check]:
 _REPAIRED = "The next run of redis_ha.sentinel.failover puts this right."
 
 
-def check_no_fence_before(s: Situation) -> list[Check]:
+def check_no_fence_before(s: CheckContext) -> list[Check]:
     """``no_fence``: no interrupted run left its fence. The failover module would lift it."""
     return _no_fence(s, WARNING, _REPAIRED)
 
 
-def check_no_steering_before(s: Situation) -> list[Check]:
+def check_no_steering_before(s: CheckContext) -> list[Check]:
     """``no_steering``: no interrupted run left raised priorities. The failover module would put them back."""
     return _no_steering(s, WARNING, _REPAIRED)
 
 
-def check_no_pause_before(s: Situation) -> list[Check]:
+def check_no_pause_before(s: CheckContext) -> list[Check]:
     """``no_pause``: no pause holds writes. The failover module ends a pause on the master when it demotes it."""
     return _no_pause(s, WARNING)
 
 
-def check_no_fence_after(s: Situation) -> list[Check]:
+def check_no_fence_after(s: CheckContext) -> list[Check]:
     """``no_fence``: no node refuses writes by our fence."""
     return _no_fence(s, CRITICAL, "Run redis_ha.sentinel.failover again: the run lifts the fence.")
 
 
-def check_no_steering_after(s: Situation) -> list[Check]:
+def check_no_steering_after(s: CheckContext) -> list[Check]:
     """``no_steering``: no node has a priority that we raised."""
     return _no_steering(s, CRITICAL, "Run redis_ha.sentinel.failover again: the run puts the priority back.")
 
 
-def check_no_pause_after(s: Situation) -> list[Check]:
+def check_no_pause_after(s: CheckContext) -> list[Check]:
     """``no_pause``: no pause holds writes."""
     return _no_pause(s, CRITICAL)

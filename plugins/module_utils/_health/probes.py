@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from .._client.logins import coordination_refused, dry_run, full_sync_refused, possible_links, try_logins
-from .._client.pool import Fleet
+from .._client.pool import ConnectionPool
 from .._client.timeline import Clock
 from .._model.address import Address
 from .._model.errors import LinkError, ReplyError
@@ -20,7 +20,7 @@ from .._model.identity import own_nodes
 from .._model.refusals import Refusals, parse_refusals
 from .._model.replies import ClientRow, Replication, parse_client_list, parse_info, parse_replication
 from .._model.snapshot import NodeView, Snapshot
-from .context import Evidence
+from .context import ProbeResults
 
 MISSING_KEY = "redis_ha.sentinel:no-such-key"
 """A key that does not exist. PFCOUNT with this key changes nothing, but a pause of writes holds it up."""
@@ -50,65 +50,65 @@ NEEDS_FAILOVER_ABORT = (9, 0, 0)
 """Sentinel of Valkey 9.0.0 sends FAILOVER ABORT with every change of role. Version 9.0.1 does so only if a failover hangs."""
 
 
-def gather_evidence(
-    fleet: Fleet, snapshot: Snapshot, clock: Clock, moving_soon: bool, promoted: Address | None = None
-) -> Evidence:
+def run_probes(
+    pool: ConnectionPool, snapshot: Snapshot, clock: Clock, moving_soon: bool, promoted: Address | None = None
+) -> ProbeResults:
     """Collect all evidence that can be had without writing a file.
 
     Args:
-        fleet: The clients.
+        pool: The clients.
         snapshot: What everybody said.
         clock: The clock.
         moving_soon: Also check what matters before a move: the logins between nodes, their clocks, and the permissions of Sentinel's user.
         promoted: The replica that a move would promote. Sentinel may choose one that cannot be asked from here.
     """
     reachable = [node for node in own_nodes(snapshot) if node.reachable]
-    rows = fleet.gather((node.address for node in reachable), lambda address: _client_rows(fleet, address))
+    rows = pool.gather((node.address for node in reachable), lambda address: _client_rows(pool, address))
     known_rows = {address: None if isinstance(answer, Exception) else answer for address, answer in rows.items()}
-    held = fleet.gather(
+    held = pool.gather(
         (node.address for node in reachable),
-        lambda address: _held(fleet, _node(snapshot, address), known_rows[address]),
+        lambda address: _held(pool, _node(snapshot, address), known_rows[address]),
     )
-    later, rate = look_again(fleet, snapshot, clock)
-    evidence = Evidence(
+    later, rate = look_again(pool, snapshot, clock)
+    evidence = ProbeResults(
         held={address: None if isinstance(answer, Exception) else answer for address, answer in held.items()},
         later=later,
         write_rate_bytes_s=rate,
     )
     if not moving_soon:
-        return replace(evidence, clients=known_rows, refusals=_refusals(fleet, known_rows))
+        return replace(evidence, clients=known_rows, refusals=_refusals(pool, known_rows))
     wants_abort = any(view.version == NEEDS_FAILOVER_ABORT for view in snapshot.reachable_sentinels)
     commands = {**SENTINEL_COMMANDS, **(FAILOVER_ABORT if wants_abort else {})}
-    refused = fleet.gather(
+    refused = pool.gather(
         (node.address for node in reachable),
-        lambda address: _sentinel_refused(fleet, address, known_rows[address], commands),
+        lambda address: _sentinel_refused(pool, address, known_rows[address], commands),
     )
     addresses = [node.address for node in reachable]
     coordinates = any(view.coordinated for view in snapshot.reachable_sentinels)
     return replace(
         evidence,
-        coordination_refused=coordination_refused(fleet, snapshot, addresses) if coordinates else {},
-        full_sync_refused=full_sync_refused(fleet, snapshot, addresses),
-        logins=try_logins(fleet, *possible_links(snapshot, promoted)),
-        clocks_ahead_ms=_clocks_ahead_ms(fleet, snapshot, addresses),
+        coordination_refused=coordination_refused(pool, snapshot, addresses) if coordinates else {},
+        full_sync_refused=full_sync_refused(pool, snapshot, addresses),
+        logins=try_logins(pool, *possible_links(snapshot, promoted)),
+        clocks_ahead_ms=_clocks_ahead_ms(pool, snapshot, addresses),
         sentinel_refused={
             address: None if isinstance(answer, Exception) else answer for address, answer in refused.items()
         },
     )
 
 
-def save_sentinel_configs(fleet: Fleet, snapshot: Snapshot) -> dict[Address, str]:
+def save_sentinel_configs(pool: ConnectionPool, snapshot: Snapshot) -> dict[Address, str]:
     """Make each Sentinel write its configuration file, as it does at every change. Return the error of each; empty if there was none."""
-    answers = fleet.gather(
+    answers = pool.gather(
         (view.address for view in snapshot.informed_sentinels),
-        lambda address: fleet.sentinel(address).order("SENTINEL", "FLUSHCONFIG"),
+        lambda address: pool.sentinel(address).order("SENTINEL", "FLUSHCONFIG"),
     )
     return {address: _why_not(answer) for address, answer in answers.items()}
 
 
-def save_role(fleet: Fleet, addresses: Iterable[Address]) -> dict[Address, str]:
+def save_role(pool: ConnectionPool, addresses: Iterable[Address]) -> dict[Address, str]:
     """Make nodes write their configuration files, as Sentinel does when it changes a role. Return the error of each; empty if there was none."""
-    answers = fleet.gather(addresses, lambda address: fleet.node(address).order("CONFIG", "REWRITE"))
+    answers = pool.gather(addresses, lambda address: pool.node(address).order("CONFIG", "REWRITE"))
     return {address: _why_not(answer) for address, answer in answers.items()}
 
 
@@ -123,16 +123,16 @@ def _node(snapshot: Snapshot, address: Address) -> NodeView:
     return next(node for node in snapshot.nodes if node.address == address)
 
 
-def _client_rows(fleet: Fleet, address: Address) -> tuple[ClientRow, ...]:
-    return parse_client_list(fleet.node(address).ask("CLIENT", "LIST"))
+def _client_rows(pool: ConnectionPool, address: Address) -> tuple[ClientRow, ...]:
+    return parse_client_list(pool.node(address).ask("CLIENT", "LIST"))
 
 
-def _refusals(fleet: Fleet, nodes: Iterable[Address]) -> dict[Address, Refusals]:
-    answers = fleet.gather(nodes, lambda address: parse_refusals(parse_info(fleet.node(address).ask("INFO"))))
+def _refusals(pool: ConnectionPool, nodes: Iterable[Address]) -> dict[Address, Refusals]:
+    answers = pool.gather(nodes, lambda address: parse_refusals(parse_info(pool.node(address).ask("INFO"))))
     return {address: it for address, it in answers.items() if isinstance(it, Refusals)}
 
 
-def _held(fleet: Fleet, node: NodeView, rows: tuple[ClientRow, ...] | None) -> str | None:
+def _held(pool: ConnectionPool, node: NodeView, rows: tuple[ClientRow, ...] | None) -> str | None:
     """The sign that a pause holds up writes on a node. Empty if there is no pause, ``None`` if that cannot be found out."""
     actions = node.info.get("paused_actions")
     if actions is not None:
@@ -146,7 +146,7 @@ def _held(fleet: Fleet, node: NodeView, rows: tuple[ClientRow, ...] | None) -> s
         if "b" in row.flags and (row.command == "publish" or "M" in row.flags):
             return f"{row.command.upper()} of {row.name or 'its link to the master'} waits"
     try:
-        if _is_counting_held(fleet, node.address) and _is_counting_held(fleet, node.address):
+        if _is_counting_held(pool, node.address) and _is_counting_held(pool, node.address):
             return f"PFCOUNT is not answered within {HELD_AFTER_S:g} s, twice, while PING is"
     except ReplyError:
         # PFCOUNT is not permitted. If the list of clients shows Sentinel's connections, the check of its PUBLISH above is enough.
@@ -155,8 +155,8 @@ def _held(fleet: Fleet, node: NodeView, rows: tuple[ClientRow, ...] | None) -> s
     return ""
 
 
-def _is_counting_held(fleet: Fleet, address: Address) -> bool:
-    client = fleet.node(address)
+def _is_counting_held(pool: ConnectionPool, address: Address) -> bool:
+    client = pool.node(address)
     client.ask("PING")
     try:
         client.ask("PFCOUNT", MISSING_KEY, timeout_s=HELD_AFTER_S)
@@ -168,17 +168,20 @@ def _is_counting_held(fleet: Fleet, address: Address) -> bool:
 
 
 def _sentinel_refused(
-    fleet: Fleet, address: Address, rows: tuple[ClientRow, ...] | None, commands: Mapping[str, tuple[object, ...]]
+    pool: ConnectionPool,
+    address: Address,
+    rows: tuple[ClientRow, ...] | None,
+    commands: Mapping[str, tuple[object, ...]],
 ) -> dict[str, tuple[str, ...]] | None:
     if rows is None:
         return None
     users = sorted({row.user for row in rows if row.is_sentinel and row.user})
-    answers = {user: dry_run(fleet, address, user, commands) for user in users}
+    answers = {user: dry_run(pool, address, user, commands) for user in users}
     known = {user: refused for user, refused in answers.items() if refused is not None}
     return known if len(known) == len(answers) else None
 
 
-def _clocks_ahead_ms(fleet: Fleet, snapshot: Snapshot, nodes: Sequence[Address]) -> dict[Address, int | None]:
+def _clocks_ahead_ms(pool: ConnectionPool, snapshot: Snapshot, nodes: Sequence[Address]) -> dict[Address, int | None]:
     """By how much the clock of each replica is at least ahead of the master's. It is negative for a clock that is behind.
 
     The master is asked before and after the replicas. A time between its two answers counts as equal, so a slow answer never looks like a wrong clock.
@@ -186,9 +189,9 @@ def _clocks_ahead_ms(fleet: Fleet, snapshot: Snapshot, nodes: Sequence[Address])
     master = snapshot.node(snapshot.master_address)
     if master is None or not master.reachable:
         return {}
-    (first_ms,) = _clocks_ms(fleet, [master.address]).values()
-    replicas = _clocks_ms(fleet, [address for address in nodes if address != master.address])
-    (last_ms,) = _clocks_ms(fleet, [master.address]).values()
+    (first_ms,) = _clocks_ms(pool, [master.address]).values()
+    replicas = _clocks_ms(pool, [address for address in nodes if address != master.address])
+    (last_ms,) = _clocks_ms(pool, [master.address]).values()
     if first_ms is None or last_ms is None:
         return dict.fromkeys(replicas)
     return {
@@ -197,15 +200,17 @@ def _clocks_ahead_ms(fleet: Fleet, snapshot: Snapshot, nodes: Sequence[Address])
     }
 
 
-def _clocks_ms(fleet: Fleet, nodes: Iterable[Address]) -> dict[Address, int | None]:
+def _clocks_ms(pool: ConnectionPool, nodes: Iterable[Address]) -> dict[Address, int | None]:
     """The time of each node, in milliseconds since 1970. INFO has it from Redis 6.2 on. TIME would need one more permission."""
-    answers = fleet.gather(
-        nodes, lambda address: parse_info(fleet.node(address).ask("INFO", "server")).get("server_time_usec")
+    answers = pool.gather(
+        nodes, lambda address: parse_info(pool.node(address).ask("INFO", "server")).get("server_time_usec")
     )
     return {address: int(it) // 1000 if isinstance(it, str) else None for address, it in answers.items()}
 
 
-def look_again(fleet: Fleet, snapshot: Snapshot, clock: Clock) -> tuple[dict[Address, Replication], float | None]:
+def look_again(
+    pool: ConnectionPool, snapshot: Snapshot, clock: Clock
+) -> tuple[dict[Address, Replication], float | None]:
     """Look at the replication of every node again, until each replica whose link is up has reached the master's offset of the first look.
 
     It takes 0.25 s at least and about 2 s at most.
@@ -217,13 +222,13 @@ def look_again(fleet: Fleet, snapshot: Snapshot, clock: Clock) -> tuple[dict[Add
     if master is None or not master.reachable or not master.is_master:
         return {}, None
     began_s = clock.now_s()
-    looks = _looks(fleet, snapshot)
+    looks = _looks(pool, snapshot)
     first = looks.get(master.address)
     if first is None:
         return looks, None
     while True:
         clock.sleep(SECOND_LOOK_POLL_S)
-        looks.update(_looks(fleet, snapshot))
+        looks.update(_looks(pool, snapshot))
         now_s = clock.now_s()
         behind = [
             address
@@ -234,9 +239,9 @@ def look_again(fleet: Fleet, snapshot: Snapshot, clock: Clock) -> tuple[dict[Add
             return looks, max(0, looks[master.address].offset - first.offset) / (now_s - began_s)
 
 
-def _looks(fleet: Fleet, snapshot: Snapshot) -> dict[Address, Replication]:
-    answers = fleet.gather(
+def _looks(pool: ConnectionPool, snapshot: Snapshot) -> dict[Address, Replication]:
+    answers = pool.gather(
         (node.address for node in own_nodes(snapshot) if node.reachable),
-        lambda address: parse_replication(parse_info(fleet.node(address).ask("INFO", "replication"))),
+        lambda address: parse_replication(parse_info(pool.node(address).ask("INFO", "replication"))),
     )
     return {address: answer for address, answer in answers.items() if not isinstance(answer, (LinkError, ReplyError))}

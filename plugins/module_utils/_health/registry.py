@@ -44,7 +44,7 @@ from .before import (
     check_sentinel_user,
 )
 from .config_files import check_node_files
-from .context import AFTER, CheckFunction, Situation
+from .context import AFTER, CheckContext, CheckFunction
 from .leftovers import (
     check_no_fence_after,
     check_no_fence_before,
@@ -186,7 +186,7 @@ MAY_RECOVER = frozenset(
 """Checks that may become ok by themselves within seconds."""
 
 
-def examine(situation: Situation, phase: str) -> list[Check]:
+def examine(situation: CheckContext, phase: str) -> list[Check]:
     """Every check of a phase, ``before`` or ``after``."""
     if phase == AFTER:
         return [check for function in AFTER_CHECKS for check in function(situation)]

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from .._checks.access import RESET
-from .._checks.membership import check_foreign_nodes, check_other_names, check_twins
+from .._checks.membership import check_duplicate_addresses, check_foreign_nodes, check_other_names
 from .._checks.result import CRITICAL, OK, WARNING, Check
 from .._checks.sentinels import (
     check_master_known,
@@ -27,18 +27,18 @@ from .._checks.stuck_leader import stuck_leader_in
 from .._model.address import Address
 from .._model.replies import ReplicaEntry
 from .._model.snapshot import Snapshot, once_per_snapshot
-from .context import UNKNOWN, Situation, counted, listed, named
+from .context import UNKNOWN, CheckContext, counted, listed, named
 
 FIRST_WITH_SAVE_ERRORS = (7, 0, 0)
 """Older Sentinels say that they saved their configuration whether they did or not."""
 
 
-def check_reachable(s: Situation) -> list[Check]:
+def check_reachable(s: CheckContext) -> list[Check]:
     """``sentinels_reachable``: every Sentinel that is known answers, or as many as the caller demands."""
     return named("sentinels_reachable", check_sentinels_reachable(s.snapshot, s.thresholds.min_sentinels))
 
 
-def check_agree(s: Situation) -> list[Check]:
+def check_agree(s: CheckContext) -> list[Check]:
     """``sentinels_agree``: all Sentinels know this master, and name one address with one configuration epoch."""
     ignorant = [check for check in check_master_known(s.snapshot) if check.status != OK]
     epochs = {view.master.config_epoch for view in s.snapshot.informed_sentinels if view.master}
@@ -49,17 +49,17 @@ def check_agree(s: Situation) -> list[Check]:
     )
 
 
-def check_seen(s: Situation) -> list[Check]:
+def check_seen(s: CheckContext) -> list[Check]:
     """``master_seen``: every Sentinel reaches the master."""
     return check_master_seen(s.snapshot)
 
 
-def check_ids(s: Situation) -> list[Check]:
+def check_ids(s: CheckContext) -> list[Check]:
     """``sentinel_ids``: no two Sentinels have the same run id."""
     return check_sentinel_ids(s.snapshot)
 
 
-def check_settings(s: Situation) -> list[Check]:
+def check_settings(s: CheckContext) -> list[Check]:
     """``sentinel_settings``: quorum, down-after, failover-timeout and parallel-syncs are the same at every Sentinel."""
     differing = []
     for label, field_name in (
@@ -83,12 +83,12 @@ def check_settings(s: Situation) -> list[Check]:
     ]
 
 
-def check_votes(s: Situation) -> list[Check]:
+def check_votes(s: CheckContext) -> list[Check]:
     """``quorum``: each Sentinel sees enough others for quorum and majority."""
     return named("quorum", check_quorum(s.snapshot))
 
 
-def check_known_sentinels(s: Situation) -> list[Check]:
+def check_known_sentinels(s: CheckContext) -> list[Check]:
     """``known_sentinels``: each Sentinel knows, hears and reaches every other one, and lists none that is gone."""
     apart = [check for check in check_sentinels_meet(s.snapshot) if check.status != OK]
     checks = [*named("known_sentinels", apart), *_dead_peers(s.snapshot)]
@@ -118,7 +118,7 @@ def _dead_peers(snapshot: Snapshot) -> list[Check]:
     ]
 
 
-def check_no_tilt(s: Situation) -> list[Check]:
+def check_no_tilt(s: CheckContext) -> list[Check]:
     """``no_tilt``: no Sentinel is in TILT, and none has been since the baseline, if the server counts that."""
     now = named("no_tilt", check_tilt(s.snapshot))
     totals = s.baseline.tilt_totals if s.baseline else {}
@@ -140,14 +140,14 @@ def check_no_tilt(s: Situation) -> list[Check]:
     ]
 
 
-def check_no_failover_before(s: Situation) -> list[Check]:
+def check_no_failover_before(s: CheckContext) -> list[Check]:
     """``no_failover``: no failover is in progress. The failover module would join one."""
     return _failover_check(
         s, WARNING, "redis_ha.sentinel.failover joins it and waits for its end; or wait until it is over."
     )
 
 
-def check_no_failover_after(s: Situation) -> list[Check]:
+def check_no_failover_after(s: CheckContext) -> list[Check]:
     """``no_failover``: no failover is in progress any more, neither at a Sentinel nor on a node."""
     hanging = [
         Check(
@@ -166,7 +166,7 @@ def check_no_failover_after(s: Situation) -> list[Check]:
     return [check for check in checks if check.status != OK] or checks
 
 
-def _failover_check(s: Situation, status: str, remedy: str) -> list[Check]:
+def _failover_check(s: CheckContext, status: str, remedy: str) -> list[Check]:
     if not s.failover_leaders:
         return [Check("no_failover", OK, "no failover is in progress")]
     if stuck := stuck_leader_in(s.snapshot):
@@ -179,7 +179,7 @@ def _failover_check(s: Situation, status: str, remedy: str) -> list[Check]:
     return [Check("no_failover", status, said, remedy)]
 
 
-def check_config_saved(s: Situation) -> list[Check]:
+def check_config_saved(s: CheckContext) -> list[Check]:
     """``sentinel_config_writable``: each Sentinel can save its configuration. Checked only if the caller asks for it."""
     if not s.evidence.config_saves:
         return []
@@ -206,7 +206,7 @@ def check_config_saved(s: Situation) -> list[Check]:
     return [Check("sentinel_config_writable", OK, "every Sentinel saved its configuration")]
 
 
-def check_sentinel_permissions(s: Situation) -> list[Check]:
+def check_sentinel_permissions(s: CheckContext) -> list[Check]:
     """``sentinel_permissions``: the collection's user may send SENTINEL FAILOVER."""
     views = s.snapshot.informed_sentinels
     refused = [view for view in views if view.failover_refused]
@@ -224,7 +224,7 @@ def check_sentinel_permissions(s: Situation) -> list[Check]:
     ]
 
 
-def check_names(s: Situation) -> list[Check]:
+def check_names(s: CheckContext) -> list[Check]:
     """``other_names``: no Sentinel watches a server of this deployment under another name, or without the others knowing it."""
     return named("other_names", check_other_names(s.snapshot))
 
@@ -232,17 +232,17 @@ def check_names(s: Situation) -> list[Check]:
 # ---- what Sentinels know of the nodes --------------------------------------------------------------------------------
 
 
-def check_foreign(s: Situation) -> list[Check]:
+def check_foreign(s: CheckContext) -> list[Check]:
     """``foreign_nodes``: every node in the tables of the Sentinels belongs to this deployment."""
     return named("foreign_nodes", check_foreign_nodes(s.snapshot))
 
 
-def check_one_address(s: Situation) -> list[Check]:
+def check_one_address(s: CheckContext) -> list[Check]:
     """``one_address``: no Sentinel takes one server for two."""
-    return named("one_address", check_twins(s.snapshot))
+    return named("one_address", check_duplicate_addresses(s.snapshot))
 
 
-def check_known_replicas(s: Situation) -> list[Check]:
+def check_known_replicas(s: CheckContext) -> list[Check]:
     """``known_replicas``: all Sentinels list the same replicas: each that is attached to the master, and none that is gone."""
     snapshot = s.snapshot
     entries = replica_entries(snapshot)
@@ -286,7 +286,7 @@ def replica_entries(snapshot: Snapshot) -> dict[Address, dict[Address, ReplicaEn
     return entries
 
 
-def _unlisted(s: Situation, entries: Mapping[Address, object]) -> list[Check]:
+def _unlisted(s: CheckContext, entries: Mapping[Address, object]) -> list[Check]:
     master = s.master
     if master is None or master.replication is None or s.failover_leaders:
         return []

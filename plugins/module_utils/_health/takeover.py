@@ -9,11 +9,11 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._checks.difference import Weight, as_check
-from .._checks.fitness import assess_replicas
+from .._checks.eligibility import assess_replicas
 from .._checks.names import DATA, MODULES, REPLICATION, SETTINGS, TAKEOVER_CHECKS, USERS
 from .._checks.result import CRITICAL, OK, WARNING, Check
 from .._checks.takeover import Comparison, by_check, compare, way_out
-from .context import UNKNOWN, Situation
+from .context import UNKNOWN, CheckContext
 
 ALIKE = {
     DATA: "nothing shows that a replica has other data than the master",
@@ -24,7 +24,7 @@ ALIKE = {
 }
 
 
-def check_takeover(s: Situation) -> list[Check]:
+def check_takeover(s: CheckContext) -> list[Check]:
     """One check for each replica and kind of difference. They are critical only if no replica will do, and only for the one that lacks the least."""
     replicas = [it for it in assess_replicas(s.snapshot, s.thresholds.max_lag_bytes) if it.priority != 0]
     compared = {it.address: compare(s.snapshot, it.address) for it in replicas}

@@ -247,7 +247,14 @@ ONE_CODE = {
 """The second key in ``ERRORS`` of an error with two outcomes or remedies -> the code that the user sees."""
 
 
-class LinkError(Exception):
+class ServerError(Exception):
+    """A server gave no usable answer: it could not be asked, or it answered with an error."""
+
+    address: str
+    message: str
+
+
+class LinkError(ServerError):
     """A server could not be asked.
 
     Args:
@@ -277,7 +284,7 @@ class TlsError(LinkError):
     code = "tls"
 
 
-class ReplyError(Exception):
+class ReplyError(ServerError):
     """A server answered with an error.
 
     Args:

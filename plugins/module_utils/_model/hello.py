@@ -25,7 +25,7 @@ SENTINEL = "sentinel"
 FIRST_ORDER_MS = 104
 """How long after the beginning of its failover a Sentinel orders the promotion, at the earliest: on the third tick, and ticks are at least
 52 ms apart (``sentinelTimer``)."""
-LOOK_IS_GOOD_MS = FIRST_ORDER_MS - 44.0
+POLL_FRESH_MS = FIRST_ORDER_MS - 44.0
 """How old a look at all Sentinels may be when the program acts on it. A failover that begins after the look orders no promotion before
 ``FIRST_ORDER_MS``. The program must be done by then, so a good part of that time is kept for the action."""
 

@@ -20,7 +20,7 @@ from .address import Address
 from .replies import MasterEntry, Replication
 from .snapshot import NodeView, SentinelView, Snapshot, once_per_snapshot
 
-NO_HISTORY = "0" * 40
+NO_REPLID = "0" * 40
 """``master_replid2`` of a server without an earlier history."""
 
 ID_DIGITS = 8
@@ -36,12 +36,12 @@ def one_server_once(nodes: Iterable[NodeView]) -> tuple[tuple[NodeView, ...], di
     Nodes with the same run id are one server. A server makes up a new run id at each start.
     """
     first: dict[str, NodeView] = {}
-    twins: dict[Address, Address] = {}
+    duplicate_addresses: dict[Address, Address] = {}
     for node in nodes:
         known = first.setdefault(node.run_id or str(node.address), node)
         if known is not node:
-            twins[node.address] = known.address
-    return tuple(first.values()), twins
+            duplicate_addresses[node.address] = known.address
+    return tuple(first.values()), duplicate_addresses
 
 
 @dataclass(frozen=True)
@@ -52,7 +52,7 @@ class Twins:
     addresses: tuple[Address, ...]
 
 
-def twins(snapshot: Snapshot) -> list[Twins]:
+def duplicate_addresses(snapshot: Snapshot) -> list[Twins]:
     """Servers that a Sentinel takes for several. It has several rows with the same run id, and sees more than one of them up."""
     found = []
     for view in snapshot.informed_sentinels:
@@ -101,7 +101,7 @@ def _known_by_following(snapshot: Snapshot) -> tuple[set[Address], set[str], set
     named = {identity for identity in members if identity in roots} or members.keys()
     live = {members[identity].replid for identity in named}
     past = {replid for it in members.values() for replid in (it.replid, it.replid2)}
-    return ours, live, past - live - {NO_HISTORY, ""}
+    return ours, live, past - live - {NO_REPLID, ""}
 
 
 def _named(view: SentinelView) -> list[Address]:
@@ -172,7 +172,7 @@ def has_copied(old_master: Replication, backlog_first_offset: int = 1) -> bool:
     """
     begins_later = old_master.backlog_first_offset > backlog_first_offset
     # If the replica was promoted after the copy, there is an earlier history again. The backlog holds nothing of it.
-    has_forgotten = old_master.replid2 == NO_HISTORY or old_master.backlog_first_offset >= old_master.second_offset
+    has_forgotten = old_master.replid2 == NO_REPLID or old_master.backlog_first_offset >= old_master.second_offset
     return has_forgotten and begins_later and old_master.backlog_bytes < old_master.backlog_size
 
 

@@ -54,7 +54,7 @@ RECHECK = Step(
     _NONE,
     _NOTHING_CHANGED,
 )
-TEACH = Step(
+RESERVE_EPOCH = Step(
     "teach",
     "Let every Sentinel but the one that will lead know that the next epoch is taken.",
     _NONE,
@@ -144,7 +144,7 @@ STEPS: tuple[Step, ...] = (
     PROBE,
     STEER,
     RECHECK,
-    TEACH,
+    RESERVE_EPOCH,
     FENCE,
     CATCH_UP,
     DEMOTE,
@@ -172,7 +172,7 @@ TRIGGERED = "triggered"
 TRIGGER_REFUSED = "trigger_refused"
 TRIGGER_IN_DOUBT = "trigger_in_doubt"
 TRIGGER_NOT_REACHED = "trigger_not_reached"
-RIVAL_SEEN = "rival_seen"
+CONCURRENT_FAILOVER_SEEN = "rival_seen"
 PROMOTED = "promoted"
 ANNOUNCED = "announced"
 ANNOUNCE_FAILED = "announce_failed"
@@ -202,7 +202,7 @@ ENTRY_KINDS: dict[str, str] = {
     TRIGGER_REFUSED: "the subject, a Sentinel, refused to fail over",
     TRIGGER_IN_DOUBT: "it is not known whether the subject, a Sentinel, has taken the order",
     TRIGGER_NOT_REACHED: "the subject, a Sentinel, never received the order",
-    RIVAL_SEEN: "the subject, a Sentinel, has begun a failover of its own or names another master",
+    CONCURRENT_FAILOVER_SEEN: "the subject, a Sentinel, has begun a failover of its own or names another master",
     PROMOTED: "the subject became a master",
     ANNOUNCED: "the subject, a Sentinel, was told and names the new master",
     ANNOUNCE_FAILED: "the subject, a Sentinel, was told and does not name the new master",

@@ -45,7 +45,7 @@ def rewrite(run: Run, client: Client) -> None:
 def save_role(run: Run, address: Address) -> None:
     """Rewrite the file of a node. If that fails, it is left to do, until a later attempt succeeds."""
     try:
-        rewrite(run, run.fleet.node(address))
+        rewrite(run, run.pool.node(address))
     except LinkError as error:
         run.record.not_saved(address, f"CONFIG REWRITE ({error.message}); after a restart it has its old role")
 

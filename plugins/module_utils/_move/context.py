@@ -13,7 +13,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field
 from typing import Callable
 
-from .._client.pool import Fleet
+from .._client.pool import ConnectionPool
 from .._client.timeline import Clock, Timeline
 from .._model.address import Address
 from .._model.errors import failure
@@ -62,7 +62,7 @@ class Run:
     """What every step of a run needs.
 
     Attributes:
-        fleet: The clients.
+        pool: The clients.
         request: What the caller asks for.
         clock: The clock.
         timeline: The timeline, which gets the entries.
@@ -76,7 +76,7 @@ class Run:
         named_in_vain: A replica that a hello of this move named, and that was not promoted. Sentinel's ``+switch-master`` to it shows no master.
     """
 
-    fleet: Fleet
+    pool: ConnectionPool
     request: Request
     clock: Clock
     timeline: Timeline
@@ -127,7 +127,7 @@ class Run:
         """Whether two addresses are one server. A name that is not in the snapshot is resolved now."""
         if one is None or other is None:
             return False
-        return self.snapshot.same(one, other) or self.fleet.endpoint(one) == self.fleet.endpoint(other)
+        return self.snapshot.same(one, other) or self.pool.endpoint(one) == self.pool.endpoint(other)
 
     def run_id_of(self, address: Address) -> str:
         """The run id of a node when it caught up, or else when the run began. Empty if it is not known."""

@@ -60,7 +60,7 @@ def _expect_back(run: Run, client: Client, rows: Sequence[ClientRow]) -> None:
 def watch_old_master(run: Run, old_master: Address) -> None:
     """Watch for stranded clients at an old master whose connections Sentinel has closed, if this run may close them again."""
     if run.stranded is None and may(run.snapshot.node(old_master), ("CLIENT ID", "CLIENT LIST", "CLIENT KILL")):
-        client = run.fleet.node(old_master)
+        client = run.pool.node(old_master)
         # The run reports a node that does not answer.
         with contextlib.suppress(LinkError, ReplyError):
             _expect_back(run, client, _others(client, ANSWER_S)[1])
@@ -69,7 +69,7 @@ def watch_old_master(run: Run, old_master: Address) -> None:
 def send_away_if_due(run: Run) -> None:
     """Close the connections of stranded clients, if it is time. Call this in every wait after the move."""
     if run.stranded is not None:
-        run.stranded.poll_if_due(run.fleet.node(run.stranded.address))
+        run.stranded.poll_if_due(run.pool.node(run.stranded.address))
 
 
 def wait_until_clients_left(run: Run) -> bool:
@@ -83,7 +83,7 @@ def wait_until_clients_left(run: Run) -> bool:
         run.shared.take_over(stranded)
         return False
     report = functools.partial(Wait(run).tell, lambda: f"clients come back to {stranded.address}, and are sent away")
-    if note := stranded.wait(run.fleet.node(stranded.address), run.stop_requested, report):
+    if note := stranded.wait(run.pool.node(stranded.address), run.stop_requested, report):
         run.note(note)
     run.stranded = None
     return is_pending

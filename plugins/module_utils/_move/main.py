@@ -264,7 +264,7 @@ def _way_back(run: Run, new_master: Address | None) -> str | None:
         return None
     if runs_older_version(run.snapshot, old_master, new_master):
         return None
-    return way_back(run.request, run.fleet.options.sentinels, old_master, new_master)
+    return way_back(run.request, run.pool.options.sentinels, old_master, new_master)
 
 
 def _result(run: Run, outcome: str, changed: bool) -> dict[str, Any]:

@@ -17,7 +17,7 @@ from .._client.connection import Value
 from .._client.pool import Message
 from .._model.address import Address
 from .._model.errors import FailoverError, LinkError, ReplyError, failure
-from .._model.hello import LOOK_IS_GOOD_MS
+from .._model.hello import POLL_FRESH_MS
 from .._model.replies import (
     MasterEntry,
     Position,
@@ -44,13 +44,13 @@ def replication(run: Run, address: Address, timeout_s: float | None = None) -> R
     Raises:
         LinkError, ReplyError: The node cannot be asked.
     """
-    return parse_replication(parse_info(run.fleet.node(address).ask("INFO", "replication", timeout_s=timeout_s)))
+    return parse_replication(parse_info(run.pool.node(address).ask("INFO", "replication", timeout_s=timeout_s)))
 
 
 def role(run: Run, address: Address, default: str | None = None) -> str | None:
     """The role that a node reports: ``master`` or ``replica``. ``default`` if the node cannot be asked."""
     try:
-        return parse_role(run.fleet.node(address).ask("ROLE", timeout_s=FAST_ANSWER_S)).role
+        return parse_role(run.pool.node(address).ask("ROLE", timeout_s=FAST_ANSWER_S)).role
     except (LinkError, ReplyError):
         return default
 
@@ -59,7 +59,7 @@ def has_restarted(run: Run, address: Address) -> bool | None:
     """Whether a node is another process than when it caught up, or than when the run began. Such a node may have lost data. ``None`` if that is not known."""
     known = run.run_id_of(address)
     try:
-        info = parse_info(run.fleet.node(address).ask("INFO", "server", timeout_s=FAST_ANSWER_S))
+        info = parse_info(run.pool.node(address).ask("INFO", "server", timeout_s=FAST_ANSWER_S))
     except (LinkError, ReplyError):
         return None
     return info.get("run_id") != known if known else None
@@ -67,10 +67,10 @@ def has_restarted(run: Run, address: Address) -> bool | None:
 
 def replicas_shown(run: Run, sentinels: Collection[Address]) -> dict[Address, tuple[ReplicaEntry, ...]]:
     """The replicas that each of these Sentinels shows. A Sentinel that does not answer is left out."""
-    answers = run.fleet.gather(
+    answers = run.pool.gather(
         sentinels,
         lambda address: parse_replica_entries(
-            run.fleet.sentinel(address).ask("SENTINEL", "REPLICAS", run.request.master_name)
+            run.pool.sentinel(address).ask("SENTINEL", "REPLICAS", run.request.master_name)
         ),
     )
     return {address: entries for address, entries in answers.items() if isinstance(entries, tuple)}
@@ -82,7 +82,7 @@ def named_master(run: Run, sentinel: Address) -> Address | None:
     Raises:
         LinkError, ReplyError: The Sentinel cannot be asked.
     """
-    return parse_named(run.fleet.sentinel(sentinel).ask(*_named_question(run), timeout_s=SENTINEL_ANSWER_S))
+    return parse_named(run.pool.sentinel(sentinel).ask(*_named_question(run), timeout_s=SENTINEL_ANSWER_S))
 
 
 def _named_question(run: Run) -> tuple[str, str, str]:
@@ -165,7 +165,7 @@ def look(run: Run, tilt: bool = False, of: Iterable[Address] | None = None) -> L
 def polls(run: Run, sentinels: Iterable[Address], tilt: bool = False) -> dict[Address, Message[SentinelSaid]]:
     """The messages of a look at these Sentinels."""
     questions = look_questions(run) + ([("INFO", "sentinel")] if tilt else [])
-    return {it: Message(run.fleet.sentinel(it), questions, parse_said, SENTINEL_ANSWER_S) for it in sentinels}
+    return {it: Message(run.pool.sentinel(it), questions, parse_said, SENTINEL_ANSWER_S) for it in sentinels}
 
 
 def look_and_ask(
@@ -174,7 +174,7 @@ def look_and_ask(
     """Look at Sentinels, and ask nodes in the same round trip. The nodes are asked last, so that a replica has the most time to catch up."""
     sent_at_s = run.clock.now_s()
     messages: dict[Address, Message[Any]] = {**to_sentinels, **to_nodes}
-    answers = run.fleet.exchange(messages)
+    answers = run.pool.exchange(messages)
     said = {address: it for address in to_sentinels if isinstance(it := answers[address], SentinelSaid)}
     silent = {address: answers[address].message for address in to_sentinels if address not in said}
     return Look(sent_at_s, said, silent), {address: answers[address] for address in to_nodes}
@@ -182,7 +182,7 @@ def look_and_ask(
 
 def is_young(run: Run, seen: Look) -> bool:
     """Whether a look is recent enough to act on: no failover that began after it has promoted a replica yet."""
-    return (run.clock.now_s() - seen.sent_at_s) * 1000 <= LOOK_IS_GOOD_MS
+    return (run.clock.now_s() - seen.sent_at_s) * 1000 <= POLL_FRESH_MS
 
 
 def rivals(run: Run, seen: Look, old_master: Address, leader: Address | None = None) -> dict[Address, str]:
@@ -258,7 +258,7 @@ def applied(
         return parse_replication(parse_info(replies[0]))
 
     question: list[tuple[object, ...]] = [("INFO", "replication")]
-    return run.fleet.exchange({it: Message(run.fleet.node(it), question, parse, timeout_s) for it in addresses})
+    return run.pool.exchange({it: Message(run.pool.node(it), question, parse, timeout_s) for it in addresses})
 
 
 def why_behind(answer: Replication | LinkError | ReplyError, wanted: Position) -> str:
@@ -274,7 +274,7 @@ def why_behind(answer: Replication | LinkError | ReplyError, wanted: Position) -
 
 def names_everywhere(run: Run, master: Address, sentinels: Sequence[Address]) -> dict[Address, str]:
     """The Sentinels, of those given, that do not name ``master``, each with what it says instead."""
-    answers = run.fleet.gather(sentinels, lambda address: named_master(run, address))
+    answers = run.pool.gather(sentinels, lambda address: named_master(run, address))
     found = {}
     for address, answer in answers.items():
         if isinstance(answer, (LinkError, ReplyError)):

@@ -11,7 +11,7 @@ from __future__ import annotations
 import functools
 from dataclasses import replace
 
-from .._checks.fitness import assess_replicas
+from .._checks.eligibility import assess_replicas
 from .._model.address import Address
 from .._model.errors import FailoverError, LinkError, ReplyError, failure
 from .._model.hello import PROGRAM, routes
@@ -129,7 +129,7 @@ def _why_end_is_unknown(run: Run, plan: Plan, old_master: Replication) -> str:
     if has_copied(old_master):
         return f"its backlog suggests that it has copied {plan.replica_to_promote} since, or restarted"
     try:
-        calls = parse_info(run.fleet.node(plan.old_master).ask("INFO", "commandstats"))
+        calls = parse_info(run.pool.node(plan.old_master).ask("INFO", "commandstats"))
     except (LinkError, ReplyError) as error:
         return error.message
     # A node that was started as a replica serves the other replicas, too. Only the count of commands shows that nobody has demoted it.

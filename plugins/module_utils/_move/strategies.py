@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The ways to move a master, one function each. Read them together with the table in docs/failover.md.
+"""The ways to move a master, one function each. Read them together with the table in docs/protocol.md.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -65,7 +65,7 @@ def _write_stop(run: Run, plan: Plan) -> Iterator[None]:
         try:
             yield
         finally:
-            run.fleet.release_events()
+            run.pool.release_events()
 
 
 def _teach_ahead(run: Run, plan: Plan, leader: Address, seen: Look) -> Taught | None:

@@ -15,7 +15,7 @@ from functools import cached_property
 from .._checks.access import check_failover_permitted
 from .._checks.commands import is_asked
 from .._checks.difference import Weight, described
-from .._checks.fitness import REPLICA_REMEDIES, Fitness, assess_replicas, skipped_writes
+from .._checks.eligibility import REPLICA_REMEDIES, Eligibility, assess_replicas, skipped_writes
 from .._checks.min_replicas import too_few_after
 from .._checks.replicas import hidden_check
 from .._checks.result import Check, critical, refuse
@@ -26,7 +26,7 @@ from .._model.identity import known_replicas
 from .._model.request import Request
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .leader import find_promoter, fit_leaders
-from .plan import Steering
+from .plan import PriorityOverride
 
 
 @dataclass(frozen=True)
@@ -51,10 +51,10 @@ class Move:
     snapshot: Snapshot
     request: Request
     old_master: Address
-    target: Fitness
+    target: Eligibility
     wanted: bool
     others: tuple[Address, ...]
-    electable: tuple[Fitness, ...]
+    electable: tuple[Eligibility, ...]
     leaders: tuple[SentinelView, ...]
     promoter: Promoter
     notes: tuple[str, ...]
@@ -67,7 +67,7 @@ class Move:
         return self.request.target is not None or bool(self.request.avoid)
 
     @property
-    def waited(self) -> tuple[Fitness, ...]:
+    def waited(self) -> tuple[Eligibility, ...]:
         """The electable replicas that are in step and answer. A replica that does not answer cannot be waited for."""
         suited = (it for it in self.electable if it.address not in self.unsuited)
         return tuple(it for it in suited if it.in_step and is_asked(self.snapshot, it.address))
@@ -79,14 +79,14 @@ class Move:
         return tuple(it.address for it in self.electable if it.address not in waited)
 
     @property
-    def rivals(self) -> tuple[Fitness, ...]:
+    def rivals(self) -> tuple[Eligibility, ...]:
         """The electable replicas that Sentinel may prefer to the replica to promote, because their priority number is not higher."""
         return tuple(it for it in self.electable if it.priority <= self.target.priority)
 
     @property
-    def steering(self) -> tuple[Steering, ...]:
+    def steering(self) -> tuple[PriorityOverride, ...]:
         """The priorities to raise so that Sentinel itself chooses the replica to promote."""
-        return tuple(Steering(it.address, it.priority) for it in self.rivals if not it.hidden)
+        return tuple(PriorityOverride(it.address, it.priority) for it in self.rivals if not it.hidden)
 
 
 def choose_move(snapshot: Snapshot, request: Request, old_master: Address, deaf: Collection[Address]) -> Move:
@@ -95,9 +95,9 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, deaf:
     Raises:
         RefusedError: No replica may be promoted, or no Sentinel may be told to fail over.
     """
-    fitness = assess_replicas(snapshot, request.max_lag_bytes)
-    compared = {it.address: compare(snapshot, it.address) for it in fitness}
-    target, preference = _choose(snapshot, request, fitness, compared)
+    eligibility = assess_replicas(snapshot, request.max_lag_bytes)
+    compared = {it.address: compare(snapshot, it.address) for it in eligibility}
+    target, preference = _choose(snapshot, request, eligibility, compared)
     leaders = fit_leaders(snapshot, target.address)
     permitted = critical(check_failover_permitted(snapshot, leaders))
     if permitted:
@@ -110,14 +110,14 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, deaf:
         target,
         wanted=request.target is not None or bool(request.avoid) or bool(preference),
         others=known_replicas(snapshot, (old_master, target.address)),
-        electable=tuple(it for it in fitness if it.electable and it.address != target.address),
+        electable=tuple(it for it in eligibility if it.electable and it.address != target.address),
         leaders=tuple(leaders),
         promoter=find_promoter(snapshot, request, target.address, leaders, deaf),
         notes=(*preference, *_warning_of(snapshot, target.address), *_notes_on(compared[target.address])),
         # The priority of a hidden replica cannot be raised, so it has to be waited for.
         unsuited=tuple(
             it.address
-            for it in fitness
+            for it in eligibility
             if not it.hidden and _is_unsuited(request, compared[it.address], compared[target.address])
         ),
         known_losses=tuple((address, it.loss) for address, it in compared.items() if it.loss),
@@ -151,15 +151,15 @@ def _is_unsuited(request: Request, other: Comparison, target: Comparison) -> boo
 
 
 def _choose(
-    snapshot: Snapshot, request: Request, fitness: list[Fitness], compared: Mapping[Address, Comparison]
-) -> tuple[Fitness, tuple[str, ...]]:
+    snapshot: Snapshot, request: Request, eligibility: list[Eligibility], compared: Mapping[Address, Comparison]
+) -> tuple[Eligibility, tuple[str, ...]]:
     """Return the replica to promote, and a note if it is neither the caller's choice nor Sentinel's own."""
     if request.target is not None:
-        named = _named(snapshot, request, request.target, fitness)
+        named = _named(snapshot, request, request.target, eligibility)
         if obstacles := _obstacles(request, compared[named.address]):
             raise refuse(obstacles)
         return named, ()
-    allowed = [it for it in fitness if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
+    allowed = [it for it in eligibility if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
     if request.avoid and not allowed:
         raise refuse(
             [
@@ -172,14 +172,14 @@ def _choose(
             ]
         )
     if not allowed:
-        raise refuse([hidden_check(fitness, "is shown by no Sentinel, so none can be told to promote it")])
+        raise refuse([hidden_check(eligibility, "is shown by no Sentinel, so none can be told to promote it")])
     suited, notes = _suited(snapshot, request, allowed, compared)
     if not suited:
         raise refuse(_why_nobody(request, allowed, compared))
     return suited[0], notes
 
 
-def _why_nobody(request: Request, allowed: list[Fitness], compared: Mapping[Address, Comparison]) -> list[Check]:
+def _why_nobody(request: Request, allowed: list[Eligibility], compared: Mapping[Address, Comparison]) -> list[Check]:
     """Why none of these replicas is promoted. The one that lacks the least comes first."""
     differing = sorted((compared[it.address] for it in allowed if it.fit), key=lambda it: it.harm)
     return [check for it in differing for check in _obstacles(request, it)] + [
@@ -187,7 +187,7 @@ def _why_nobody(request: Request, allowed: list[Fitness], compared: Mapping[Addr
             "no_suitable_replica",
             "critical",
             f"{it.address} cannot be promoted: {it.why_not}",
-            REPLICA_REMEDIES.get(it.objections[0][0], ""),
+            REPLICA_REMEDIES.get(it.reasons[0][0], ""),
         )
         for it in allowed
         if not it.fit
@@ -196,15 +196,15 @@ def _why_nobody(request: Request, allowed: list[Fitness], compared: Mapping[Addr
 
 def equally_suited(snapshot: Snapshot, request: Request) -> tuple[Address, ...]:
     """The replica that would be promoted, and after it all that are as good: by their differences from the master, priority and version."""
-    fitness = assess_replicas(snapshot, request.max_lag_bytes)
-    allowed = [it for it in fitness if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
+    eligibility = assess_replicas(snapshot, request.max_lag_bytes)
+    allowed = [it for it in eligibility if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
     compared = {it.address: compare(snapshot, it.address) for it in allowed}
     return tuple(it.address for it in _suited(snapshot, request, allowed, compared)[0])
 
 
 def _suited(
-    snapshot: Snapshot, request: Request, allowed: list[Fitness], compared: Mapping[Address, Comparison]
-) -> tuple[list[Fitness], tuple[str, ...]]:
+    snapshot: Snapshot, request: Request, allowed: list[Eligibility], compared: Mapping[Address, Comparison]
+) -> tuple[list[Eligibility], tuple[str, ...]]:
     """Return the replicas that suit best and equally well, and notes on those that Sentinel might have chosen instead."""
     fit = [it for it in allowed if it.fit]
     able = [it for it in fit if not _obstacles(request, compared[it.address])]
@@ -234,7 +234,7 @@ def _suited(
     )
 
 
-def _least_harmful(replicas: list[Fitness], compared: Mapping[Address, Comparison]) -> list[Fitness]:
+def _least_harmful(replicas: list[Eligibility], compared: Mapping[Address, Comparison]) -> list[Eligibility]:
     """The replicas with which applications would be best off. One that could not be compared does not win by that."""
     if not compared[replicas[0].address].made:
         return replicas
@@ -245,8 +245,8 @@ def _least_harmful(replicas: list[Fitness], compared: Mapping[Address, Compariso
 
 
 def _suited_by_data(
-    snapshot: Snapshot, replicas: list[Fitness], compared: Mapping[Address, Comparison]
-) -> tuple[list[Fitness], tuple[str, ...]]:
+    snapshot: Snapshot, replicas: list[Eligibility], compared: Mapping[Address, Comparison]
+) -> tuple[list[Eligibility], tuple[str, ...]]:
     """Return the best of these replicas. What is known to hurt counts first, then skipped commands, then what may hurt, then priority and version."""
     sound = [it for it in replicas if not compared[it.address].at_least(Weight.CRITICAL)] or replicas
     complete = [it for it in sound if not skipped_writes(snapshot.node(it.address))]
@@ -258,16 +258,16 @@ def _suited_by_data(
     return suited, notes
 
 
-def _named(snapshot: Snapshot, request: Request, target: Address, fitness: list[Fitness]) -> Fitness:
+def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: list[Eligibility]) -> Eligibility:
     """The replica that the caller names, if it may be promoted."""
-    named = next((it for it in fitness if snapshot.same(it.address, target)), None)
+    named = next((it for it in eligibility if snapshot.same(it.address, target)), None)
     if named is None:
         raise refuse(
             [
                 Check(
                     "target_unknown",
                     "critical",
-                    f"{target} is no replica of {snapshot.master_name}; its replicas are {', '.join(sorted(str(it.address) for it in fitness))}",
+                    f"{target} is no replica of {snapshot.master_name}; its replicas are {', '.join(sorted(str(it.address) for it in eligibility))}",
                     "Name a replica as Sentinel shows it (topology_info lists them).",
                 )
             ]
@@ -289,13 +289,13 @@ def _named(snapshot: Snapshot, request: Request, target: Address, fitness: list[
         raise refuse(
             [
                 Check(code, "critical", f"{named.address}: {text}", REPLICA_REMEDIES.get(code, ""))
-                for code, text in named.objections
+                for code, text in named.reasons
             ]
         )
     return named
 
 
-def _suited_by_version(snapshot: Snapshot, fit: list[Fitness]) -> tuple[list[Fitness], tuple[str, ...]]:
+def _suited_by_version(snapshot: Snapshot, fit: list[Eligibility]) -> tuple[list[Eligibility], tuple[str, ...]]:
     """Return those with the best version among the replicas with the lowest priority number, and a note if Sentinel would choose another one.
 
     The master's own version is best, then a newer one, then an older one. An older replica may be unable to load what a newer master sends, and
@@ -308,7 +308,7 @@ def _suited_by_version(snapshot: Snapshot, fit: list[Fitness]) -> tuple[list[Fit
     if master is None or not master.reachable or known[:1] != equals[:1]:
         return [it for it, _node in equals], ()
 
-    def unlike_the_master(candidate: tuple[Fitness, NodeView]) -> int:
+    def unlike_the_master(candidate: tuple[Eligibility, NodeView]) -> int:
         node = candidate[1]
         return 0 if node.same_series(master) else 2 if node.older_than(master) else 1
 
@@ -323,7 +323,7 @@ def _suited_by_version(snapshot: Snapshot, fit: list[Fitness]) -> tuple[list[Fit
     )
 
 
-def _unwanted_hidden(move: Move) -> list[Fitness]:
+def _unwanted_hidden(move: Move) -> list[Eligibility]:
     """Hidden replicas that Sentinel may promote instead of the one that the caller wants.
 
     A raised priority is no way out: nobody could see whether Sentinel has noticed it.

@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from .._checks.markers import STEERING
+from .._checks.markers import OVERRIDE_PRIORITY
 from .._model.address import Address
 from .._model.hello import PROGRAM
 from .._model.request import COORDINATED, FENCED
@@ -35,7 +35,7 @@ it called the master down (``sentinelSelectSlave``). With a down-after below thi
 
 
 @dataclass(frozen=True)
-class Steering:
+class PriorityOverride:
     """A replica whose ``replica-priority`` is raised during the failover, so that Sentinel does not choose it."""
 
     address: Address
@@ -43,7 +43,7 @@ class Steering:
 
     @property
     def raised(self) -> int:
-        return self.priority + STEERING
+        return self.priority + OVERRIDE_PRIORITY
 
 
 @dataclass(frozen=True)
@@ -102,7 +102,7 @@ class Plan:
     siblings: tuple[Address, ...] = ()
     others: tuple[Address, ...] = ()
     lagging: tuple[Address, ...] = ()
-    steering: tuple[Steering, ...] = ()
+    steering: tuple[PriorityOverride, ...] = ()
     priorities: tuple[tuple[Address, int], ...] = ()
     any_candidate: bool = False
     leaders: tuple[Address, ...] = ()

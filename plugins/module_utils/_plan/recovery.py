@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
-from .._checks.markers import fenced_nodes, steered_nodes
+from .._checks.markers import fenced_nodes, overridden_nodes
 from .._checks.master import expected_mismatch, has_restarted_as_replica, last_copies
 from .._checks.result import refuse
 from .._model.address import Address
@@ -43,7 +43,7 @@ def find_repairs(snapshot: Snapshot) -> tuple[Repair, ...]:
 def _settings_left(snapshot: Snapshot) -> tuple[Repair, ...]:
     """Settings that an interrupted run left."""
     repairs = [
-        Repair(address, (("replica-priority", priority),)) for address, priority in steered_nodes(snapshot).items()
+        Repair(address, (("replica-priority", priority),)) for address, priority in overridden_nodes(snapshot).items()
     ]
     for address, (count, lag) in fenced_nodes(snapshot).items():
         repairs.append(Repair(address, (("min-replicas-to-write", count), ("min-replicas-max-lag", lag))))
@@ -164,7 +164,7 @@ class News:
     epoch: int
 
 
-def news_under_way(snapshot: Snapshot) -> News | None:
+def hello_under_way(snapshot: Snapshot) -> News | None:
     """A new master that not every Sentinel knows yet, because a run was interrupted or a Sentinel was away; ``None`` if there is none."""
     views = [view for view in snapshot.informed_sentinels if view.master and view.current]
     epochs = {view.master.config_epoch for view in views if view.master}
@@ -244,7 +244,7 @@ def plan_to_finish_telling(snapshot: Snapshot, request: Request) -> Plan | None:
         RefusedError: The move neither began at the master that the caller expects, nor leads where the caller wants the master.
     """
     unpromoted = _announced_replica(snapshot, request)
-    news = unpromoted or news_under_way(snapshot)
+    news = unpromoted or hello_under_way(snapshot)
     if news is None or (unpromoted is None and snapshot.same(request.expected_master, news.promoted)):
         return None
     if unpromoted is not None:

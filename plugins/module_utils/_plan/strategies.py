@@ -29,7 +29,16 @@ from .._model.hello import PROGRAM, SENTINEL
 from .._model.request import AUTO, COORDINATED, FENCED, PLAIN
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .candidate import Move
-from .plan import MIN_REPLICAS_FENCE, MOVE, PAUSE_FENCE, SENTINEL_WRITE_STOP_MS, Plan, Repair, Steering, heals_after_ms
+from .plan import (
+    MIN_REPLICAS_FENCE,
+    MOVE,
+    PAUSE_FENCE,
+    SENTINEL_WRITE_STOP_MS,
+    Plan,
+    PriorityOverride,
+    Repair,
+    heals_after_ms,
+)
 
 OUT_OF_OUR_REACH = (
     "node_unreachable",
@@ -44,7 +53,7 @@ OUT_OF_OUR_REACH = (
 
 LONGEST_LEASE_MS = 2_000
 PROGRAM_WRITE_STOP_MS = 20
-"""The gap between durable writes if the program promotes and carries the news (docs/benchmark.md)."""
+"""The gap between durable writes if the program promotes and carries the news (docs/benchmarks.md)."""
 COORDINATED_WRITE_STOP_MS = 2_000
 PLAIN_WRITE_STOP_MS = 11_000
 NO_GOOD_REPLICA_YET_MS = 1_200
@@ -141,7 +150,7 @@ def any_candidate_will_do(move: Move) -> bool:
     return move.promoter.by == PROGRAM or not move.wanted
 
 
-def fenced_steering(move: Move) -> tuple[Steering, ...]:
+def fenced_steering(move: Move) -> tuple[PriorityOverride, ...]:
     """The priorities that a fenced move has to raise: those of lagging rivals, or of all rivals if Sentinel must choose a particular replica."""
     will_do = any_candidate_will_do(move)
     return tuple(it for it in move.steering if it.address in move.lagging or not will_do)

@@ -12,13 +12,13 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
 from .._checks.commands import PROBED_COMMANDS
-from .._client.pool import Fleet
+from .._client.pool import ConnectionPool
 from .._client.snapshot_many import take_snapshots, watched_masters, with_settings
 from .._client.snapshot_one import take_snapshot, with_hellos
 from .._client.timeline import Clock
 from .._health.before import planned
-from .._health.context import BEFORE, Evidence, Situation, Thresholds
-from .._health.probes import gather_evidence
+from .._health.context import BEFORE, CheckContext, ProbeResults, Thresholds
+from .._health.probes import run_probes
 from .._health.registry import examine
 from .._info.output import require_master
 from .._model.snapshot import Snapshot
@@ -29,18 +29,18 @@ MASTERS_SIDE_BY_SIDE = 24
 """The checks of a master wait for a quarter of a second, to measure its writes. Each holds up to two connections to each of its nodes."""
 
 
-def examine_one(fleet: Fleet, master_name: str, thresholds: Thresholds) -> Examined:
+def examine_one(pool: ConnectionPool, master_name: str, thresholds: Thresholds) -> Examined:
     """Check one master.
 
     Raises:
         RefusedError: No Sentinel can be asked, or none knows this master.
     """
-    snapshot = take_snapshot(fleet, master_name, PROBED_COMMANDS)
+    snapshot = take_snapshot(pool, master_name, PROBED_COMMANDS)
     require_master(snapshot)
-    return _examined(fleet, snapshot, thresholds)
+    return _examined(pool, snapshot, thresholds)
 
 
-def examine_all(fleet: Fleet, thresholds: Thresholds) -> dict[str, Examined]:
+def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Examined]:
     """Check every master that the named Sentinels watch.
 
     Raises:
@@ -49,19 +49,19 @@ def examine_all(fleet: Fleet, thresholds: Thresholds) -> dict[str, Examined]:
 
     def go_on(snapshot: Snapshot) -> Examined:
         name = snapshot.master_name
-        with closing(fleet.another()) as own:
+        with closing(pool.another()) as own:
             whole = with_hellos(own, with_settings(own, {name: snapshot}, PROBED_COMMANDS)[name])
             return _examined(own, whole, thresholds)
 
-    snapshots = take_snapshots(fleet, watched_masters(fleet), settings=False, probe=True)
+    snapshots = take_snapshots(pool, watched_masters(pool), settings=False, probe=True)
     for snapshot in snapshots.values():
         require_master(snapshot)
-    with ThreadPoolExecutor(MASTERS_SIDE_BY_SIDE) as pool:
-        return dict(zip(snapshots, pool.map(go_on, snapshots.values())))
+    with ThreadPoolExecutor(MASTERS_SIDE_BY_SIDE) as executor:
+        return dict(zip(snapshots, executor.map(go_on, snapshots.values())))
 
 
-def _examined(fleet: Fleet, snapshot: Snapshot, thresholds: Thresholds) -> Examined:
-    plan = planned(Situation(snapshot, Evidence(), thresholds))
+def _examined(pool: ConnectionPool, snapshot: Snapshot, thresholds: Thresholds) -> Examined:
+    plan = planned(CheckContext(snapshot, ProbeResults(), thresholds))
     promoted = plan.new_master if isinstance(plan, Plan) and plan.action == MOVE else None
-    situation = Situation(snapshot, gather_evidence(fleet, snapshot, Clock(), True, promoted), thresholds)
+    situation = CheckContext(snapshot, run_probes(pool, snapshot, Clock(), True, promoted), thresholds)
     return Examined(situation, examine(situation, BEFORE), plan)

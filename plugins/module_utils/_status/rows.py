@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from .._checks.access import FOR_COORDINATED, failed_logins, sentinel_user_check
 from .._checks.result import CRITICAL, OK, WARNING, Check, refuse
-from .._health.context import Situation, counted
+from .._health.context import CheckContext, counted
 from .._info.output import deployment_view
 from .._model.errors import RefusedError
 from .._model.identity import known_replicas
@@ -33,7 +33,7 @@ MOST_DETAILED = 5
 class Examined(NamedTuple):
     """One master: what was seen, its checks, and the plan of a move or its refusal."""
 
-    situation: Situation
+    situation: CheckContext
     checks: Sequence[Check]
     plan: Plan | RefusedError
 

@@ -12,7 +12,7 @@ import threading
 import time
 from typing import Any, Callable
 
-from .._client.pool import Fleet
+from .._client.pool import ConnectionPool
 from .._model.address import Address
 from .._model.errors import LinkError, ReplyError
 from .._model.replies import Event, parse_info, parse_replication
@@ -24,17 +24,17 @@ ANSWER_WITHIN_S = 0.5
 """How long an answer may take. A master whose process is stopped accepts a question and never answers it."""
 
 
-class Watcher:
+class Poller:
     """Watches while the ``with`` block runs. Each server has its own thread that asks it.
 
     Args:
-        fleet: The clients.
+        pool: The clients.
         snapshot: The servers and their roles when the watch begins.
         old_master: The master that is expected to fall silent.
     """
 
-    def __init__(self, fleet: Fleet, snapshot: Snapshot, old_master: Address) -> None:
-        self._fleet = fleet
+    def __init__(self, pool: ConnectionPool, snapshot: Snapshot, old_master: Address) -> None:
+        self._fleet = pool
         self._snapshot = snapshot
         self._old = old_master
         self._began_s = time.monotonic()
@@ -45,7 +45,7 @@ class Watcher:
         self._ended_at: dict[Address, int] = {}
         self._named: dict[Address, list[tuple[float, Address | None]]] = {}
         self._heard_s: dict[Address, float] = {}
-        self._spelled = {fleet.endpoint(node.address): node.address for node in snapshot.nodes}
+        self._spelled = {pool.endpoint(node.address): node.address for node in snapshot.nodes}
         self._events: list[tuple[Address, float, Event]] = []
         self.deaf: dict[Address, str] = {}
         nodes = [node.address for node in snapshot.nodes if node.reachable]
@@ -56,7 +56,7 @@ class Watcher:
             threading.Thread(target=self._look_until_over, args=(look, address), daemon=True) for look, address in looks
         ]
 
-    def __enter__(self) -> Watcher:
+    def __enter__(self) -> Poller:
         for address in self._sentinels:
             try:
                 self._fleet.listen(address, self._on_event)

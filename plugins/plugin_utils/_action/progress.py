@@ -20,6 +20,7 @@ from ...module_utils._model.steps import (
     AGREED,
     ANNOUNCE_FAILED,
     ANNOUNCED,
+    CONCURRENT_FAILOVER_SEEN,
     DEMOTED,
     DEMOTION_IN_DOUBT,
     DISCONNECTED,
@@ -36,7 +37,6 @@ from ...module_utils._model.steps import (
     PRIORITY_RESTORED,
     PROMOTED,
     REPAIRED,
-    RIVAL_SEEN,
     ROLLED_BACK,
     SETTLED,
     STEP_BEGINS,
@@ -58,7 +58,15 @@ PURPOSES = {step.name: step.purpose for step in STEPS}
 SHOWN = frozenset(
     {
         *(STEP_BEGINS, REPAIRED, PRIORITY_RAISED, FENCE_RAISED, FENCE_LIFTED, LATE_WRITES, DEMOTED, DEMOTION_IN_DOUBT),
-        *(ROLLED_BACK, TRIGGERED, TRIGGER_REFUSED, TRIGGER_IN_DOUBT, TRIGGER_NOT_REACHED, RIVAL_SEEN, PROMOTED),
+        *(
+            ROLLED_BACK,
+            TRIGGERED,
+            TRIGGER_REFUSED,
+            TRIGGER_IN_DOUBT,
+            TRIGGER_NOT_REACHED,
+            CONCURRENT_FAILOVER_SEEN,
+            PROMOTED,
+        ),
         *(ANNOUNCE_FAILED, STRAY_DEMOTED, AGREED, SETTLED, NOT_SETTLED, MOVED_ON, GOES_ON, EVENTS_LOST, WAITING),
     }
 )

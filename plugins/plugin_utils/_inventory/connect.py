@@ -28,12 +28,12 @@ from ...module_utils._client.connection import (
     redis_py_to_install,
     redis_py_version,
 )
-from ...module_utils._client.pool import Fleet
+from ...module_utils._client.pool import ConnectionPool
 from ...module_utils._model.errors import FailoverError, LinkError, ReplyError
 
 
 @contextlib.contextmanager
-def opened_fleet(values: Mapping[str, Any]) -> Iterator[Fleet]:
+def opened_fleet(values: Mapping[str, Any]) -> Iterator[ConnectionPool]:
     """Open the clients of a deployment, and close them at the end of the block.
 
     Args:
@@ -54,8 +54,8 @@ def opened_fleet(values: Mapping[str, Any]) -> Iterator[Fleet]:
     try:
         options = connection_options(checked.validated_parameters)
         check_tls_files(options)
-        with contextlib.closing(Fleet(options)) as fleet:
-            yield fleet
+        with contextlib.closing(ConnectionPool(options)) as pool:
+            yield pool
     except FailoverError as error:
         raise AnsibleError(mask(error.sentence, is_prose=True)) from None
     except (LinkError, ReplyError) as error:

@@ -18,6 +18,7 @@ from ...module_utils._model.steps import (
     ANNOUNCE_FAILED,
     ANNOUNCED,
     CATCH_UP,
+    CONCURRENT_FAILOVER_SEEN,
     DEMOTE,
     DEMOTED,
     DEMOTION_IN_DOUBT,
@@ -46,14 +47,13 @@ from ...module_utils._model.steps import (
     RECHECK,
     REPAIR,
     REPAIRED,
-    RIVAL_SEEN,
+    RESERVE_EPOCH,
     ROLLED_BACK,
     SETTLE,
     SETTLED,
     STEER,
     STEP_BEGINS,
     STRAY_DEMOTED,
-    TEACH,
     TRIGGER,
     TRIGGER_IN_DOUBT,
     TRIGGER_NOT_REACHED,
@@ -96,7 +96,7 @@ def spoken(step: Step) -> str:
 
 
 STAGES: dict[str, str] = {
-    **{step.name: "prepare" for step in (DISCOVER, PLAN, LOCK, REPAIR, STEER, PROBE, RECHECK, TEACH)},
+    **{step.name: "prepare" for step in (DISCOVER, PLAN, LOCK, REPAIR, STEER, PROBE, RECHECK, RESERVE_EPOCH)},
     **{step.name: spoken(step) for step in (FENCE, CATCH_UP, DEMOTE, TRIGGER, PROMOTE, ANNOUNCE, AGREE, JOIN, FINISH)},
     **{step.name: "settle" for step in (FOLLOW, DISCONNECT, SETTLE)},
 }
@@ -449,7 +449,7 @@ NOT_DRAWN: dict[str, str] = {
     PRIORITY_RESTORED: "a priority is no role",
     TRIGGER_REFUSED: "nothing has changed by it",
     TRIGGER_NOT_REACHED: "nothing has changed by it",
-    RIVAL_SEEN: "its own events tell what it does",
+    CONCURRENT_FAILOVER_SEEN: "its own events tell what it does",
     ANNOUNCE_FAILED: "it names whom it named before",
     DISCONNECTED: "clients have no lane",
     GOES_ON: "the steps that follow are drawn",

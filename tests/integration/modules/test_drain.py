@@ -15,7 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     DRAIN,
     connection_options,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain import main as _drain_run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.result import Ended, drain_result
@@ -140,7 +140,7 @@ def drain_here(deployment: Deployment, on_ended: Callable[[Ended], None], **opti
     defaults = {name: spec.get("default") for name, spec in {**CONNECTION, **DRAIN}.items()}
     params = {**defaults, "sentinels": deployment.sentinel_addresses, "max_parallel": 1, **options}
     request = drain_request(params)
-    fleet = Fleet(connection_options(params))
+    fleet = ConnectionPool(connection_options(params))
     try:
         plan, results = _drain_run.drain(fleet, request, Clock(), on_ended=on_ended)
     finally:

@@ -20,7 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     failover_request,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Client
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock, Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
@@ -263,7 +263,7 @@ def watched_run(spec: str | None, promotion: str = "auto") -> tuple[dict[str, An
             "redis_password": "PASSWORD",
         }
         clock = Clock()
-        fleet = Fleet(connection_options(options))
+        fleet = ConnectionPool(connection_options(options))
         run = Run(fleet, failover_request(options), clock, Timeline(clock))
 
         def note(address: Address, command: Sequence[object], phase: str) -> None:
@@ -271,7 +271,7 @@ def watched_run(spec: str | None, promotion: str = "auto") -> tuple[dict[str, An
             kind, server = ("node", parts) if str(address) in parts else ("sentinel", numbers)
             steps.setdefault((kind, " ".join(map(str, words)), phase), set()).add(server[str(address)])
 
-        exchange, listen = Client._send, Fleet.listen
+        exchange, listen = Client._send, ConnectionPool.listen
 
         def watched_exchange(client: Client, commands: list[tuple[object, ...]], *args: Any, **options: Any) -> Any:
             if client._access.username != REPLICAS_USER[0]:
@@ -280,12 +280,12 @@ def watched_run(spec: str | None, promotion: str = "auto") -> tuple[dict[str, An
                     note(client.address, command, TRIED if tried and command != ("DISCARD",) else run.record.step)
             return exchange(client, commands, *args, **options)
 
-        def watched_listen(fleet: Fleet, address: Address, *args: Any) -> None:
+        def watched_listen(fleet: ConnectionPool, address: Address, *args: Any) -> None:
             note(address, ("PSUBSCRIBE", "*"), run.record.step)
             listen(fleet, address, *args)
 
         patch.setattr(Client, "_send", watched_exchange)
-        patch.setattr(Fleet, "listen", watched_listen)
+        patch.setattr(ConnectionPool, "listen", watched_listen)
         try:
             result = run_to_the_end(run)
         finally:

@@ -17,7 +17,7 @@ remedies:
   unreachable: Start it, or open the way to it; behind NAT or a container network set address_map.
   master_unreachable: >-
     Open the way to it; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would copy what it had saved,
-    and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, docs/emergency.md says
+    and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, docs/troubleshooting.md says
     what to do.
   sentinels_missing: >-
     Start the others, or open the way to them; behind NAT or a container network set address_map. If one is gone for good, let Sentinel forget it

@@ -73,7 +73,7 @@ def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
         )
         return True
     try:
-        run.fleet.node(master).order("REPLICAOF", other.host, other.port)
+        run.pool.node(master).order("REPLICAOF", other.host, other.port)
     except (LinkError, ReplyError) as error:
         # Perhaps only the answer is lost.
         if role(run, master) != "replica":
@@ -96,7 +96,7 @@ def _keep_trying_to_demote(run: Run, master: Address, seen: Look) -> None:
 
 def _retire(run: Run, demoted: Address) -> None:
     """Write the new role to the file, and send the clients away. Sentinel does both only for a master that it demotes itself."""
-    client = run.fleet.node(demoted)
+    client = run.pool.node(demoted)
     try:
         rewrite(run, client)
         _wait_until_not_named(run, demoted)

@@ -31,12 +31,12 @@ KEEP_ATTEMPTS = 2
 
 def has_ended(run: Run, replica: Address) -> bool:
     """Whether the process of a replica has ended since the run began. Another one may have started since, perhaps without the data."""
-    return refuses_connection(run.fleet.node(replica)) or has_restarted(run, replica) is True
+    return refuses_connection(run.pool.node(replica)) or has_restarted(run, replica) is True
 
 
 def has_sentinel_ended(run: Run, sentinel: Address) -> bool:
     """Whether the process of a Sentinel has ended. A failover that it led has ended with it, and does not go on after a restart."""
-    return refuses_connection(run.fleet.sentinel(sentinel))
+    return refuses_connection(run.pool.sentinel(sentinel))
 
 
 def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address, usual_ms: int) -> bool:
@@ -109,7 +109,7 @@ def _keep_data(run: Run, old_master: Address) -> None:
         try:
             now = replication(run, old_master, FAST_ANSWER_S)
             if not now.is_master and not run.same_now(now.master, old_master):
-                run.fleet.node(old_master).order("REPLICAOF", old_master.host, old_master.port)
+                run.pool.node(old_master).order("REPLICAOF", old_master.host, old_master.port)
         except (LinkError, ReplyError) as error:
             why = error.message
         else:
@@ -176,7 +176,7 @@ def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None
     if role(run, replica) == "master" and has_restarted(run, replica):
         run.record.loss = f"{replica} has restarted and was a master for a moment: what it took then is lost"
         try:
-            run.fleet.node(replica).order("REPLICAOF", old_master.host, old_master.port)
+            run.pool.node(replica).order("REPLICAOF", old_master.host, old_master.port)
         except (LinkError, ReplyError) as error:
             run.note(f"{replica} could not be told to follow {old_master}: {error.message}")
 
@@ -197,7 +197,7 @@ def is_gone(run: Run, plan: Plan) -> bool:
     deadline_s = run.clock.now_s() + plan.down_after_ms / 1000 + NOTICED_S
     wait = Wait(run)
     may_ask_again = True
-    while refuses_connection(run.fleet.node(candidate)):
+    while refuses_connection(run.pool.node(candidate)):
         shown = replicas_shown(run, run.sentinels)
         down = [any(it.down and run.same_now(it.address, candidate) for it in rows) for rows in shown.values()]
         one_is_silent = len(down) < len(run.sentinels)

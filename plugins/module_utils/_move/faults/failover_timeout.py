@@ -29,7 +29,7 @@ def lowered_failover_timeout(run: Run, sentinel: Address, usual_ms: int, wanted_
         yield
         return
     try:
-        run.fleet.sentinel(sentinel).order(*_setting(run, wanted_ms))
+        run.pool.sentinel(sentinel).order(*_setting(run, wanted_ms))
     except (LinkError, ReplyError) as error:
         if isinstance(error, LinkError) and error.sent:
             _put_back(run, sentinel, usual_ms)
@@ -43,7 +43,7 @@ def lowered_failover_timeout(run: Run, sentinel: Address, usual_ms: int, wanted_
 def _put_back(run: Run, sentinel: Address, milliseconds: int) -> None:
     """Put failover-timeout back, however the run ends. If that fails, the result says so."""
     try:
-        run.fleet.sentinel(sentinel).ask(*_setting(run, milliseconds))
+        run.pool.sentinel(sentinel).ask(*_setting(run, milliseconds))
     except (LinkError, ReplyError) as error:
         run.record.altered = True
         run.left(f"set failover-timeout {milliseconds} on Sentinel {sentinel}: {error}")

@@ -71,7 +71,7 @@ def _order_twice_at_most(run: Run, plan: Plan, seen: Look, at_risk: Position | N
 
 def _order(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> Look:
     """Tell the old master to be a master, unless a Sentinel has failed over. Return the last look at the Sentinels."""
-    client = run.fleet.node(plan.old_master)
+    client = run.pool.node(plan.old_master)
     # The node may have closed the connection. A question reconnects, an order does not.
     client.ask("ROLE")
     if not _is_good_enough(run, plan, seen, at_risk):

@@ -12,7 +12,7 @@ import functools
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from ..._checks.fitness import skipped_writes
+from ..._checks.eligibility import skipped_writes
 from ..._model.address import Address
 from ..._model.errors import FailoverError, failure
 from ..._model.hello import SENTINEL

@@ -14,8 +14,8 @@ from typing import Any
 
 from ..._client.pool import Message
 from ..._model.address import Address
-from ..._model.hello import LOOK_IS_GOOD_MS, PROGRAM, Route, routes
-from ..._model.steps import ANNOUNCE, ANNOUNCE_FAILED, ANNOUNCED, RIVAL_SEEN, TEACH
+from ..._model.hello import POLL_FRESH_MS, PROGRAM, Route, routes
+from ..._model.steps import ANNOUNCE, ANNOUNCE_FAILED, ANNOUNCED, CONCURRENT_FAILOVER_SEEN, RESERVE_EPOCH
 from ..._plan.plan import Plan
 from ..context import Run
 from ..queries import (
@@ -89,7 +89,7 @@ def teach_ahead(run: Run, plan: Plan, leader: Address, seen: Look) -> Taught | N
     """
     epoch = 1 + max(said.entry.config_epoch for said in seen.said.values())
     ways = other_sentinels(routes(run.snapshot, plan.replica_to_promote, leader), leader)
-    with run.step(TEACH):
+    with run.step(RESERVE_EPOCH):
         return Taught(leader, epoch) if teach_all(run, ways, epoch) else None
 
 
@@ -118,7 +118,7 @@ def reserve_epoch(run: Run, ways: Mapping[Address, Route | str], epoch: int) -> 
 def _hello(run: Run, sentinel: Address, publish: tuple[object, ...], timeout_s: float) -> Message[SentinelSaid]:
     """A hello, and a poll that shows its effect. The reply to PUBLISH says only that the message was read."""
     commands = [publish, *look_questions(run)]
-    return Message(run.fleet.sentinel(sentinel), commands, lambda it: parse_said(it[1:]), timeout_s, once=True)
+    return Message(run.pool.sentinel(sentinel), commands, lambda it: parse_said(it[1:]), timeout_s, once=True)
 
 
 def by_news(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
@@ -137,7 +137,7 @@ def by_news(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
     ways = routes(run.snapshot, candidate)
     if len(ways) < len(run.snapshot.present_sentinels):
         return None
-    with run.step(TEACH):
+    with run.step(RESERVE_EPOCH):
         epoch = 1 + max((said.entry.config_epoch for said in look(run).said.values()), default=0)
         if not teach_all(run, ways, epoch):
             return None
@@ -171,14 +171,14 @@ def look_around(run: Run, found: Callable[[Look], str], since_s: float) -> str:
         if is_young(run, seen):
             return ""
         if run.clock.now_s() - since_s > MOST_LOOKING_S:
-            return f"each look at all Sentinels took longer than {LOOK_IS_GOOD_MS:g} ms"
+            return f"each look at all Sentinels took longer than {POLL_FRESH_MS:g} ms"
 
 
 def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, seen: Look) -> str:
     """What in a look forbids telling any Sentinel of the new master. Empty if nothing does."""
     found = rivals(run, seen, plan.old_master, leader)
     for address, text in found.items():
-        run.timeline.add(RIVAL_SEEN, address, text)
+        run.timeline.add(CONCURRENT_FAILOVER_SEEN, address, text)
     words = [f"Sentinel {address} {text}" for address, text in found.items()]
     words += [f"Sentinel {address} does not answer" for address in seen.silent]
     if epoch <= max((said.entry.config_epoch for said in seen.said.values()), default=0):
@@ -191,7 +191,7 @@ def tell_all(run: Run, ways: Mapping[Address, Route | str], epoch: int, master: 
 
     The other Sentinels hear it from these within two seconds.
     """
-    return accepted_by(run, ways, run.fleet.exchange(hellos(run, ways, epoch)), epoch, master)
+    return accepted_by(run, ways, run.pool.exchange(hellos(run, ways, epoch)), epoch, master)
 
 
 def hellos(run: Run, ways: Mapping[Address, Route | str], epoch: int) -> dict[Address, Message[SentinelSaid]]:

@@ -89,7 +89,7 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         UnknownOutcomeError: It is not known whether the old master is still a master, or Sentinel has replaced it.
         IncompleteError: The old master is the master again, and may have lost writes. Or somebody else has moved the master.
     """
-    fence = fence_of(run.fleet.node(plan.old_master), run.fleet.spare(plan.old_master), plan, run.clock)
+    fence = fence_of(run.pool.node(plan.old_master), run.pool.spare(plan.old_master), plan, run.clock)
     began_s = run.clock.now_s()
     try:
         _raise(run, plan, fence)
@@ -129,7 +129,7 @@ def _take_fence_out_of_file(run: Run, plan: Plan) -> None:
     if role(run, plan.old_master) != "replica" or successor(run, plan.old_master, look(run)) is None:
         return
     try:
-        rewrite(run, run.fleet.node(plan.old_master))
+        rewrite(run, run.pool.node(plan.old_master))
     except LinkError as error:
         run.left(f"{plan.old_master}: CONFIG REWRITE ({error.message}); its file may still have the fence")
 
@@ -143,7 +143,7 @@ def _give_way_after_a_stall(run: Run, plan: Plan, began_s: float) -> None:
 def _raise(run: Run, plan: Plan, fence: Fence) -> None:
     with run.step(FENCE):
         if plan.promotion == PROGRAM:
-            run.fleet.hold_events()
+            run.pool.hold_events()
         try:
             fence.raise_up()
         except (LinkError, ReplyError) as error:
@@ -187,7 +187,7 @@ def _poll_and_ask_candidates(run: Run, plan: Plan, fence: Fence) -> tuple[Look, 
             return answer
 
         commands: list[tuple[object, ...]] = [("INFO", "server"), ("INFO", "replication")]
-        return Message(run.fleet.node(address), commands, parse, min(FAST_ANSWER_S, plan.fence_budget_ms / 2000))
+        return Message(run.pool.node(address), commands, parse, min(FAST_ANSWER_S, plan.fence_budget_ms / 2000))
 
     questions = {address: question(address) for address in (plan.replica_to_promote, *plan.siblings)}
     seen, answers = look_and_ask(run, polls(run, run.sentinels), questions)

@@ -17,14 +17,14 @@ from ..._client.logins import coordination_refused, try_logins
 from ..._client.snapshot_one import take_snapshot
 from ..._model.address import Address
 from ..._model.errors import LinkError, RefusedError, failure
-from ..._model.hello import LOOK_IS_GOOD_MS, PROGRAM, SENTINEL
+from ..._model.hello import POLL_FRESH_MS, PROGRAM, SENTINEL
 from ..._model.replies import Replication
 from ..._model.request import AUTO, COORDINATED, PLAIN, understood
 from ..._model.snapshot import Snapshot
 from ..._model.steps import DISCOVER, EVENTS_LOST, PLAN
 from ..._plan.decide import decide
 from ..._plan.plan import MOVE, PAUSE_FENCE, Plan
-from ..._plan.recovery import news_under_way
+from ..._plan.recovery import hello_under_way
 from ..context import Run, Wait
 from ..queries import FAST_ANSWER_S, SENTINEL_ANSWER_S, applied, look
 from .fence import SURE_PART_OF_LEASE
@@ -107,7 +107,7 @@ def _is_near(run: Run, plan: Plan) -> bool:
         look(run)
         ended_s = run.clock.now_s()
         needed_ms = 1000 * (ended_s - began_s + leader_s / 2)
-        if 1000 * (ended_s - asked_s) < LOOK_IS_GOOD_MS and needed_ms <= HAS_MS:
+        if 1000 * (ended_s - asked_s) < POLL_FRESH_MS and needed_ms <= HAS_MS:
             return True
     return False
 
@@ -157,7 +157,7 @@ def _snapshot_when_all_know(run: Run) -> Snapshot:
     snapshot = run.shared.snapshot or ask_everybody(run)
     deadline_s = run.clock.now_s() + NEWS_WAIT_S
     wait = Wait(run)
-    while (news := news_under_way(snapshot)) and snapshot.same(run.request.expected_master, news.promoted):
+    while (news := hello_under_way(snapshot)) and snapshot.same(run.request.expected_master, news.promoted):
         run.stop_if_requested()
         if run.clock.now_s() >= deadline_s:
             break
@@ -171,13 +171,13 @@ def ask_everybody(run: Run) -> Snapshot:
     """Take a new snapshot of all servers."""
     request = run.request
     also = [address for address in (request.target, request.expected_master) if address is not None]
-    return take_snapshot(run.fleet, request.master_name, PROBED_COMMANDS, also, request.avoid)
+    return take_snapshot(run.pool, request.master_name, PROBED_COMMANDS, also, request.avoid)
 
 
 def _listen(run: Run) -> tuple[Address, ...]:
     """Subscribe to the events of every Sentinel. Return the Sentinels that send none."""
     deaf = []
-    listen = run.shared.listen or run.fleet.listen
+    listen = run.shared.listen or run.pool.listen
     for address in run.sentinels:
         try:
             listen(address, run.timeline.add_event)
@@ -189,11 +189,11 @@ def _listen(run: Run) -> tuple[Address, ...]:
 
 
 def check_logins(run: Run, plan: Plan) -> None:
-    logins = try_logins(run.fleet, (plan.old_master, *plan.siblings), [plan.replica_to_promote])
+    logins = try_logins(run.pool, (plan.old_master, *plan.siblings), [plan.replica_to_promote])
     if failed := failed_logins(run.snapshot, logins):
         raise refuse(failed)
     if plan.strategy == COORDINATED:
-        refused = coordination_refused(run.fleet, run.snapshot, (plan.old_master, plan.replica_to_promote))
+        refused = coordination_refused(run.pool, run.snapshot, (plan.old_master, plan.replica_to_promote))
         if refused:
             raise refuse(
                 [sentinel_user_check(*where, commands, FOR_COORDINATED) for where, commands in refused.items()]

@@ -15,7 +15,7 @@ from ..._checks.commands import is_asked
 from ..._model.address import Address
 from ..._model.errors import LinkError, ReplyError
 from ..._model.hello import PROGRAM
-from ..._model.identity import NO_HISTORY, own_nodes
+from ..._model.identity import NO_REPLID, own_nodes
 from ..._model.replies import Replication, parse_info, parse_replication
 from ..._model.steps import DISCONNECT, DISCONNECTED, FOLLOW, FOLLOWING, STRAY_DEMOTED
 from ..._plan.plan import Plan
@@ -55,7 +55,7 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
             for address in dict.fromkeys((plan.replica_to_promote, *plan.siblings, *plan.lagging, *plan.others))
             if not run.same_now(address, promotion.master) and not run.same_now(address, plan.old_master)
         ]
-        before = run.fleet.gather(rest, lambda address: replication(run, address, timeout_s=FAST_ANSWER_S))
+        before = run.pool.gather(rest, lambda address: replication(run, address, timeout_s=FAST_ANSWER_S))
         known = {address: it for address, it in before.items() if isinstance(it, Replication)}
         for address, it in before.items():
             if not isinstance(it, Replication):
@@ -64,7 +64,7 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
             run.note(f"{address} was not told to follow {promotion.master}: {text}")
             del known[address]
         quick, slow = _by_cost(run, promotion.master, known)
-        run.fleet.gather(quick, lambda address: _let_follow(run, address, known[address], promotion.master))
+        run.pool.gather(quick, lambda address: _let_follow(run, address, known[address], promotion.master))
         _ask_again_if_refusing(run, promotion.master)
         return slow
 
@@ -117,7 +117,7 @@ def _why_not_ours(run: Run, plan: Plan, master: Address, now: Replication) -> st
     new = applied(run, (master,), FAST_ANSWER_S)[master]
     if isinstance(new, Replication):
         histories |= {new.replid, new.replid2}
-    if not histories.isdisjoint({now.replid, now.replid2} - {NO_HISTORY, ""}):
+    if not histories.isdisjoint({now.replid, now.replid2} - {NO_REPLID, ""}):
         return ""
     if any(
         run.same_now(now.master, address) for address in (master, plan.old_master, *(node.address for node in ours))
@@ -183,7 +183,7 @@ def _let_follow(run: Run, address: Address, before: Replication, master: Address
     if not before.is_master and run.same_now(before.master, master):
         run.timeline.add(FOLLOWING, address, f"{address} follows {master} already")
         return
-    client = run.fleet.node(address)
+    client = run.pool.node(address)
     try:
         if before.is_master:
             _demote_stray(run, address, master)
@@ -201,7 +201,7 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
     node = run.snapshot.node(address)
     old = node is not None and node.compatible_version < (6, 2, 0)
     before = replication(run, address) if old else None
-    info, _ok = run.fleet.node(address).transact(("INFO", "replication"), ("REPLICAOF", master.host, master.port))
+    info, _ok = run.pool.node(address).transact(("INFO", "replication"), ("REPLICAOF", master.host, master.port))
     own = parse_replication(parse_info(info))
     if before is not None and own.offset - before.offset in OWN_TRANSACTION_BYTES:
         own = before
@@ -267,7 +267,7 @@ def disconnect_clients(run: Run, plan: Plan, master: Address) -> None:
                 let_follow_anew(run, plan, old_master, master)
             save_role(run, old_master)
             _ask_again_if_refusing(run, master)
-            close_connections(run, run.fleet.node(old_master))
+            close_connections(run, run.pool.node(old_master))
             run.timeline.add(DISCONNECTED, old_master, f"the connections of {old_master} were closed")
         except (LinkError, ReplyError) as error:
             run.left(f"{not_closed(old_master)}: {error.message}")
@@ -284,7 +284,7 @@ def demote_again(run: Run, plan: Plan, master: Address) -> None:
     if not let_follow_anew(run, plan, old_master, master) or role(run, old_master) != "replica":
         return
     try:
-        close_connections(run, run.fleet.node(old_master))
+        close_connections(run, run.pool.node(old_master))
     except (LinkError, ReplyError) as error:
         run.left(f"the connections of {old_master} could not be closed: {error.message}")
         return

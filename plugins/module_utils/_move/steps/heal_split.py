@@ -18,7 +18,7 @@ from ..._checks.commands import is_asked
 from ..._model.address import Address
 from ..._model.errors import FailoverError, LinkError, ReplyError, failure
 from ..._model.hello import routes
-from ..._model.steps import PROMOTED, RIVAL_SEEN
+from ..._model.steps import CONCURRENT_FAILOVER_SEEN, PROMOTED
 from ..config_files import save_role
 from ..context import Run
 from ..queries import FAST_ANSWER_S, Look, has_restarted, names_everywhere, replication, role
@@ -87,7 +87,7 @@ def record_split(run: Run, split: Split) -> None:
     """Record a split. Clients may have asked one of the other Sentinels, and have written to another node."""
     for sentinel, named in split.others.items():
         detail = f"names {named} of epoch {split.epoch}, of which others name {split.master}"
-        run.timeline.add(RIVAL_SEEN, sentinel, detail)
+        run.timeline.add(CONCURRENT_FAILOVER_SEEN, sentinel, detail)
     if run.record.demoted_first:
         # Otherwise ``lossless`` is false already, for a reason that costs more writes.
         why = "Sentinels of one epoch named two masters: what clients of the other one wrote may be lost"
@@ -155,7 +155,7 @@ def roles_of_all(run: Run, master: Address, others: Sequence[Address] = ()) -> d
         # A Sentinel may spell the address of a node in another way.
         if not any(run.same_now(address, node) for node in nodes):
             nodes.append(address)
-    roles = run.fleet.gather(nodes, lambda address: role(run, address))
+    roles = run.pool.gather(nodes, lambda address: role(run, address))
     return {address: it if isinstance(it, str) else None for address, it in roles.items()}
 
 
@@ -208,7 +208,7 @@ def make_master_again(run: Run, address: Address, why: str = NO_MASTER) -> str:
         Why it could not be made a master. Empty if it is one.
     """
     try:
-        run.fleet.node(address).order("REPLICAOF", "NO", "ONE")
+        run.pool.node(address).order("REPLICAOF", "NO", "ONE")
     except (LinkError, ReplyError) as error:
         return f"{why}, and {address} could not be made a master again ({error.message})"
     run.timeline.add(PROMOTED, address, f"{why}; {address} is a master again")

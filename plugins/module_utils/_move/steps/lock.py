@@ -27,7 +27,7 @@ def lock(run: Run, plan: Plan) -> None:
         RefusedError: Another run holds the lock, or the node cannot be asked.
     """
     with run.step(LOCK):
-        client = run.fleet.lock(plan.old_master)
+        client = run.pool.lock(plan.old_master)
         try:
             client.set_name(LOCK_NAME)
             rows = check_lock(run, client)
@@ -68,6 +68,6 @@ def lock_new_master(run: Run, master: Address) -> None:
     if not is_asked(run.snapshot, master):
         return
     try:
-        run.fleet.lock(master).set_name(LOCK_NAME)
+        run.pool.lock(master).set_name(LOCK_NAME)
     except (LinkError, ReplyError) as error:
         run.note(f"a second run is not kept away from {master} ({error.message})")

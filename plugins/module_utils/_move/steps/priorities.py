@@ -12,13 +12,13 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 
-from ..._checks.fitness import sentinel_objections
+from ..._checks.eligibility import sentinel_reasons
 from ..._model.address import Address
 from ..._model.errors import AbortedError, LinkError, RefusedError, ReplyError, failure
 from ..._model.replies import ReplicaEntry
 from ..._model.request import FENCED
 from ..._model.steps import PRIORITY_RAISED, PRIORITY_RESTORED, STEER
-from ..._plan.plan import Plan, Steering
+from ..._plan.plan import Plan, PriorityOverride
 from ..config_files import rewrite
 from ..context import Run, Wait
 from ..queries import look, replicas_shown, sentinels_missing
@@ -57,10 +57,10 @@ class Raised:
 
     def __init__(self, run: Run) -> None:
         self._run = run
-        self._raised: list[Steering] = []
+        self._raised: list[PriorityOverride] = []
         self._lowered: list[Address] = []
 
-    def raise_all(self, steering: Sequence[Steering]) -> None:
+    def raise_all(self, steering: Sequence[PriorityOverride]) -> None:
         """Raise the priorities of these replicas.
 
         Raises:
@@ -69,7 +69,7 @@ class Raised:
         for steer in steering:
             self._raised.append(steer)
             try:
-                self._run.fleet.node(steer.address).order("CONFIG", "SET", "replica-priority", steer.raised)
+                self._run.pool.node(steer.address).order("CONFIG", "SET", "replica-priority", steer.raised)
             except (LinkError, ReplyError) as error:
                 if isinstance(error, ReplyError):
                     self._raised.remove(steer)  # The node has refused, so its priority is not raised.
@@ -83,7 +83,7 @@ class Raised:
         raised, self._raised = self._raised, []
         for steer in raised:
             try:
-                self._run.fleet.node(steer.address).ask("CONFIG", "SET", "replica-priority", steer.priority)
+                self._run.pool.node(steer.address).ask("CONFIG", "SET", "replica-priority", steer.priority)
             except (LinkError, ReplyError) as error:
                 self._run.record.altered = True
                 self._run.left_or_noted(
@@ -98,7 +98,7 @@ class Raised:
         lowered, self._lowered = self._lowered, []
         for address in lowered:
             try:
-                rewrite(self._run, self._run.fleet.node(address))
+                rewrite(self._run, self._run.pool.node(address))
             except LinkError as error:
                 self._run.left_or_noted(
                     f"{address}: CONFIG REWRITE ({error.message}); its file may have the raised replica-priority"
@@ -172,7 +172,7 @@ def _with_returned(run: Run, plan: Plan, raised: Raised) -> Plan:
         plan,
         siblings=(*plan.siblings, *returned),
         priorities=(*plan.priorities, *returned.items()),
-        steering=(*plan.steering, *(() if plan.any_candidate else (Steering(*it) for it in returned.items()))),
+        steering=(*plan.steering, *(() if plan.any_candidate else (PriorityOverride(*it) for it in returned.items()))),
     )
     further = replicas_in_sync(run, further)
     raised.raise_all(further.steering[len(plan.steering) :])
@@ -190,7 +190,7 @@ def _returned(run: Run, plan: Plan) -> dict[Address, int]:
         for entry in entries
         if entry.priority <= most
         and not any(snapshot.same(entry.address, address) for address in planned)
-        and not sentinel_objections(sentinel, entry, snapshot.link_down_limit_ms)
+        and not sentinel_reasons(sentinel, entry, snapshot.link_down_limit_ms)
     }
 
 
@@ -205,6 +205,6 @@ def chooses_well(run: Run, plan: Plan, sentinel: Address, entries: tuple[Replica
         entry.priority <= candidate.priority
         and not any(snapshot.same(entry.address, address) for address in good)
         # The row is judged anew: a replica that was down when the run began may be up again.
-        and not sentinel_objections(sentinel, entry, snapshot.link_down_limit_ms)
+        and not sentinel_reasons(sentinel, entry, snapshot.link_down_limit_ms)
         for entry in entries
     )

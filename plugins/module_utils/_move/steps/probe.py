@@ -17,7 +17,7 @@ from ..._model.hello import SENTINEL
 from ..._model.replies import Replication
 from ..._model.steps import PROBE
 from ..._plan.decide import decide
-from ..._plan.plan import Plan, Steering
+from ..._plan.plan import Plan, PriorityOverride
 from ..context import Run
 from ..queries import replication, wait_applied
 from .discover import check_logins, record_plan
@@ -101,7 +101,7 @@ def without(plan: Plan, lagging: Collection[Address]) -> Plan:
     priorities = dict(plan.priorities)
     raised = {it.address for it in plan.steering}
     more = tuple(
-        Steering(address, priorities[address])
+        PriorityOverride(address, priorities[address])
         for address in plan.siblings
         if address in lagging
         and address not in raised

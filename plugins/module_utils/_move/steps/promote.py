@@ -4,7 +4,7 @@
 """The usual way from the demotion to the new master, in three round trips: the trigger, the hello to the leader, the promotion.
 
 No replica is promoted while a Sentinel could still promote another one. Only the leader could, and it ends its failover when it accepts the hello.
-So the promotion waits for that, and goes out together with the hellos to the other Sentinels. docs/failover.md has the reason for each guard.
+So the promotion waits for that, and goes out together with the hellos to the other Sentinels. docs/protocol.md has the reason for each guard.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -88,7 +88,7 @@ def _check(run: Run, plan: Plan, leader: Address, checks: _Checks) -> None:
     """Poll the other Sentinels, and ask the replica which process it is."""
     replica = plan.replica_to_promote
     question = Message(
-        run.fleet.node(replica), [("INFO", "server")], lambda it: parse_info(it[0]).get("run_id"), FAST_ANSWER_S
+        run.pool.node(replica), [("INFO", "server")], lambda it: parse_info(it[0]).get("run_id"), FAST_ANSWER_S
     )
     others = [address for address in run.sentinels if address != leader]
     checks.seen, answers = look_and_ask(run, polls(run, others), {replica: question})
@@ -127,13 +127,13 @@ def _too_late(run: Run, led: LedFailover) -> str:
 def _epoch(run: Run, led: LedFailover) -> int | None:
     """The epoch that the leader has just drawn, read off its events. ``None`` if the events do not come in time."""
     deadline_s = led.sent_at_s + EPOCH_WAIT_S
-    run.fleet.read_events(led.leader, 0)
+    run.pool.read_events(led.leader, 0)
     while True:
         epoch = epoch_of(run.timeline.events_of(led.leader, led.sent_at_s), run.request.master_name)
         left_s = deadline_s - run.clock.now_s()
         if epoch is not None or left_s <= 0:
             return epoch
-        if not run.fleet.read_events(led.leader, left_s):
+        if not run.pool.read_events(led.leader, left_s):
             run.timeline.wait_for_news(left_s)
 
 
@@ -146,9 +146,9 @@ def _promote(
     def promoted(_replies: object) -> None:
         run.timeline.add(PROMOTED, replica, f"{replica} is a master")
 
-    order = Message(run.fleet.node(replica), [("REPLICAOF", "NO", "ONE")], promoted, SENTINEL_ANSWER_S, once=True)
+    order = Message(run.pool.node(replica), [("REPLICAOF", "NO", "ONE")], promoted, SENTINEL_ANSWER_S, once=True)
     messages: dict[Address, Message[Any]] = {replica: order, **hellos(run, ways, epoch)}
-    answers = run.fleet.exchange(messages)
+    answers = run.pool.exchange(messages)
     told = accepted_by(run, ways, answers, epoch, replica)
     if isinstance(failed := answers[replica], (LinkError, ReplyError)):
         run.note(f"{replica} did not confirm its promotion: {failed.message}")

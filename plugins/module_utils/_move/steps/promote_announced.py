@@ -122,7 +122,7 @@ def promote_announced(
     Raises:
         UnknownOutcomeError: The replica does not answer, so it may be a master. Or the Sentinels could not be corrected.
     """
-    run.fleet.release_events()
+    run.pool.release_events()
     attempts = _Attempts(_as_planned(run, plan, ordered), may_have_arrived=tried or ordered is not None)
     deadline_s = run.clock.now_s() + run.request.timeout_s
     wait = Wait(run)
@@ -210,7 +210,7 @@ def _promote(run: Run, attempts: _Attempts) -> bool:
         return False
     attempts.may_have_arrived = True
     try:
-        run.fleet.node(attempts.node).order("REPLICAOF", "NO", "ONE", timeout_s=SENTINEL_ANSWER_S)
+        run.pool.node(attempts.node).order("REPLICAOF", "NO", "ONE", timeout_s=SENTINEL_ANSWER_S)
     except (LinkError, ReplyError) as error:
         attempts.refusals += isinstance(error, ReplyError)
         run.note(f"{attempts.node} did not confirm its promotion: {error.message}")

@@ -68,7 +68,7 @@ def by_sentinel(
         AbortedError: No Sentinel promotes. The old master is the master, or the master again.
         UnknownOutcomeError: It is not known how the failover ends, or somebody has made the old master a master again.
     """
-    run.fleet.release_events()
+    run.pool.release_events()
     candidate_is_master = demotion is not None and demotion.candidate_is_master
     holders = demotion.holders if demotion is not None else ()
     told: list[Address] = []
@@ -90,7 +90,7 @@ def by_sentinel(
 
 def without_a_leader(run: Run, plan: Plan, told: Sequence[Address], demotion: Demotion | None) -> Promotion:
     """No Sentinel promotes. Promote another replica if the old master has lost its data. Otherwise raise the error of :func:`_rolled_back`."""
-    run.fleet.release_events()
+    run.pool.release_events()
     was_master = demotion is not None and demotion.candidate_is_master
     dead = plan.strategy == FENCED and (bool(told) or was_master) and is_gone(run, plan)
     if demotion is not None and _has_lost_data(run, plan, demotion):
@@ -120,7 +120,7 @@ def _by_another_holder(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
             f"{copied}, and no other replica was seen to have the writes before that: all data may be lost"
         )
         raise failure("promotion_in_doubt", run.record.loss)
-    run.fleet.node(have[0]).order("REPLICAOF", "NO", "ONE")
+    run.pool.node(have[0]).order("REPLICAOF", "NO", "ONE")
     run.timeline.add(PROMOTED, have[0], f"{have[0]} is a master")
     promotion = by_news(run, replace(plan, new_master=have[0]), replace(demotion, candidate_is_master=True))
     if promotion is None:
@@ -302,10 +302,10 @@ def _promote_for(run: Run, plan: Plan, led: LedFailover, seen: Look, demotion: D
         return False
     if has_restarted(run, chosen) is not False:
         return False  # It may have lost its data.
-    if role(run, plan.old_master) != "replica" and not refuses_connection(run.fleet.node(plan.old_master)):
+    if role(run, plan.old_master) != "replica" and not refuses_connection(run.pool.node(plan.old_master)):
         return False  # Somebody may have made it a master again.
     try:
-        run.fleet.node(chosen).order("REPLICAOF", "NO", "ONE")
+        run.pool.node(chosen).order("REPLICAOF", "NO", "ONE")
     except (LinkError, ReplyError) as error:
         run.note(
             f"Sentinel {led.leader} did not manage to promote {chosen}, and neither did this run ({error.message})"
@@ -394,7 +394,7 @@ def _rolled_back(
 def _roles(run: Run, plan: Plan) -> dict[Address, str | None]:
     """What the replica to promote and the other replicas are by now. ``None`` for one that does not answer."""
     others = [address for address in plan.others if not run.same_now(address, plan.old_master)]
-    roles = run.fleet.gather([plan.replica_to_promote, *others], lambda address: role(run, address))
+    roles = run.pool.gather([plan.replica_to_promote, *others], lambda address: role(run, address))
     return {address: it if isinstance(it, str) else None for address, it in roles.items()}
 
 

@@ -32,9 +32,9 @@ def recheck(run: Run, plan: Plan, leader: Address) -> Look:
         RefusedError: Something has changed.
     """
     with run.step(RECHECK):
-        client = run.fleet.node(plan.old_master)
+        client = run.pool.node(plan.old_master)
         try:
-            check_lock(run, run.fleet.lock(plan.old_master))
+            check_lock(run, run.pool.lock(plan.old_master))
             role = parse_role(client.ask("ROLE"))
             _ask_candidates(run, plan)
         except (LinkError, ReplyError) as error:

@@ -37,7 +37,7 @@ def repair(run: Run, repairs: Sequence[Repair]) -> None:
             if it.on_sentinel:
                 _repair_sentinel(run, it)
                 continue
-            client = run.fleet.node(it.address)
+            client = run.pool.node(it.address)
             try:
                 if it.follow is not None:
                     _refuse_if_moved(run, it.address, it.follow)
@@ -60,7 +60,7 @@ def complete_role_changes(run: Run) -> None:
     since its start.
     """
     nodes = {node.address: node for node in own_nodes(run.snapshot) if node.reachable}
-    calls = run.fleet.gather(nodes, lambda address: parse_info(run.fleet.node(address).ask("INFO", "commandstats")))
+    calls = run.pool.gather(nodes, lambda address: parse_info(run.pool.node(address).ask("INFO", "commandstats")))
     changed = [it for it, info in calls.items() if isinstance(info, dict) and any(map(info.get, ROLE_COMMANDS))]
     if run.request.rewrite_config:
         # Sentinel may have saved a raised priority, which a killed run has put back in memory only.
@@ -76,7 +76,7 @@ def _send_stranded_away(run: Run, replica: Address) -> None:
     stranded, run.stranded = run.stranded, None
     if stranded is None:
         return
-    if note := stranded.wait(run.fleet.node(replica), run.stop_requested, lambda: None):
+    if note := stranded.wait(run.pool.node(replica), run.stop_requested, lambda: None):
         run.note(note)
     if stranded.closed:
         run.record.repaired.append(f"{replica}: the connections of clients whose writes it refused were closed")
@@ -86,7 +86,7 @@ def _repair_sentinel(run: Run, repair: Repair) -> None:
     """Put settings of a Sentinel back. If that fails, it is only a note, because no move needs them."""
     try:
         for name, value in repair.settings:
-            run.fleet.sentinel(repair.address).order("SENTINEL", "SET", run.request.master_name, name, value)
+            run.pool.sentinel(repair.address).order("SENTINEL", "SET", run.request.master_name, name, value)
     except (LinkError, ReplyError) as error:
         run.note(f"{repair}: {error.message}")
         return
@@ -103,7 +103,7 @@ def _refuse_if_moved(run: Run, replica: Address, master: Address) -> None:
         RefusedError: The roles have changed.
         LinkError, ReplyError: One of the two nodes cannot be asked.
     """
-    roles = {address: parse_role(run.fleet.node(address).ask("ROLE")) for address in (replica, master)}
+    roles = {address: parse_role(run.pool.node(address).ask("ROLE")) for address in (replica, master)}
     if roles[replica].is_master:
         raise failure("master_changed", f"{replica} has become a master")
     if not roles[master].is_master:

@@ -376,7 +376,7 @@ def _late_ones(nodes: Mapping[Address, str], sentinels: Mapping[Address, str]) -
 
 
 def _ask_nodes(run: Run, master: Address, waiting: Waiting) -> None:
-    answers = run.fleet.gather(waiting.asked, lambda address: replication(run, address, timeout_s=1.0))
+    answers = run.pool.gather(waiting.asked, lambda address: replication(run, address, timeout_s=1.0))
     waiting.masters = {address for address, it in answers.items() if isinstance(it, Replication) and it.is_master}
     new = answers.pop(master, None)
     _notice_new_master(run, master, waiting, new)
@@ -526,7 +526,7 @@ def _full_syncs(run: Run, master: Address) -> int:
 def _report_replicas(run: Run, master: Address, waiting: Waiting, full_before: int) -> None:
     full: int | None = None
     try:
-        info = parse_info(run.fleet.node(master).ask("INFO", "stats"))
+        info = parse_info(run.pool.node(master).ask("INFO", "stats"))
         full = int(info.get("sync_full", 0)) - full_before
     except (LinkError, ReplyError) as error:
         run.note(f"it is not known how the replicas resynchronised: {error}")

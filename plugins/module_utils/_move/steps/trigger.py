@@ -18,7 +18,14 @@ from ..._model.address import Address
 from ..._model.errors import FailoverError, LinkError, ReplyError, failure
 from ..._model.replies import Replication
 from ..._model.request import COORDINATED
-from ..._model.steps import RIVAL_SEEN, TRIGGER, TRIGGER_IN_DOUBT, TRIGGER_NOT_REACHED, TRIGGER_REFUSED, TRIGGERED
+from ..._model.steps import (
+    CONCURRENT_FAILOVER_SEEN,
+    TRIGGER,
+    TRIGGER_IN_DOUBT,
+    TRIGGER_NOT_REACHED,
+    TRIGGER_REFUSED,
+    TRIGGERED,
+)
 from ..._plan.plan import Plan
 from ..context import Run
 from ..queries import FAST_ANSWER_S, SENTINEL_ANSWER_S, Look, applied, is_young, look, replication, rivals, role
@@ -54,12 +61,12 @@ class LedFailover:
 
 def note_connection_ids(run: Run, leaders: Sequence[Address]) -> None:
     """Ask Sentinels for the ids of this run's connections, so that an order that is held up can be revoked. A Sentinel need not permit that."""
-    clients = {address: run.fleet.sentinel(address) for address in leaders}
+    clients = {address: run.pool.sentinel(address) for address in leaders}
     questions = {
         address: Message(client, [("CLIENT", "ID")], lambda replies: int(replies[0]), SENTINEL_ANSWER_S)
         for address, client in clients.items()
     }
-    for address, answer in run.fleet.exchange(questions).items():
+    for address, answer in run.pool.exchange(questions).items():
         clients[address].connection_id = answer if isinstance(answer, int) else None
 
 
@@ -158,10 +165,10 @@ def _tell_to_fail_over(
             seen = _recent_look(run, plan, seen, demotion)
             if (rival := _rival(run, plan, seen)) is not None:
                 return rival
-            sent_at_s, connection_id = run.clock.now_s(), run.fleet.sentinel(leader).connection_id
+            sent_at_s, connection_id = run.clock.now_s(), run.pool.sentinel(leader).connection_id
             try:
                 order = ("SENTINEL", "FAILOVER", run.request.master_name, *words)
-                receive = run.fleet.sentinel(leader).send([order], TRIGGER_ANSWER_S, once=True)
+                receive = run.pool.sentinel(leader).send([order], TRIGGER_ANSWER_S, once=True)
                 meanwhile(leader)
                 raise_first_error(receive())
             except ReplyError as error:
@@ -186,7 +193,7 @@ def _rival(run: Run, plan: Plan, seen: Look) -> LedFailover | None:
     """A failover that somebody else has begun, or has finished. A second one would lead away from its new master. ``None`` if there is none."""
     found = rivals(run, seen, plan.old_master)
     for address, text in found.items():
-        run.timeline.add(RIVAL_SEEN, address, text)
+        run.timeline.add(CONCURRENT_FAILOVER_SEEN, address, text)
     first = next(iter(found), None)
     return None if first is None else LedFailover(first, run.clock.now_s(), ours=False)
 
@@ -196,7 +203,7 @@ def _is_revoked(run: Run, leader: Address, connection_id: int | None) -> bool:
     if connection_id is None:
         return False
     try:
-        run.fleet.sentinel(leader).ask("CLIENT", "KILL", "ID", connection_id, timeout_s=SENTINEL_ANSWER_S)
+        run.pool.sentinel(leader).ask("CLIENT", "KILL", "ID", connection_id, timeout_s=SENTINEL_ANSWER_S)
     except (LinkError, ReplyError):
         return False
     return True

@@ -17,7 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.module import run_module, stop_on_signals
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import redis_py_to_install
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import (
     AuthError,
@@ -55,24 +55,24 @@ def call(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) ->
 
 
 @pytest.fixture
-def closed(monkeypatch: pytest.MonkeyPatch) -> list[Fleet]:
+def closed(monkeypatch: pytest.MonkeyPatch) -> list[ConnectionPool]:
     """The fleets that were closed."""
-    fleets: list[Fleet] = []
+    fleets: list[ConnectionPool] = []
 
-    def close(fleet: Fleet) -> None:
-        fleets.append(fleet)
+    def close(pool: ConnectionPool) -> None:
+        fleets.append(pool)
 
-    monkeypatch.setattr(Fleet, "close", close)
+    monkeypatch.setattr(ConnectionPool, "close", close)
     return fleets
 
 
-def never(_module: Any, _fleet: Fleet) -> dict[str, Any]:
+def never(_module: Any, _fleet: ConnectionPool) -> dict[str, Any]:
     pytest.fail("it runs")
 
 
-def test_a_module_gets_its_options_and_clients_and_its_result_is_told(call: Call, closed: list[Fleet]) -> None:
-    def run(module: Any, fleet: Fleet) -> dict[str, Any]:
-        assert fleet.options.sentinels == (Address("192.0.2.11", 26379),)
+def test_a_module_gets_its_options_and_clients_and_its_result_is_told(call: Call, closed: list[ConnectionPool]) -> None:
+    def run(module: Any, pool: ConnectionPool) -> dict[str, Any]:
+        assert pool.options.sentinels == (Address("192.0.2.11", 26379),)
         assert closed == []
         return {"changed": True, "name": module.params["master_name"]}
 
@@ -101,7 +101,7 @@ def test_a_result_that_failed_fails_the_task_with_all_that_it_says(call: Call) -
     ids=["deployment", "connection", "login", "permission"],
 )
 def test_an_error_is_a_code_a_sentence_and_a_remedy(
-    call: Call, closed: list[Fleet], error: Exception, code: str, words: str
+    call: Call, closed: list[ConnectionPool], error: Exception, code: str, words: str
 ) -> None:
     def run(*_: Any) -> dict[str, Any]:
         raise error
@@ -114,7 +114,7 @@ def test_an_error_is_a_code_a_sentence_and_a_remedy(
     assert len(closed) == 1
 
 
-def test_an_error_of_the_program_closes_its_connections_too(call: Call, closed: list[Fleet]) -> None:
+def test_an_error_of_the_program_closes_its_connections_too(call: Call, closed: list[ConnectionPool]) -> None:
     def run(*_: Any) -> dict[str, Any]:
         raise ZeroDivisionError
 

@@ -14,11 +14,11 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.access i
     access_check,
     check_failover_permitted,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.fitness import assess_replicas
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.eligibility import assess_replicas
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import (
     fenced_nodes,
+    overridden_nodes,
     plain_priority,
-    steered_nodes,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.master import check_master_node
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.replicas import check_replicas_exist
@@ -146,8 +146,8 @@ def test_whether_a_replica_could_be_promoted(
     entry: dict[str, Any], link: dict[str, Any], sentinel_objects: list[str], we_object: list[str]
 ) -> None:
     seen = snapshot(views(replicas=(replica_entry(R, **entry), replica_entry(S))), nodes(replica_node(R, link=link)))
-    found = next(fitness for fitness in assess_replicas(seen, max_lag_bytes=100) if fitness.address == R)
-    assert [code for code, _text in found.sentinel_objections] == sentinel_objects
+    found = next(eligibility for eligibility in assess_replicas(seen, max_lag_bytes=100) if eligibility.address == R)
+    assert [code for code, _text in found.sentinel_reasons] == sentinel_objects
     assert [code for code, _text in found.own_objections] == we_object
     assert found.fit == (not sentinel_objects and not we_object)
     assert found.electable == (not sentinel_objects)
@@ -217,11 +217,11 @@ def test_replicas_stand_in_the_order_in_which_sentinel_prefers_them() -> None:
     preferred = snapshot(
         views(replicas=(replica_entry(R, priority=50), replica_entry(S, priority=10))), [master_node()]
     )
-    assert [fitness.address for fitness in assess_replicas(preferred, 0)] == [S, R]
+    assert [eligibility.address for eligibility in assess_replicas(preferred, 0)] == [S, R]
     tied = snapshot(
         views(replicas=(replica_entry(R, run_id="B" * 40), replica_entry(S, run_id="a" * 40))), [master_node()]
     )
-    assert [fitness.address for fitness in assess_replicas(tied, 0)] == [S, R]
+    assert [eligibility.address for eligibility in assess_replicas(tied, 0)] == [S, R]
 
 
 def test_the_old_values_can_be_read_off_what_an_interrupted_run_left() -> None:
@@ -232,5 +232,5 @@ def test_the_old_values_can_be_read_off_what_an_interrupted_run_left() -> None:
     }
     seen = snapshot(nodes=nodes(master_node(config=left), replica_node(S, config={}, link={"priority": 1_000_000_001})))
     assert fenced_nodes(seen) == {OM: (2, 7)}
-    assert steered_nodes(seen) == {OM: 90, S: 1}
+    assert overridden_nodes(seen) == {OM: 90, S: 1}
     assert [plain_priority(value) for value in (0, 100, 1_000_000_000, 1_000_000_100)] == [0, 100, 0, 100]

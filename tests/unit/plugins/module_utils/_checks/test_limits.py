@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import limits
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import Situation
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import CheckContext
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
@@ -24,8 +24,8 @@ from unit.builders import L0, L1, L2, NAME, master_node, replica_entry, replica_
 WORK: dict[str, Callable[[Snapshot], Any]] = {
     "topology": deployment_view,
     "plan": lambda seen: decide(seen, Request(NAME)).as_result(),
-    "checks before": lambda seen: examine(Situation(seen), "before"),
-    "checks after": lambda seen: examine(Situation(seen), "after"),
+    "checks before": lambda seen: examine(CheckContext(seen), "before"),
+    "checks after": lambda seen: examine(CheckContext(seen), "after"),
 }
 
 

@@ -13,11 +13,11 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.filter.check_lines import check_lines
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.access import node_check
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.difference import Weight
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.fitness import assess_replicas
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.eligibility import assess_replicas
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.names import CHECK_NAMES
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover import Comparison, compare
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.profile import profile_of
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import Situation
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import CheckContext
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError, ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
@@ -308,7 +308,7 @@ def test_the_pre_check_fails_on_what_the_move_refuses_and_on_nothing_that_a_waiv
     seen = deployment(master, WITHOUT_USER, WITH_USER)
     with pytest.raises(RefusedError) as refused:
         decide(seen, Request(NAME))
-    checks = examine(Situation(seen), "before")
+    checks = examine(CheckContext(seen), "before")
     assert [it.name for it in checks if it.status == "critical"] == [refused.value.code] == ["takeover_modules"]
     assert {it.name for it in checks} <= set(CHECK_NAMES)
     assert decide(seen, Request(NAME, waivers=("takeover_modules",))).new_master == S
@@ -316,7 +316,7 @@ def test_the_pre_check_fails_on_what_the_move_refuses_and_on_nothing_that_a_waiv
 
 def test_the_pre_check_and_the_report_show_a_table() -> None:
     seen = deployment({"settings": {"timeout": "0"}}, {"settings": {"timeout": "60"}}, {"settings": {"timeout": "0"}})
-    checks = [it.as_result() for it in examine(Situation(seen), "before")]
+    checks = [it.as_result() for it in examine(CheckContext(seen), "before")]
     assert check_lines(checks)[:3] == [
         f"warning  takeover_settings: {R} differs from the master",
         "         setting  master  replica  consequence",
@@ -330,7 +330,7 @@ def test_the_pre_check_and_the_report_show_a_table() -> None:
 @pytest.mark.parametrize(("ran", "status"), [((), "ok"), (("FT.CREATE",), "warning")])
 def test_redisearch_gets_a_warning_if_it_is_in_use(ran: Sequence[str], status: str) -> None:
     master = replace(told(master_node(), ran=ran), modules=("search",))
-    checks = examine(Situation(snapshot(nodes=[master, replica_node(R), replica_node(S)])), "before")
+    checks = examine(CheckContext(snapshot(nodes=[master, replica_node(R), replica_node(S)])), "before")
     assert [it.status for it in checks if it.name == "modules"] == [status]
 
 

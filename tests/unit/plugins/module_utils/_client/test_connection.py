@@ -28,7 +28,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connecti
     ConnectionOptions,
     Tls,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import unusable_file
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import (
@@ -120,11 +120,11 @@ def said(*words: str) -> bytes:
 
 @contextmanager
 def client(address: Address, access: Access = OPEN, timeout_s: float = 2.0) -> Iterator[Client]:
-    fleet = Fleet(ConnectionOptions((address,), node_access=access, connect_timeout_s=timeout_s))
+    pool = ConnectionPool(ConnectionOptions((address,), node_access=access, connect_timeout_s=timeout_s))
     try:
-        yield fleet.node(address)
+        yield pool.node(address)
     finally:
-        fleet.close()
+        pool.close()
 
 
 # ---- sent once, sent twice -----------------------------------------------------------------------------------------
@@ -703,13 +703,13 @@ def test_address_map(announced: Address, reached: Address) -> None:
 
 
 def test_two_names_of_one_server_are_one() -> None:
-    fleet = Fleet(ConnectionOptions(()))
+    pool = ConnectionPool(ConnectionOptions(()))
     try:
-        assert fleet.endpoint(Address("127.0.0.1", 1)) == fleet.endpoint(Address("127.0.0.1", 1))
-        assert fleet.endpoint(Address("localhost", 1)).host in ("127.0.0.1", "::1")
-        assert fleet.endpoint(Address("No-Such-Host.invalid", 1)) == Address("no-such-host.invalid", 1)
+        assert pool.endpoint(Address("127.0.0.1", 1)) == pool.endpoint(Address("127.0.0.1", 1))
+        assert pool.endpoint(Address("localhost", 1)).host in ("127.0.0.1", "::1")
+        assert pool.endpoint(Address("No-Such-Host.invalid", 1)) == Address("no-such-host.invalid", 1)
     finally:
-        fleet.close()
+        pool.close()
 
 
 def test_several_are_asked_side_by_side() -> None:
@@ -721,13 +721,13 @@ def test_several_are_asked_side_by_side() -> None:
         return b"+PONG\r\n"
 
     with serving(answer=answer) as one, serving(answer=answer) as other, serving(CLOSE) as third:
-        fleet = Fleet(ConnectionOptions((), connect_timeout_s=20.0))
+        pool = ConnectionPool(ConnectionOptions((), connect_timeout_s=20.0))
         try:
-            answers = fleet.gather(
-                [one.address, other.address, third.address], lambda address: fleet.node(address).ask("PING")
+            answers = pool.gather(
+                [one.address, other.address, third.address], lambda address: pool.node(address).ask("PING")
             )
         finally:
-            fleet.close()
+            pool.close()
     assert (answers[one.address], answers[other.address]) == ("PONG", "PONG")
     assert isinstance(answers[third.address], LinkError)
 
@@ -744,13 +744,13 @@ def test_events_are_handed_on_until_the_connection_is_lost() -> None:
             arrived.set()
 
     with serving(confirmation + event) as server:
-        fleet = Fleet(ConnectionOptions((server.address,)))
+        pool = ConnectionPool(ConnectionOptions((server.address,)))
         try:
-            fleet.listen(server.address, hear)
+            pool.listen(server.address, hear)
             server._open[0].shutdown(socket.SHUT_WR)
             assert arrived.wait(3)
         finally:
-            fleet.close()
+            pool.close()
         assert [(address, it.channel) for address, it in heard] == [
             (server.address, "+tilt"),
             (server.address, "events-lost"),
@@ -759,26 +759,28 @@ def test_events_are_handed_on_until_the_connection_is_lost() -> None:
 
 def test_a_sentinel_that_refuses_events() -> None:
     with serving(b"-NOPERM no\r\n") as server:
-        fleet = Fleet(ConnectionOptions((server.address,)))
+        pool = ConnectionPool(ConnectionOptions((server.address,)))
         try:
             with pytest.raises(LinkError, match="sends no events"):
-                fleet.listen(server.address, lambda *_: None)
+                pool.listen(server.address, lambda *_: None)
         finally:
-            fleet.close()
+            pool.close()
 
 
 def test_a_renamed_command_is_sent_by_its_new_name_to_nodes_alone() -> None:
     with serving(answer=lambda words: said() if "GET" in words else b"+OK\r\n") as server:
-        fleet = Fleet(ConnectionOptions((), renamed_commands={"CONFIG": "ADMINCONFIG", "CLIENT": "ADMINCLIENT"}))
+        pool = ConnectionPool(
+            ConnectionOptions((), renamed_commands={"CONFIG": "ADMINCONFIG", "CLIENT": "ADMINCLIENT"})
+        )
         try:
-            fleet.node(server.address).set_name("mine")
-            fleet.node(server.address).ask("CONFIG", "GET", "CONFIG")
-            fleet.node(server.address).close()
-            fleet.node(server.address).order("PING")
-            fleet.node(server.address).close()
-            fleet.sentinel(server.address).ask("CONFIG", "GET", "x")
+            pool.node(server.address).set_name("mine")
+            pool.node(server.address).ask("CONFIG", "GET", "CONFIG")
+            pool.node(server.address).close()
+            pool.node(server.address).order("PING")
+            pool.node(server.address).close()
+            pool.sentinel(server.address).ask("CONFIG", "GET", "x")
         finally:
-            fleet.close()
+            pool.close()
     assert server.commands == [
         ["ADMINCLIENT", "SETNAME", "mine"],
         ["ADMINCONFIG", "GET", "CONFIG"],
@@ -790,12 +792,12 @@ def test_a_renamed_command_is_sent_by_its_new_name_to_nodes_alone() -> None:
 
 def test_a_server_without_a_connection_left_says_so() -> None:
     with serving(b"-ERR max number of clients reached\r\n") as server:
-        fleet = Fleet(ConnectionOptions(()))
+        pool = ConnectionPool(ConnectionOptions(()))
         try:
             with pytest.raises(LinkError) as failure:
-                fleet.node(server.address).ask("INFO")
+                pool.node(server.address).ask("INFO")
         finally:
-            fleet.close()
+            pool.close()
     assert (failure.value.code, failure.value.sent) == ("clients", False)
     assert "maxclients" in failure.value.message
 
@@ -809,14 +811,14 @@ def test_what_is_published_on_a_node_is_heard_until_it_is_enough() -> None:
 
     hello = b"*3\r\n$9\r\nsubscribe\r\n$1\r\nc\r\n:1\r\n" + said("message", "c", "one") + said("message", "c", "two")
     with serving(hello, HANG) as server:
-        fleet = Fleet(ConnectionOptions(()))
+        pool = ConnectionPool(ConnectionOptions(()))
         try:
-            fleet.hear(server.address, "c", 5.0, is_enough)
+            pool.hear(server.address, "c", 5.0, is_enough)
             began_s = time.monotonic()
             with pytest.raises(LinkError):
-                fleet.hear(Address("127.0.0.1", 1), "c", 5.0, lambda _text: True)
+                pool.hear(Address("127.0.0.1", 1), "c", 5.0, lambda _text: True)
         finally:
-            fleet.close()
+            pool.close()
     assert heard == ["one"]
     assert time.monotonic() - began_s < 4
 
@@ -831,10 +833,10 @@ def test_events_end_with_the_fleet_and_what_is_no_event_is_left_out() -> None:
 
     confirmation = b"*3\r\n$10\r\npsubscribe\r\n$1\r\n*\r\n:1\r\n"
     with serving(confirmation + said("pong", "") + said("pmessage", "*", "+tilt", "#tilt mode entered")) as server:
-        fleet = Fleet(ConnectionOptions((server.address,)))
-        fleet.listen(server.address, hear)
+        pool = ConnectionPool(ConnectionOptions((server.address,)))
+        pool.listen(server.address, hear)
         assert arrived.wait(3)
-        fleet.close()
+        pool.close()
         assert not [thread for thread in threading.enumerate() if thread.name == f"events of {server.address}"]
     assert heard == ["+tilt"], "that we closed the connection is no news"
 
@@ -848,41 +850,41 @@ def test_who_has_not_heard_enough_listens_until_the_time_is_up() -> None:
 
     hello = b"*3\r\n$9\r\nsubscribe\r\n$1\r\nc\r\n:1\r\n" + said("pong", "") + said("message", "c", "one")
     with serving(hello, HANG) as server:
-        fleet = Fleet(ConnectionOptions(()))
+        pool = ConnectionPool(ConnectionOptions(()))
         began_s = time.monotonic()
         try:
-            fleet.hear(server.address, "c", 0.3, is_never_enough)
+            pool.hear(server.address, "c", 0.3, is_never_enough)
         finally:
-            fleet.close()
+            pool.close()
     assert heard == ["one"]
     assert time.monotonic() - began_s >= 0.3
 
 
 def test_connections_to_nodes_can_be_closed_alone() -> None:
     with serving(answer=lambda _words: b"+PONG\r\n") as node, serving(answer=lambda _words: b"+PONG\r\n") as sentinel:
-        fleet = Fleet(ConnectionOptions(()))
+        pool = ConnectionPool(ConnectionOptions(()))
         try:
             for _time in range(2):
-                fleet.node(node.address).ask("PING")
-                fleet.node(node.address).close()
-                fleet.lock(node.address).ask("PING")
-                fleet.sentinel(sentinel.address).ask("PING")
-                fleet.close_nodes()
+                pool.node(node.address).ask("PING")
+                pool.node(node.address).close()
+                pool.lock(node.address).ask("PING")
+                pool.sentinel(sentinel.address).ask("PING")
+                pool.close_nodes()
         finally:
-            fleet.close()
+            pool.close()
     assert (node.connections, sentinel.connections) == (4, 1)
 
 
 def test_other_clients_of_the_same_deployment_log_in_as_they_are_told() -> None:
     with serving(answer=lambda _words: b"+OK\r\n") as server:
-        fleet = Fleet(ConnectionOptions((), node_access=Access("ops", "ours")))
-        replica = fleet.with_node_access(Access("repl", "theirs"))
+        pool = ConnectionPool(ConnectionOptions((), node_access=Access("ops", "ours")))
+        replica = pool.with_node_access(Access("repl", "theirs"))
         try:
             replica.node(server.address).ask("PING")
-            fleet.node(server.address)
+            pool.node(server.address)
         finally:
             replica.close()
-            fleet.close()
+            pool.close()
     assert server.commands == [["AUTH", "repl", "theirs"], ["PING"]]
 
 

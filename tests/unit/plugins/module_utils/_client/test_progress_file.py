@@ -20,7 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import FENCE_RAISED, STEP_BEGINS, WAITING
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import TELL_EVERY_S, Run, Wait
 from unit.builders import NAME, OM
-from unit.fake_connection import FakeClock, FakeFleet
+from unit.fake_connection import FakeClock, FakePool
 from unit.runs import run
 from unit.world import World
 
@@ -101,7 +101,7 @@ def waiting_run(clock: Clock | None = None) -> tuple[Run, list[Entry]]:
     world = World(1)
     clock = clock or FakeClock(world)
     told: list[Entry] = []
-    return Run(FakeFleet(world), Request(NAME), clock, Timeline(clock, told.append)), told
+    return Run(FakePool(world), Request(NAME), clock, Timeline(clock, told.append)), told
 
 
 def test_a_short_wait_says_nothing() -> None:

@@ -108,15 +108,15 @@ def three(watched: Sequence[str], **changes: Any) -> dict[Address, Answer | None
 
 def test_sentinels_are_asked_once_for_fifty_masters_and_nodes_once_for_all() -> None:
     watched = names(2 * MASTERS_AT_ONCE + 1)
-    fleet = CensusFleet([S1, S2, S3], three(watched))
-    found = take_snapshots(fleet, watched, settings=False)
+    pool = CensusFleet([S1, S2, S3], three(watched))
+    found = take_snapshots(pool, watched, settings=False)
     assert found.keys() == set(watched)
-    assert {sentinel: fleet.asked(sentinel) for sentinel in (S1, S2, S3)} == dict.fromkeys((S1, S2, S3), 1 + 3)
+    assert {sentinel: pool.asked(sentinel) for sentinel in (S1, S2, S3)} == dict.fromkeys((S1, S2, S3), 1 + 3)
     for name in watched:
         assert [view.address for view in found[name].sentinels] == [S1, S2, S3]
         assert [node.address for node in found[name].nodes] == [node_of(name), node_of(name, 1)]
         assert found[name].master_address == node_of(name)
-        assert [fleet.asked(node.address) for node in found[name].nodes] == [1, 1]
+        assert [pool.asked(node.address) for node in found[name].nodes] == [1, 1]
 
 
 class ProbedSentinel(SentinelScript):
@@ -135,9 +135,9 @@ class ProbedSentinel(SentinelScript):
 
 def test_what_a_sentinel_permits_is_asked_once_and_stands_in_the_snapshot_of_each_master() -> None:
     sentinel = ProbedSentinel(S1, names(3), {})
-    fleet = CensusFleet([S1], {S1: sentinel})
-    found = take_snapshots(fleet, names(3), settings=False, probe=True, hosts=["10.0.0.1"])
-    assert fleet.asked(S1) == 2
+    pool = CensusFleet([S1], {S1: sentinel})
+    found = take_snapshots(pool, names(3), settings=False, probe=True, hosts=["10.0.0.1"])
+    assert pool.asked(S1) == 2
     for name in names(3):
         (view,) = found[name].sentinels
         assert (view.failover_refused, view.hello_refused, view.coordinated) == ("", "NOPERM no permission", False)
@@ -149,15 +149,15 @@ def test_what_a_sentinel_permits_is_asked_once_and_stands_in_the_snapshot_of_eac
 
 def test_a_place_that_the_user_wants_for_a_master_is_resolved() -> None:
     replica, by_name = node_of("cache-1", 1), Address("db-2.example", node_of("cache-1", 1).port)
-    fleet = CensusFleet([S1], three(names(2)), address_map={by_name.host: replica.host})
-    found = take_snapshots(fleet, names(2), settings=False, targets={"cache-1": by_name})
+    pool = CensusFleet([S1], three(names(2)), address_map={by_name.host: replica.host})
+    found = take_snapshots(pool, names(2), settings=False, targets={"cache-1": by_name})
     assert found["cache-1"].same(by_name, replica)
 
 
 def test_connections_to_nodes_do_not_stay_open() -> None:
-    fleet = CensusFleet([S1], three(names(2)))
-    take_snapshots(fleet, names(2), settings=False)
-    assert sorted(fleet.closed) == sorted(node_of(name, number) for name in names(2) for number in (0, 1))
+    pool = CensusFleet([S1], three(names(2)))
+    take_snapshots(pool, names(2), settings=False)
+    assert sorted(pool.closed) == sorted(node_of(name, number) for name in names(2) for number in (0, 1))
 
 
 def test_one_sentinel_is_enough_and_each_is_asked_about_the_masters_that_it_is_known_for() -> None:
@@ -167,15 +167,15 @@ def test_one_sentinel_is_enough_and_each_is_asked_about_the_masters_that_it_is_k
         S2: SentinelScript(S2, own[:1], {own[0]: [S1]}),
         S3: SentinelScript(S3, own[1:], {own[1]: [S1]}),
     }
-    fleet = CensusFleet([S1], sentinels)
-    found = ask_sentinels(fleet, own)
+    pool = CensusFleet([S1], sentinels)
+    found = ask_sentinels(pool, own)
     assert {name: [view.address for view in views] for name, views in found.items()} == {
         own[0]: [S1, S2],
         own[1]: [S1, S3],
     }
     about = {
         server: {command[2] for command in commands if len(command) > 2}
-        for server, commands in fleet.exchanges
+        for server, commands in pool.exchanges
         if server != S1
     }
     assert about == {S2: {own[0]}, S3: {own[1]}}
@@ -184,14 +184,14 @@ def test_one_sentinel_is_enough_and_each_is_asked_about_the_masters_that_it_is_k
 def test_a_sentinel_with_two_addresses_is_one() -> None:
     inner = Address("127.0.0.1", 26379)
     sentinels = three(names(1))
-    fleet = CensusFleet([inner, S1], {**sentinels, inner: sentinels[S1]})
-    assert [view.address for view in ask_sentinels(fleet, names(1))["cache-0"]] == [inner, S2, S3]
+    pool = CensusFleet([inner, S1], {**sentinels, inner: sentinels[S1]})
+    assert [view.address for view in ask_sentinels(pool, names(1))["cache-0"]] == [inner, S2, S3]
 
 
 def test_two_names_of_one_address_are_asked_once() -> None:
     other = Address("sentinel-1", 26379)
-    fleet = CensusFleet([S1, other], three(names(1)), address_map={"sentinel-1": S1.host})
-    assert [view.address for view in ask_sentinels(fleet, names(1))["cache-0"]] == [S1, S2, S3]
+    pool = CensusFleet([S1, other], three(names(1)), address_map={"sentinel-1": S1.host})
+    assert [view.address for view in ask_sentinels(pool, names(1))["cache-0"]] == [S1, S2, S3]
 
 
 @pytest.mark.parametrize(
@@ -216,8 +216,8 @@ def test_a_sentinel_that_cannot_be_asked_is_listed_with_the_reason_for_each_mast
 
 
 def test_a_master_that_a_sentinel_does_not_know_is_no_error() -> None:
-    fleet = CensusFleet([S1], {S1: SentinelScript(S1, ["cache-0"], {})})
-    (view,) = ask_sentinels(fleet, ["cache-1"])["cache-1"]
+    pool = CensusFleet([S1], {S1: SentinelScript(S1, ["cache-0"], {})})
+    (view,) = ask_sentinels(pool, ["cache-1"])["cache-1"]
     assert (view.reachable, view.master, view.current, view.quorum_ok) == (True, None, None, False)
     assert UNKNOWN in view.quorum_detail
 
@@ -232,14 +232,14 @@ def test_a_lost_quorum_is_what_the_sentinel_says_of_the_master() -> None:
 
 
 def test_no_masters_no_questions() -> None:
-    fleet = CensusFleet([S1], three([]))
-    assert take_snapshots(fleet, []) == {}
-    assert fleet.exchanges == []
+    pool = CensusFleet([S1], three([]))
+    assert take_snapshots(pool, []) == {}
+    assert pool.exchanges == []
 
 
 def test_a_node_that_cannot_be_asked_is_listed_with_the_reason() -> None:
-    fleet = CensusFleet([S1], three(names(1)), dead={node_of("cache-0", 1)})
-    found = take_snapshots(fleet, names(1))["cache-0"]
+    pool = CensusFleet([S1], three(names(1)), dead={node_of("cache-0", 1)})
+    found = take_snapshots(pool, names(1))["cache-0"]
     assert {node.address: (node.error, node.error_code) for node in found.nodes} == {
         node_of("cache-0"): ("", ""),
         node_of("cache-0", 1): ("Connection refused", "unreachable"),
@@ -247,19 +247,19 @@ def test_a_node_that_cannot_be_asked_is_listed_with_the_reason() -> None:
 
 
 def test_settings_are_asked_of_those_that_answer_only() -> None:
-    fleet = CensusFleet([S1], three(names(2)), dead={node_of("cache-0", 1)})
-    found = take_snapshots(fleet, names(2))
+    pool = CensusFleet([S1], three(names(2)), dead={node_of("cache-0", 1)})
+    found = take_snapshots(pool, names(2))
     assert found["cache-1"].nodes[0].modules == ()
-    assert {fleet.asked(node_of(name)) for name in names(2)} == {2}
-    assert fleet.asked(node_of("cache-0", 1)) == 0
+    assert {pool.asked(node_of(name)) for name in names(2)} == {2}
+    assert pool.asked(node_of("cache-0", 1)) == 0
 
 
 def test_a_replica_that_no_sentinel_shows_is_asked_too() -> None:
     hidden = Address("10.0.0.9", 7001)
-    fleet = CensusFleet([S1], three(names(1)), attached={node_of("cache-0"): hidden})
-    found = take_snapshots(fleet, names(1), settings=False)["cache-0"]
+    pool = CensusFleet([S1], three(names(1)), attached={node_of("cache-0"): hidden})
+    found = take_snapshots(pool, names(1), settings=False)["cache-0"]
     assert hidden in {node.address for node in found.nodes}
-    assert fleet.asked(hidden) == 1
+    assert pool.asked(hidden) == 1
 
 
 # ---- which masters there are -----------------------------------------------------------------------------------------
@@ -272,10 +272,8 @@ def watching(*masters: str) -> Answer:
 
 
 def test_the_masters_of_all_given_sentinels_are_found_once_each() -> None:
-    fleet = CensusFleet(
-        [S1, S2, S3], {S1: watching("cache-2", "cache-0"), S2: watching("cache-0", "cache-1"), S3: None}
-    )
-    assert watched_masters(fleet) == ["cache-0", "cache-1", "cache-2"], "one that is down hides nothing"
+    pool = CensusFleet([S1, S2, S3], {S1: watching("cache-2", "cache-0"), S2: watching("cache-0", "cache-1"), S3: None})
+    assert watched_masters(pool) == ["cache-0", "cache-1", "cache-2"], "one that is down hides nothing"
 
 
 @pytest.mark.parametrize(
@@ -303,10 +301,10 @@ def test_where_no_sentinel_tells_its_masters_the_first_reason_is_given(
 
 
 def test_a_node_that_falls_silent_before_its_settings_are_asked_is_listed_with_the_reason() -> None:
-    fleet = CensusFleet([S1], three(names(1)))
-    seen = take_snapshots(fleet, names(1), settings=False)
-    fleet.dead.add(node_of("cache-0", 1))
-    found = with_settings(fleet, seen)["cache-0"]
+    pool = CensusFleet([S1], three(names(1)))
+    seen = take_snapshots(pool, names(1), settings=False)
+    pool.dead.add(node_of("cache-0", 1))
+    found = with_settings(pool, seen)["cache-0"]
     assert {node.address: node.error_code for node in found.nodes} == {
         node_of("cache-0"): "",
         node_of("cache-0", 1): "unreachable",

@@ -22,14 +22,14 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.identity import foreign_nodes
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
 from unit.builders import L0, L1, L2, NAME, OM, S2, R, S, master_node, replica_node, sentinel_view, snapshot
-from unit.fake_connection import FakeConnection, FakeFleet
+from unit.fake_connection import FakeConnection, FakePool
 from unit.scripted import Answer, Exchange, ScriptedClient, ScriptedFleet
 from unit.world import Node, World
 
 LOOPBACK = Address("127.0.0.1", 26379)
 
 
-class FleetOnTheHostOfASentinel(FakeFleet):
+class FleetOnTheHostOfASentinel(FakePool):
     """L0 also answers at the loopback address, which is the one that was given."""
 
     def __init__(self, world: World) -> None:
@@ -64,7 +64,7 @@ class WorldWithAStranger(World):
 
 def test_a_stranger_is_asked_what_it_is_and_nothing_more() -> None:
     world = WorldWithAStranger()
-    seen = take_snapshot(FakeFleet(world), NAME, PROBED_COMMANDS)
+    seen = take_snapshot(FakePool(world), NAME, PROBED_COMMANDS)
     assert [node.address for node in foreign_nodes(seen)] == [S2]
     asked = [command for _at_s, server, commands in world.exchanges if server == S2 for command in commands]
     assert asked == [("INFO",), ("ROLE",)]
@@ -197,26 +197,26 @@ def test_a_stranger_is_listened_to_until_it_has_named_its_master() -> None:
         hello(STRANGER, "legacy"),
         hello(STRANGER, "late"),
     ]
-    fleet = Heard({OM: said})
-    seen = with_hellos(fleet, with_strangers(STRANGER))
+    pool = Heard({OM: said})
+    seen = with_hellos(pool, with_strangers(STRANGER))
     assert [(it.run_id, it.master_name) for it in seen.hellos[OM]] == [
         ("0" * 40, NAME),
         (STRANGER, "legacy"),
         (STRANGER, NAME),
     ]
-    assert fleet.heard == said[:-1]
+    assert pool.heard == said[:-1]
     assert seen.identities[Address("10.0.7.7", 26379)] == Address("10.0.7.7", 26379)
 
 
 def test_each_of_two_strangers_is_waited_for() -> None:
     said = [hello(STRANGER, "legacy"), hello(OTHER_STRANGER, "cart")]
-    fleet = Heard({OM: [*said, hello(STRANGER, "late")]})
-    seen = with_hellos(fleet, with_strangers(STRANGER, OTHER_STRANGER))
+    pool = Heard({OM: [*said, hello(STRANGER, "late")]})
+    seen = with_hellos(pool, with_strangers(STRANGER, OTHER_STRANGER))
     assert {it.master_name for it in seen.hellos[OM]} == {"legacy", "cart"}
-    assert fleet.heard == said
+    assert pool.heard == said
 
 
 def test_a_node_that_cannot_be_listened_to_tells_nothing_and_the_others_do() -> None:
-    fleet = Heard({OM: LinkError(str(OM), "it cannot be listened to"), R: [hello(STRANGER, "legacy")]})
-    seen = with_hellos(fleet, with_strangers(STRANGER, second=STRANGER))
+    pool = Heard({OM: LinkError(str(OM), "it cannot be listened to"), R: [hello(STRANGER, "legacy")]})
+    seen = with_hellos(pool, with_strangers(STRANGER, second=STRANGER))
     assert seen.hellos.keys() == {R}

@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import ConnectionOptions
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshot_one import take_snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock, Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.main import EVENTS_LOST, Events, Moves, drain
@@ -30,7 +30,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import MOVE, Plan
 from unit.builders import L0, NAME, OM, R, S
-from unit.fake_connection import FakeClock, FakeFleet
+from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault
 from unit.runs import assert_never_split, late, masters, prefer
 from unit.world import World
@@ -51,7 +51,7 @@ class ScriptedMoves(Moves):
     lasts_s = 0.0
     recheck_ms = 1.0
 
-    def _move(self, fleet: Fleet, row: Row) -> dict[str, Any]:
+    def _move(self, pool: ConnectionPool, row: Row) -> dict[str, Any]:
         self.begun.append(row.name)
         self.running.add(row.name)
         self.at_once.append(len(self.running))
@@ -64,10 +64,10 @@ class ScriptedMoves(Moves):
 
 
 def moves(stop_requested: Callable[[], bool] = lambda: False, **request: Any) -> ScriptedMoves:
-    fleet = Fleet(ConnectionOptions(()))
+    pool = ConnectionPool(ConnectionOptions(()))
     ended: list[Ended] = []
     wanted = DrainRequest(("10.0.0.1",), Request(""), **request)
-    made = ScriptedMoves(fleet, wanted, Clock(), stop_requested, {}, 0.0, began_s=0.0, on_ended=ended.append)
+    made = ScriptedMoves(pool, wanted, Clock(), stop_requested, {}, 0.0, began_s=0.0, on_ended=ended.append)
     made.outcomes, made.begun, made.ended, made.running, made.at_once = {}, [], ended, set(), []
     return made
 
@@ -139,8 +139,8 @@ def test_nothing_to_do_is_done_at_once() -> None:
 def test_a_move_takes_the_snapshot_that_it_is_handed_and_has_the_write_stop_to_itself() -> None:
     """A move holds the shared write stop from the last look before the fence until every Sentinel names the new master."""
     world = World()
-    fleet, clock = FakeFleet(world), FakeClock(world)
-    snapshot = take_snapshot(fleet, NAME, PROBED_COMMANDS)
+    pool, clock = FakePool(world), FakeClock(world)
+    snapshot = take_snapshot(pool, NAME, PROBED_COMMANDS)
     timeline = Timeline(clock)
     kinds: dict[str, list[str]] = {}
 
@@ -150,11 +150,11 @@ def test_a_move_takes_the_snapshot_that_it_is_handed_and_has_the_write_stop_to_i
         yield
         kinds["after"] = [entry["kind"] for entry in timeline.as_result()]
 
-    run = Run(fleet, Request(NAME), clock, timeline, shared=Shared(snapshot, write_stop=write_stop))
+    run = Run(pool, Request(NAME), clock, timeline, shared=Shared(snapshot, write_stop=write_stop))
     try:
         result = fail_over(run)
     finally:
-        fleet.close()
+        pool.close()
     assert result["outcome"] == "switched"
     assert run.snapshot is snapshot
     held = kinds["after"][len(kinds["before"]) :]
@@ -166,23 +166,23 @@ def test_a_move_takes_the_snapshot_that_it_is_handed_and_has_the_write_stop_to_i
 
 def test_where_sentinel_promotes_nobody_waits_for_the_write_stop_of_another() -> None:
     world = World()
-    fleet, clock = FakeFleet(world), FakeClock(world)
+    pool, clock = FakePool(world), FakeClock(world)
 
     def write_stop() -> AbstractContextManager[object]:
         raise AssertionError("it takes more than a second, and is Sentinel's own time")
 
     request = Request(NAME, promotion="sentinel")
-    run = Run(fleet, request, clock, Timeline(clock), shared=Shared(write_stop=write_stop))
+    run = Run(pool, request, clock, Timeline(clock), shared=Shared(write_stop=write_stop))
     try:
         assert fail_over(run)["outcome"] == "switched"
     finally:
-        fleet.close()
+        pool.close()
 
 
 # ---- events ----------------------------------------------------------------------------------------------------------
 
 
-class Stations(Fleet):
+class Stations(ConnectionPool):
     """Sentinels that send the events that a test chooses."""
 
     def __init__(self, *deaf: Address) -> None:
@@ -204,28 +204,28 @@ def hear(channels: list[str], _address: Address, _at_s: float, event: Event) -> 
 
 
 def test_each_run_gets_what_is_about_its_master_and_what_is_about_none() -> None:
-    fleet = Stations()
-    events, heard = Events(fleet), dict[str, list[str]]()
+    pool = Stations()
+    events, heard = Events(pool), dict[str, list[str]]()
     for name in ("m-0", "m-1"):
         heard[name] = []
         events.subscribe(name, L0, partial(hear, heard[name]))
-    fleet.send("+new-epoch", "")
-    fleet.send("+try-failover", "m-0")
-    fleet.send("+try-failover", "m-7")
+    pool.send("+new-epoch", "")
+    pool.send("+try-failover", "m-0")
+    pool.send("+try-failover", "m-7")
     events.leave("m-0")
-    fleet.send("+switch-master", "m-0")
+    pool.send("+switch-master", "m-0")
     assert heard == {"m-0": ["+new-epoch", "+try-failover"], "m-1": ["+new-epoch"]}
 
 
 def test_each_sentinel_is_listened_to_once_and_again_when_it_has_gone() -> None:
-    fleet = Stations()
-    events = Events(fleet)
+    pool = Stations()
+    events = Events(pool)
     for name in ("m-0", "m-1"):
         events.subscribe(name, L0, lambda *_event: None)
-    assert len(fleet.on_event) == 1
-    fleet.send(EVENTS_LOST, "")
+    assert len(pool.on_event) == 1
+    pool.send(EVENTS_LOST, "")
     events.subscribe("m-2", L0, lambda *_event: None)
-    assert len(fleet.on_event) == 2
+    assert len(pool.on_event) == 2
 
 
 def test_a_sentinel_that_sends_no_events_is_asked_once_and_every_run_is_told() -> None:
@@ -238,15 +238,15 @@ def test_a_sentinel_that_sends_no_events_is_asked_once_and_every_run_is_told() -
 # ---- a whole drain ---------------------------------------------------------------------------------------------------
 
 
-class DrainedFleet(FakeFleet):
+class DrainedFleet(FakePool):
     """The clients of a drain. Each thread has its own clients, on the same model."""
 
     def __init__(self, world: World) -> None:
         super().__init__(world)
-        self.others: list[FakeFleet] = []
+        self.others: list[FakePool] = []
 
-    def another(self) -> FakeFleet:
-        self.others.append(FakeFleet(self._world))
+    def another(self) -> FakePool:
+        self.others.append(FakePool(self._world))
         return self.others[-1]
 
 
@@ -254,13 +254,13 @@ def drained(
     world: World, hosts: tuple[str, ...], check_mode: bool = False, **request: Any
 ) -> tuple[DrainPlan, dict[str, dict[str, Any]], list[Ended]]:
     """Drain hosts of the model, one move at a time, because the model knows no threads."""
-    fleet, ended = DrainedFleet(world), list[Ended]()
+    pool, ended = DrainedFleet(world), list[Ended]()
     wanted = DrainRequest(hosts, Request(""), (NAME,), max_parallel=1, **request)
     try:
-        plan, results = drain(fleet, wanted, FakeClock(world), check_mode, on_ended=ended.append)
+        plan, results = drain(pool, wanted, FakeClock(world), check_mode, on_ended=ended.append)
     finally:
-        fleet.close()
-    assert not [client for other in fleet.others for client in other._fakes.values() if client._connection is not None]
+        pool.close()
+    assert not [client for other in pool.others for client in other._fakes.values() if client._connection is not None]
     return plan, results, ended
 
 

@@ -13,7 +13,7 @@ from itertools import product
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import STEERING
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import OVERRIDE_PRIORITY
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.placement import (
     DrainPlan,
     DrainRequest,
@@ -222,13 +222,13 @@ def test_a_target_on_a_host_to_leave_is_refused() -> None:
 
 
 def test_what_an_interrupted_run_left_is_put_back_though_the_master_is_elsewhere() -> None:
-    left = {"config": {"replica-priority": str(100 + STEERING)}}
+    left = {"config": {"replica-priority": str(100 + OVERRIDE_PRIORITY)}}
     (row,) = planned([deployment("m-0", H2, H1, H3, on_3=left)], H1).rows
     assert (row.action, row.moves, row.is_to_do) == ("nothing", False, True)
 
 
 def test_what_is_on_none_of_the_hosts_is_left_alone_whatever_is_the_matter_with_it() -> None:
-    left = {"config": {"replica-priority": str(100 + STEERING)}}
+    left = {"config": {"replica-priority": str(100 + OVERRIDE_PRIORITY)}}
     (row, _other) = planned([deployment("m-0", H2, H3, on_3=left), deployment("m-1", H1, H4)], H1).rows
     assert not row.is_to_do
 

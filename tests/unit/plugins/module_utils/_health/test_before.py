@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.config_files import role_changers
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import AFTER, BEFORE, Situation
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import AFTER, BEFORE, CheckContext
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
 from unit.builders import OM, R, S, master_entry, master_node, replica_entry, replica_node
 from unit.situations import Case, after, before, follower, new_master, nodes, nodes_after, unreachable, views
@@ -293,7 +293,8 @@ NODES = [
         "critical",
         ("node 10.0.0.1:6379: Connection refused",),
         "Open the way to it; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would copy what it had saved, "
-        "and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, docs/emergency.md says "
+        "and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, "
+        "docs/troubleshooting.md says "
         "what to do.",
     ),
     Case(
@@ -725,7 +726,7 @@ def test_whose_files_are_written() -> None:
 
 
 def test_what_another_check_has_said_is_not_said_again() -> None:
-    def failed(case: Situation) -> list[str]:
+    def failed(case: CheckContext) -> list[str]:
         return [check.name for check in examine(case, BEFORE) if check.status == "critical"]
 
     assert failed(before(views(quorum_ok=False, quorum_detail="NOQUORUM"))) == ["quorum"]

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Access, Tls
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.logins import possible_links, try_logins
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.probes import (
     FAILOVER_ABORT,
@@ -21,7 +21,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.probes i
     SECOND_LOOK_POLL_S,
     SECOND_LOOK_S,
     SENTINEL_COMMANDS,
-    gather_evidence,
+    run_probes,
     save_role,
     save_sentinel_configs,
 )
@@ -139,7 +139,7 @@ class ProbedFleet(ScriptedFleet):
         assert command == ("SENTINEL", "FLUSHCONFIG")
         return "OK"
 
-    def with_node_access(self, access: Access) -> Fleet:
+    def with_node_access(self, access: Access) -> ConnectionPool:
         self.logged_in.append(access)
         leaders: dict[Address, Answer | None] = {}
         for leader in self.nodes:
@@ -151,56 +151,56 @@ class ProbedFleet(ScriptedFleet):
 
 
 @pytest.fixture
-def fleet() -> Iterator[ProbedFleet]:
-    fleet = ProbedFleet()
-    yield fleet
-    fleet.close()
+def pool() -> Iterator[ProbedFleet]:
+    pool = ProbedFleet()
+    yield pool
+    pool.close()
 
 
 def seen_with(*changed: NodeView, version: tuple[int, int, int] = (7, 0, 15)) -> Snapshot:
     return snapshot(views(version=version), nodes(*changed))
 
 
-def evidence(fleet: ProbedFleet, seen: Snapshot | None = None, moving_soon: bool = True, **more: Any) -> Any:
-    return gather_evidence(fleet, seen or snapshot(), fleet.clock, moving_soon, **more)
+def evidence(pool: ProbedFleet, seen: Snapshot | None = None, moving_soon: bool = True, **more: Any) -> Any:
+    return run_probes(pool, seen or snapshot(), pool.clock, moving_soon, **more)
 
 
 # ---- a healthy deployment --------------------------------------------------------------------------------------------
 
 
-def test_nothing_is_wrong_with_a_healthy_deployment(fleet: ProbedFleet) -> None:
-    found = evidence(fleet)
+def test_nothing_is_wrong_with_a_healthy_deployment(pool: ProbedFleet) -> None:
+    found = evidence(pool)
     assert found.held == {OM: "", R: "", S: ""}
     assert found.logins == {(OM, R): "", (OM, S): "", (R, S): "", (S, R): ""}
     assert found.sentinel_refused == {node: {"watcher": ()} for node in (OM, R, S)}
     assert found.write_rate_bytes_s == pytest.approx(RATE_BYTES_S, rel=0.01)
 
 
-def test_after_a_move_logins_and_permissions_are_not_asked_for(fleet: ProbedFleet) -> None:
-    found = evidence(fleet, moving_soon=False)
+def test_after_a_move_logins_and_permissions_are_not_asked_for(pool: ProbedFleet) -> None:
+    found = evidence(pool, moving_soon=False)
     assert (found.logins, found.sentinel_refused) == ({}, {})
-    assert not [command for node in (OM, R, S) for command in fleet.sent(node) if command[0] == "ACL"]
-    assert fleet.logged_in == []
+    assert not [command for node in (OM, R, S) for command in pool.sent(node) if command[0] == "ACL"]
+    assert pool.logged_in == []
 
 
-def test_a_node_that_cannot_be_reached_is_not_asked(fleet: ProbedFleet) -> None:
-    fleet.servers[S] = None
-    found = evidence(fleet, seen_with(unreachable(S)))
+def test_a_node_that_cannot_be_reached_is_not_asked(pool: ProbedFleet) -> None:
+    pool.servers[S] = None
+    found = evidence(pool, seen_with(unreachable(S)))
     assert found.held.keys() == found.sentinel_refused.keys() == {OM, R}
     assert found.logins == {(OM, R): ""}
-    assert fleet.asked(S) == 0
+    assert pool.asked(S) == 0
 
 
-def test_a_node_of_another_deployment_is_asked_nothing(fleet: ProbedFleet) -> None:
+def test_a_node_of_another_deployment_is_asked_nothing(pool: ProbedFleet) -> None:
     apart = {"replid": "c" * 40, "master": Address("10.0.9.9", 6379)}
-    found = evidence(fleet, seen_with(replica_node(S, link=apart)))
+    found = evidence(pool, seen_with(replica_node(S, link=apart)))
     assert found.held.keys() == {OM, R}
-    assert fleet.asked(S) == 0
+    assert pool.asked(S) == 0
 
 
-def test_what_falls_silent_meanwhile_is_not_known(fleet: ProbedFleet) -> None:
-    fleet.servers[S] = None
-    found = evidence(fleet)
+def test_what_falls_silent_meanwhile_is_not_known(pool: ProbedFleet) -> None:
+    pool.servers[S] = None
+    found = evidence(pool)
     assert (found.held[S], found.sentinel_refused[S]) == (None, None)
     assert (found.logins[S, R], found.logins[R, S]) == (None, "")
     assert S not in found.later
@@ -209,28 +209,28 @@ def test_what_falls_silent_meanwhile_is_not_known(fleet: ProbedFleet) -> None:
 # ---- is anything held ------------------------------------------------------------------------------------------------
 
 
-def test_a_count_that_is_held_twice_while_ping_is_answered_is_a_pause(fleet: ProbedFleet) -> None:
-    fleet.nodes[OM].held = HELD
-    found = evidence(fleet)
+def test_a_count_that_is_held_twice_while_ping_is_answered_is_a_pause(pool: ProbedFleet) -> None:
+    pool.nodes[OM].held = HELD
+    found = evidence(pool)
     assert "PFCOUNT is not answered within 0.5 s, twice" in found.held[OM]
-    assert [command[0] for command in fleet.sent(OM)].count("PFCOUNT") == 2
+    assert [command[0] for command in pool.sent(OM)].count("PFCOUNT") == 2
     assert (found.held[R], found.held[S]) == ("", "")
 
 
-def test_a_count_that_is_held_once_is_chance(fleet: ProbedFleet) -> None:
+def test_a_count_that_is_held_once_is_chance(pool: ProbedFleet) -> None:
     answers = iter([HELD, 0])
 
     def answer(command: Sequence[object]) -> Any:
-        fleet.nodes[OM].held = next(answers) if command[0] == "PFCOUNT" else fleet.nodes[OM].held
-        return fleet.nodes[OM](command)
+        pool.nodes[OM].held = next(answers) if command[0] == "PFCOUNT" else pool.nodes[OM].held
+        return pool.nodes[OM](command)
 
-    fleet.servers[OM] = answer
-    assert evidence(fleet).held[OM] == ""
+    pool.servers[OM] = answer
+    assert evidence(pool).held[OM] == ""
 
 
-def test_a_connection_that_is_lost_before_anything_was_sent_is_no_pause(fleet: ProbedFleet) -> None:
-    fleet.nodes[OM].held = LinkError(str(OM), "Connection refused", sent=False)
-    assert evidence(fleet).held[OM] is None
+def test_a_connection_that_is_lost_before_anything_was_sent_is_no_pause(pool: ProbedFleet) -> None:
+    pool.nodes[OM].held = LinkError(str(OM), "Connection refused", sent=False)
+    assert evidence(pool).held[OM] is None
 
 
 @pytest.mark.parametrize(
@@ -245,15 +245,15 @@ def test_a_connection_that_is_lost_before_anything_was_sent_is_no_pause(fleet: P
     ],
     ids=["nothing", "writes", "all"],
 )
-def test_a_server_that_tells_of_its_pause_is_not_tried(fleet: ProbedFleet, info: dict[str, str], held: str) -> None:
-    assert evidence(fleet, seen_with(master_node(info={"loading": "0", **info}))).held[OM] == held
-    assert "PFCOUNT" not in [command[0] for command in fleet.sent(OM)]
+def test_a_server_that_tells_of_its_pause_is_not_tried(pool: ProbedFleet, info: dict[str, str], held: str) -> None:
+    assert evidence(pool, seen_with(master_node(info={"loading": "0", **info}))).held[OM] == held
+    assert "PFCOUNT" not in [command[0] for command in pool.sent(OM)]
 
 
-def test_before_6_2_an_answer_shows_that_nothing_is_held(fleet: ProbedFleet) -> None:
+def test_before_6_2_an_answer_shows_that_nothing_is_held(pool: ProbedFleet) -> None:
     old = master_node(version=(6, 0, 16), compatible_version=(6, 0, 16))
-    assert evidence(fleet, seen_with(old)).held[OM] == ""
-    assert "PFCOUNT" not in [command[0] for command in fleet.sent(OM)]
+    assert evidence(pool, seen_with(old)).held[OM] == ""
+    assert "PFCOUNT" not in [command[0] for command in pool.sent(OM)]
 
 
 @pytest.mark.parametrize(
@@ -266,9 +266,9 @@ def test_before_6_2_an_answer_shows_that_nothing_is_held(fleet: ProbedFleet) -> 
     ],
     ids=["hello of a Sentinel", "what the master sends", "a client that waits for a list", "a Sentinel at work"],
 )
-def test_the_list_of_clients_shows_what_a_pause_holds(fleet: ProbedFleet, row: str, held: str) -> None:
-    fleet.nodes[R].clients = f"{row}\n"
-    assert evidence(fleet).held[R] == held
+def test_the_list_of_clients_shows_what_a_pause_holds(pool: ProbedFleet, row: str, held: str) -> None:
+    pool.nodes[R].clients = f"{row}\n"
+    assert evidence(pool).held[R] == held
 
 
 @pytest.mark.parametrize(
@@ -277,20 +277,20 @@ def test_the_list_of_clients_shows_what_a_pause_holds(fleet: ProbedFleet, row: s
     ids=["a Sentinel is connected", "nobody watches", "the list is not permitted"],
 )
 def test_where_the_count_is_not_permitted_a_sentinel_at_work_is_proof_enough(
-    fleet: ProbedFleet, clients: Any, held: str | None
+    pool: ProbedFleet, clients: Any, held: str | None
 ) -> None:
-    fleet.nodes[OM].clients = clients
-    fleet.nodes[OM].held = NOT_PERMITTED
-    assert evidence(fleet).held[OM] == held
+    pool.nodes[OM].clients = clients
+    pool.nodes[OM].held = NOT_PERMITTED
+    assert evidence(pool).held[OM] == held
 
 
 # ---- may Sentinel do its work ----------------------------------------------------------------------------------------
 
 
-def test_the_commands_that_the_users_of_sentinels_may_not_send_are_named(fleet: ProbedFleet) -> None:
-    fleet.nodes[R].clients = f"{SENTINEL_ROW}\n{SENTINEL_ROW.replace('user=watcher', 'user=default')}\n"
-    fleet.nodes[R].forbidden = frozenset({"SLAVEOF", "CONFIG"})
-    found = evidence(fleet).sentinel_refused[R]
+def test_the_commands_that_the_users_of_sentinels_may_not_send_are_named(pool: ProbedFleet) -> None:
+    pool.nodes[R].clients = f"{SENTINEL_ROW}\n{SENTINEL_ROW.replace('user=watcher', 'user=default')}\n"
+    pool.nodes[R].forbidden = frozenset({"SLAVEOF", "CONFIG"})
+    found = evidence(pool).sentinel_refused[R]
     assert found == {"default": ("SLAVEOF", "CONFIG REWRITE"), "watcher": ("SLAVEOF", "CONFIG REWRITE")}
 
 
@@ -303,37 +303,37 @@ def test_the_commands_that_the_users_of_sentinels_may_not_send_are_named(fleet: 
     ],
     ids=["not to us", "before 7.0", "renamed"],
 )
-def test_what_the_server_does_not_tell_is_not_known(fleet: ProbedFleet, answer: Any, found: Any) -> None:
-    fleet.nodes[R].dry_run = answer
-    assert evidence(fleet).sentinel_refused[R] == found
+def test_what_the_server_does_not_tell_is_not_known(pool: ProbedFleet, answer: Any, found: Any) -> None:
+    pool.nodes[R].dry_run = answer
+    assert evidence(pool).sentinel_refused[R] == found
 
 
 @pytest.mark.parametrize(
     ("version", "asked"), [((9, 0, 0), True), ((9, 0, 1), False), ((7, 0, 15), False)], ids=["9.0.0", "9.0.1", "7.0"]
 )
 def test_failover_abort_is_asked_for_where_sentinel_sends_it(
-    fleet: ProbedFleet, version: tuple[int, int, int], asked: bool
+    pool: ProbedFleet, version: tuple[int, int, int], asked: bool
 ) -> None:
-    fleet.nodes[R].forbidden = frozenset({"FAILOVER"})
-    refused = evidence(fleet, seen_with(version=version)).sentinel_refused[R]
+    pool.nodes[R].forbidden = frozenset({"FAILOVER"})
+    refused = evidence(pool, seen_with(version=version)).sentinel_refused[R]
     assert refused == {"watcher": tuple(FAILOVER_ABORT) if asked else ()}
-    dry = [command for command in fleet.sent(R) if command[:3] == ("ACL", "DRYRUN", "watcher")]
+    dry = [command for command in pool.sent(R) if command[:3] == ("ACL", "DRYRUN", "watcher")]
     assert len(dry) == len(SENTINEL_COMMANDS) + asked
 
 
 # ---- could a replica log in ------------------------------------------------------------------------------------------
 
 
-def test_each_node_is_tried_with_its_own_login_once_for_all_that_have_the_same(fleet: ProbedFleet) -> None:
+def test_each_node_is_tried_with_its_own_login_once_for_all_that_have_the_same(pool: ProbedFleet) -> None:
     for node in (OM, R):
-        fleet.nodes[node].settings = {"masteruser": "repl", "masterauth": "hidden"}
-    fleet.nodes[S].settings = {"masteruser": "left over", "masterauth": ""}
-    evidence(fleet)
-    assert fleet.logged_in == [Access("repl", "hidden"), Access(None, None)], "a user name counts with a password only"
+        pool.nodes[node].settings = {"masteruser": "repl", "masterauth": "hidden"}
+    pool.nodes[S].settings = {"masteruser": "left over", "masterauth": ""}
+    evidence(pool)
+    assert pool.logged_in == [Access("repl", "hidden"), Access(None, None)], "a user name counts with a password only"
 
 
-def test_a_login_that_fails_is_told_of_who_has_it_and_where(fleet: ProbedFleet) -> None:
-    fleet.nodes[OM].settings = {"masterauth": "wrong"}
+def test_a_login_that_fails_is_told_of_who_has_it_and_where(pool: ProbedFleet) -> None:
+    pool.nodes[OM].settings = {"masterauth": "wrong"}
 
     def login(leader: Address, access: Access) -> Any:
         if access.password != "wrong":
@@ -342,39 +342,39 @@ def test_a_login_that_fails_is_told_of_who_has_it_and_where(fleet: ProbedFleet) 
             raise LinkError(str(S), "no connection in time")
         raise AuthError(str(leader), "it refuses the login: WRONGPASS")
 
-    fleet.login = login
-    found = evidence(fleet).logins
+    pool.login = login
+    found = evidence(pool).logins
     assert found == {(OM, R): "it refuses the login: WRONGPASS", (OM, S): None, (R, S): "", (S, R): ""}
 
 
-def test_a_login_that_may_not_replicate_is_named_with_its_user(fleet: ProbedFleet) -> None:
-    fleet.nodes[OM].settings = {"masteruser": "repl", "masterauth": "hidden"}
-    fleet.nodes[R].forbidden = frozenset({"PSYNC"})
-    found = evidence(fleet).logins
+def test_a_login_that_may_not_replicate_is_named_with_its_user(pool: ProbedFleet) -> None:
+    pool.nodes[OM].settings = {"masteruser": "repl", "masterauth": "hidden"}
+    pool.nodes[R].forbidden = frozenset({"PSYNC"})
+    found = evidence(pool).logins
     assert found[OM, R] == "user repl may not send PSYNC there"
     assert found[S, R] == "user default may not send PSYNC there"
     assert found[OM, S] == ""
 
 
-def test_an_error_after_the_login_is_no_failed_login(fleet: ProbedFleet) -> None:
-    fleet.login = lambda _leader, _access: NOT_PERMITTED
-    fleet.servers[R] = None
-    found = try_logins(fleet, [OM], [R, S])
+def test_an_error_after_the_login_is_no_failed_login(pool: ProbedFleet) -> None:
+    pool.login = lambda _leader, _access: NOT_PERMITTED
+    pool.servers[R] = None
+    found = try_logins(pool, [OM], [R, S])
     assert found == {(OM, R): "", (OM, S): ""}, "what it may send there cannot be asked of R, and that is no failure"
 
 
-def test_settings_that_may_not_be_read_tell_nothing(fleet: ProbedFleet) -> None:
-    node = fleet.nodes[OM]
-    fleet.servers[OM] = lambda command: NOT_PERMITTED if command[:2] == ("CONFIG", "GET") else node(command)
-    found = evidence(fleet).logins
+def test_settings_that_may_not_be_read_tell_nothing(pool: ProbedFleet) -> None:
+    node = pool.nodes[OM]
+    pool.servers[OM] = lambda command: NOT_PERMITTED if command[:2] == ("CONFIG", "GET") else node(command)
+    found = evidence(pool).logins
     assert (found[OM, R], found[OM, S], found[R, S]) == (None, None, "")
 
 
-def test_replicas_log_in_by_tls_as_we_do(fleet: ProbedFleet) -> None:
+def test_replicas_log_in_by_tls_as_we_do(pool: ProbedFleet) -> None:
     tls = Tls(ca_certs="/ca.pem")
-    fleet.options = replace(fleet.options, node_access=Access("ops", "ours", tls))
-    try_logins(fleet, [OM], [R])
-    assert fleet.logged_in == [Access(None, None, tls)], "our own user has nothing to do with it"
+    pool.options = replace(pool.options, node_access=Access("ops", "ours", tls))
+    try_logins(pool, [OM], [R])
+    assert pool.logged_in == [Access(None, None, tls)], "our own user has nothing to do with it"
 
 
 def test_who_may_become_the_master_is_whom_sentinel_may_choose_and_whom_the_move_promotes() -> None:
@@ -387,49 +387,49 @@ def test_who_may_become_the_master_is_whom_sentinel_may_choose_and_whom_the_move
 # ---- are writes coming -----------------------------------------------------------------------------------------------
 
 
-def test_the_second_look_waits_for_a_replica_that_comes_late(fleet: ProbedFleet) -> None:
-    fleet.nodes[R].lag_s = 1.0
-    fleet.clock.at_s += 2.0
-    found = evidence(fleet)
+def test_the_second_look_waits_for_a_replica_that_comes_late(pool: ProbedFleet) -> None:
+    pool.nodes[R].lag_s = 1.0
+    pool.clock.at_s += 2.0
+    found = evidence(pool)
     assert found.later[R].applied_offset >= found.later[OM].offset - RATE_BYTES_S * 1.01
-    assert fleet.clock.at_s - 52.0 == pytest.approx(1.0, abs=2 * SECOND_LOOK_POLL_S)
+    assert pool.clock.at_s - 52.0 == pytest.approx(1.0, abs=2 * SECOND_LOOK_POLL_S)
     assert found.write_rate_bytes_s == pytest.approx(RATE_BYTES_S, rel=0.01)
 
 
-def test_the_second_look_does_not_wait_for_ever_nor_for_a_link_that_is_down(fleet: ProbedFleet) -> None:
-    fleet.nodes[R].lag_s = 1e6
-    began_s = fleet.clock.at_s = 52.0
-    evidence(fleet)
-    assert fleet.clock.at_s - began_s == pytest.approx(SECOND_LOOK_LIMIT_S, abs=2 * SECOND_LOOK_POLL_S)
-    began_s = fleet.clock.at_s
-    fleet.nodes[R].link = "down"
-    evidence(fleet)
-    assert fleet.clock.at_s - began_s == pytest.approx(SECOND_LOOK_S, abs=2 * SECOND_LOOK_POLL_S)
+def test_the_second_look_does_not_wait_for_ever_nor_for_a_link_that_is_down(pool: ProbedFleet) -> None:
+    pool.nodes[R].lag_s = 1e6
+    began_s = pool.clock.at_s = 52.0
+    evidence(pool)
+    assert pool.clock.at_s - began_s == pytest.approx(SECOND_LOOK_LIMIT_S, abs=2 * SECOND_LOOK_POLL_S)
+    began_s = pool.clock.at_s
+    pool.nodes[R].link = "down"
+    evidence(pool)
+    assert pool.clock.at_s - began_s == pytest.approx(SECOND_LOOK_S, abs=2 * SECOND_LOOK_POLL_S)
 
 
-def test_a_master_that_goes_back_has_no_negative_rate(fleet: ProbedFleet) -> None:
+def test_a_master_that_goes_back_has_no_negative_rate(pool: ProbedFleet) -> None:
     looks = iter([5000, 100, 100, 100, 100, 100, 100, 100])
-    node = fleet.nodes[OM]
+    node = pool.nodes[OM]
 
     def answer(command: Sequence[object]) -> Any:
         return f"role:master\r\nmaster_repl_offset:{next(looks)}" if command[0] == "INFO" else node(command)
 
-    fleet.servers[OM] = answer
-    fleet.nodes[R].lag_s = fleet.nodes[S].lag_s = 1e6
-    fleet.nodes[R].link = fleet.nodes[S].link = "down"
-    assert evidence(fleet, moving_soon=False).write_rate_bytes_s == 0
+    pool.servers[OM] = answer
+    pool.nodes[R].lag_s = pool.nodes[S].lag_s = 1e6
+    pool.nodes[R].link = pool.nodes[S].link = "down"
+    assert evidence(pool, moving_soon=False).write_rate_bytes_s == 0
 
 
 @pytest.mark.parametrize("master", [unreachable(OM), replica_node(OM)], ids=["cannot be asked", "is none"])
-def test_without_a_master_there_is_no_second_look(fleet: ProbedFleet, master: NodeView) -> None:
-    found = evidence(fleet, seen_with(master), moving_soon=False)
+def test_without_a_master_there_is_no_second_look(pool: ProbedFleet, master: NodeView) -> None:
+    found = evidence(pool, seen_with(master), moving_soon=False)
     assert (found.later, found.write_rate_bytes_s) == ({}, None)
-    assert fleet.clock.at_s == 50.0
+    assert pool.clock.at_s == 50.0
 
 
-def test_where_the_master_falls_silent_the_rate_is_not_known(fleet: ProbedFleet) -> None:
-    fleet.servers[OM] = None
-    found = evidence(fleet, moving_soon=False)
+def test_where_the_master_falls_silent_the_rate_is_not_known(pool: ProbedFleet) -> None:
+    pool.servers[OM] = None
+    found = evidence(pool, moving_soon=False)
     assert found.later.keys() == {R, S}
     assert found.write_rate_bytes_s is None
 
@@ -437,39 +437,39 @@ def test_where_the_master_falls_silent_the_rate_is_not_known(fleet: ProbedFleet)
 # ---- configuration files ---------------------------------------------------------------------------------------------
 
 
-def test_each_sentinel_saves_its_file_and_says_why_not(fleet: ProbedFleet) -> None:
-    fleet.servers[L1] = lambda _command: ReplyError(str(L1), "ERR", "Failed to save config file: Permission denied")
-    fleet.servers[L2] = None
-    assert save_sentinel_configs(fleet, snapshot()) == {
+def test_each_sentinel_saves_its_file_and_says_why_not(pool: ProbedFleet) -> None:
+    pool.servers[L1] = lambda _command: ReplyError(str(L1), "ERR", "Failed to save config file: Permission denied")
+    pool.servers[L2] = None
+    assert save_sentinel_configs(pool, snapshot()) == {
         L0: "",
         L1: "ERR Failed to save config file: Permission denied",
         L2: "Connection refused",
     }
 
 
-def test_each_node_saves_its_file_and_says_why_not(fleet: ProbedFleet) -> None:
-    fleet.nodes[R].rewrite = ReplyError(str(R), "ERR", "The server is running without a config file")
-    assert save_role(fleet, [OM, R]) == {OM: "", R: "ERR The server is running without a config file"}
-    assert fleet.asked(S) == 0
+def test_each_node_saves_its_file_and_says_why_not(pool: ProbedFleet) -> None:
+    pool.nodes[R].rewrite = ReplyError(str(R), "ERR", "The server is running without a config file")
+    assert save_role(pool, [OM, R]) == {OM: "", R: "ERR The server is running without a config file"}
+    assert pool.asked(S) == 0
 
 
 # ---- clocks ----------------------------------------------------------------------------------------------------------
 
 
-def test_clocks_are_compared_with_that_of_the_master(fleet: ProbedFleet) -> None:
-    fleet.nodes[OM].ahead_s, fleet.nodes[R].ahead_s = 2.0, 92.0
-    assert evidence(fleet).clocks_ahead_ms == {R: 90_000, S: -2000}
+def test_clocks_are_compared_with_that_of_the_master(pool: ProbedFleet) -> None:
+    pool.nodes[OM].ahead_s, pool.nodes[R].ahead_s = 2.0, 92.0
+    assert evidence(pool).clocks_ahead_ms == {R: 90_000, S: -2000}
 
 
 @pytest.mark.parametrize("slow", [OM, R], ids=["master", "replica"])
-def test_a_slow_answer_is_no_wrong_clock(fleet: ProbedFleet, slow: Address) -> None:
-    fleet.nodes[slow].slow_s = 2.5
-    assert evidence(fleet).clocks_ahead_ms == {R: 0, S: 0}
+def test_a_slow_answer_is_no_wrong_clock(pool: ProbedFleet, slow: Address) -> None:
+    pool.nodes[slow].slow_s = 2.5
+    assert evidence(pool).clocks_ahead_ms == {R: 0, S: 0}
 
 
 @pytest.mark.parametrize(
     ("silent", "found"), [(OM, {R: None, S: None}), (R, {R: None, S: 0})], ids=["master", "replica"]
 )
-def test_a_clock_that_is_not_told_is_not_known(fleet: ProbedFleet, silent: Address, found: object) -> None:
-    fleet.nodes[silent].ahead_s = None
-    assert evidence(fleet).clocks_ahead_ms == found
+def test_a_clock_that_is_not_told_is_not_known(pool: ProbedFleet, silent: Address, found: object) -> None:
+    pool.nodes[silent].ahead_s = None
+    assert evidence(pool).clocks_ahead_ms == found

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import Situation
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import CheckContext
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import AttachedReplica
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import SentinelView
@@ -43,7 +43,7 @@ def peers_without_l2() -> list[SentinelView]:
     ]
 
 
-def in_failover(situation: Situation) -> Situation:
+def in_failover(situation: CheckContext) -> CheckContext:
     """The same situation while a Sentinel leads a failover."""
     first, *others = situation.snapshot.sentinels
     assert first.master is not None
@@ -263,7 +263,8 @@ CASES = [
             "s_down; Sentinel 10.0.0.3:26379 sees the master 10.0.0.1:6379 as o_down, s_down",
         ),
         "If the master runs, mend the network between it and the Sentinels. If it is dead, do not start it yet: the replicas would copy what it had saved, "
-        "and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, docs/emergency.md says "
+        "and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, "
+        "docs/troubleshooting.md says "
         "what to do.",
     ),
     Case(

@@ -9,13 +9,13 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import Situation
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import CheckContext
 from unit.builders import OM, R, S, master_node, replica_node
 from unit.plugins.module_utils._checks.test_takeover import APP, DENIED, Node, told
 from unit.situations import Case, before, unreachable, views
 
 
-def situation(master: Node, first: Node, second: Node) -> Situation:
+def situation(master: Node, first: Node, second: Node) -> CheckContext:
     return before(
         nodes=[told(master_node(), **master), told(replica_node(R), **first), told(replica_node(S), **second)]
     )

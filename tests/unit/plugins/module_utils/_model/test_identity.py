@@ -17,10 +17,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.identity import (
     OtherName,
+    duplicate_addresses,
     foreign_nodes,
     one_server_once,
     other_names,
-    twins,
     unexplained_watchers,
     unlisted_replicas,
 )
@@ -404,7 +404,7 @@ def test_equal_run_ids_are_one_server() -> None:
 )
 def test_a_sentinel_takes_one_server_for_two(row: Any, expected: list[tuple[Address, ...]]) -> None:
     seen = snapshot(views(replicas=(replica_entry(R), replica_entry(S), row)))
-    assert [found.addresses for found in twins(seen)] == expected
+    assert [found.addresses for found in duplicate_addresses(seen)] == expected
     if expected:
         with pytest.raises(RefusedError) as refused:
             decide(seen, Request(NAME))

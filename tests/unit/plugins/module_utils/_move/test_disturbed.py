@@ -13,7 +13,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import EVENTS_LOST, STRAY_DEMOTED, WAITING
 from unit.builders import L0, L1, L2, NAME, OM, R, S
-from unit.fake_connection import FakeFleet
+from unit.fake_connection import FakePool
 from unit.faults import Fault
 from unit.runs import assert_never_split, assert_truthful, kinds, masters, run
 from unit.world import World
@@ -96,14 +96,14 @@ def test_a_replica_that_dies_before_it_has_its_copy_is_left_to_sentinel(when: st
 def test_a_sentinel_that_sends_no_events_is_named_and_does_not_stop_the_run(
     deaf: Address, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    listen = FakeFleet.listen
+    listen = FakePool.listen
 
-    def refuse(fleet: FakeFleet, address: Address, on_event: Callable[[Address, float, Event], None]) -> None:
+    def refuse(pool: FakePool, address: Address, on_event: Callable[[Address, float, Event], None]) -> None:
         if address == deaf:
             raise LinkError(str(address), "it sends no events: NOPERM")
-        listen(fleet, address, on_event)
+        listen(pool, address, on_event)
 
-    monkeypatch.setattr(FakeFleet, "listen", refuse)
+    monkeypatch.setattr(FakePool, "listen", refuse)
     world = World(1)
     result = run(world)
     assert (result["outcome"], result["lossless"]) == ("switched", True)

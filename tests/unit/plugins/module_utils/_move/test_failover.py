@@ -23,9 +23,9 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.resume import _has_everything
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.priorities import raised_priorities
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Steering
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import PriorityOverride
 from unit.builders import L0, L1, L2, NAME, OM, S2, R, S, replication
-from unit.fake_connection import FakeClock, FakeFleet
+from unit.fake_connection import FakeClock, FakePool
 from unit.fake_sentinel import FakeSentinel
 from unit.faults import Fault, Killed
 from unit.runs import assert_never_split, assert_truthful, attempt, killed, late, masters, prefer, run
@@ -206,9 +206,9 @@ def test_a_replica_that_is_back_since_the_plan_was_made_has_to_catch_up_too(prom
         if (entry.kind, entry.step) == (STEP_BEGINS, "probe"):
             world.nodes[S].alive = True
 
-    clock, fleet = FakeClock(world), FakeFleet(world)
+    clock, pool = FakeClock(world), FakePool(world)
     request = Request(NAME, target=R, promotion=promotion)
-    result = fail_over(Run(fleet, request, clock, Timeline(clock, come_back)))
+    result = fail_over(Run(pool, request, clock, Timeline(clock, come_back)))
     assert (result["outcome"], result["error"], result["lossless"]) == ("switched", None, True), result["msg"]
     assert result["plan"]["siblings"] == [], "it was not in the plan"
     assert masters(world) == [R]
@@ -227,9 +227,9 @@ def test_a_priority_that_stays_raised_is_named_where_nothing_was_moved() -> None
     world.faults.append(
         Fault("run", "CONFIG SET replica-priority 1000000100", S, action=lambda: world.at(world.now_s + 0.01, cut_off))
     )
-    clock, fleet = FakeClock(world), FakeFleet(world)
+    clock, pool = FakeClock(world), FakePool(world)
     request = Request(NAME, target=R, promotion="sentinel")
-    result = fail_over(Run(fleet, request, clock, Timeline(clock), lambda: bool(cut)))
+    result = fail_over(Run(pool, request, clock, Timeline(clock), lambda: bool(cut)))
     assert (result["outcome"], result["error"], masters(world)) == ("refused", "interrupted", [OM])
     assert world.nodes[S].settings["replica-priority"] == "1000000100"
     assert any(f"{S}: set replica-priority back to 100" in note for note in result["notes"])
@@ -818,7 +818,7 @@ def test_a_run_that_came_later_gives_way_to_ours() -> None:
 def test_asked_to_end_it_stops_before_the_fence() -> None:
     world = World(1)
     clock = FakeClock(world)
-    result = fail_over(Run(FakeFleet(world), Request(NAME, target=R), clock, Timeline(clock), lambda: True))
+    result = fail_over(Run(FakePool(world), Request(NAME, target=R), clock, Timeline(clock), lambda: True))
     assert (result["outcome"], result["error"]) == ("refused", "interrupted")
     assert world.writes_refused_s == 0
     assert world.nodes[S].settings["replica-priority"] == "100"
@@ -1103,11 +1103,11 @@ def test_priorities_are_put_back_where_a_run_ends_in_doubt_after_the_move() -> N
     """Split Sentinels stop the next run, too, before it could put the priorities back."""
     world = World(1)
     clock = FakeClock(world)
-    moved = Run(FakeFleet(world), Request(NAME), clock, Timeline(clock))
+    moved = Run(FakePool(world), Request(NAME), clock, Timeline(clock))
 
     def end_in_doubt() -> None:
         with raised_priorities(moved) as raised:
-            raised.raise_all((Steering(S, 100),))
+            raised.raise_all((PriorityOverride(S, 100),))
             world.nodes[S].rewritten["replica-priority"] = "1000000100"
             moved.record.moved = True
             raise failure("promotion_in_doubt", "nobody knows")
@@ -1706,7 +1706,7 @@ def run_with_a_stuck_leader(world: World, end_tilt: Callable[[FakeSentinel], Non
     """
     for sentinel in world.sentinels.values():
         sentinel.refuses_hello = "NOPERM No permissions to access a channel"
-    clock, fleet = FakeClock(world), FakeFleet(world)
+    clock, pool = FakeClock(world), FakePool(world)
     stuck: list[FakeSentinel] = []
 
     def stick(entry: Entry) -> None:
@@ -1717,8 +1717,8 @@ def run_with_a_stuck_leader(world: World, end_tilt: Callable[[FakeSentinel], Non
             world.at(world.now_s + 10.0, lambda: end_tilt(stuck[0]))
 
     wanted = Request(NAME, target=R, promotion="sentinel", timeout_s=45.0, **request)
-    result = fail_over(Run(fleet, wanted, clock, Timeline(clock, stick)))
-    fleet.close()
+    result = fail_over(Run(pool, wanted, clock, Timeline(clock, stick)))
+    pool.close()
     assert len(stuck) == 1
     return result
 

@@ -19,7 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan impor
     Plan,
 )
 from unit.builders import OM, R
-from unit.fake_connection import FakeClock, FakeFleet
+from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault
 from unit.world import World
 
@@ -32,8 +32,8 @@ def fenced(modern: bool, lease_ms: int = 300, budget_ms: int = 1000) -> tuple[Wo
     plan = Plan(
         MOVE, OM, new_master=R, fence=kind, lease_ms=lease_ms, fence_budget_ms=budget_ms, down_after_ms=2 * budget_ms
     )
-    fleet = FakeFleet(world)
-    return world, fence_of(fleet.node(OM), fleet.spare(OM), plan, FakeClock(world))
+    pool = FakePool(world)
+    return world, fence_of(pool.node(OM), pool.spare(OM), plan, FakeClock(world))
 
 
 def written(world: World, seconds: float) -> float:

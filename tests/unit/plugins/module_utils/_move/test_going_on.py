@@ -19,7 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main impor
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Plan
 from unit.builders import L0, L1, NAME, OM, S2, R, S
-from unit.fake_connection import FakeClock, FakeFleet
+from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault, text
 from unit.runs import LONG_ENOUGH_S, assert_never_split, assert_truthful, attempt, killed, late, masters, prefer, run
 from unit.world import World
@@ -184,13 +184,13 @@ def run_told(
     world: World, on_entry: Callable[[Entry], None], stop_requested: Callable[[], bool] = lambda: False, **request: Any
 ) -> dict[str, Any]:
     """Run the program, and hand on each entry of its timeline."""
-    clock, fleet = FakeClock(world), FakeFleet(world)
+    clock, pool = FakeClock(world), FakePool(world)
     wanted = Request(NAME, **{"timeout_s": LONG_ENOUGH_S, **request})
     try:
-        return fail_over(Run(fleet, wanted, clock, Timeline(clock, on_entry), stop_requested))
+        return fail_over(Run(pool, wanted, clock, Timeline(clock, on_entry), stop_requested))
     finally:
         world.listeners.clear()
-        fleet.close()
+        pool.close()
 
 
 def test_what_a_move_on_that_came_to_nothing_has_left_is_told() -> None:
@@ -434,10 +434,10 @@ def test_a_failover_of_a_run_that_is_alive_is_not_joined() -> None:
 
     waiting = Fault("run", "ROLE", S, alone=True, skip=3, times=0, action=begin)
     world.faults.append(waiting)
-    clock, fleet = FakeClock(world), FakeFleet(world)
+    clock, pool = FakeClock(world), FakePool(world)
     timeline = Timeline(clock, lambda entry: setattr(waiting, "times", 1) if entry.kind == "triggered" else None)
-    first = fail_over(Run(fleet, Request(NAME, target=S, promotion="sentinel", timeout_s=45.0), clock, timeline))
-    fleet.close()
+    first = fail_over(Run(pool, Request(NAME, target=S, promotion="sentinel", timeout_s=45.0), clock, timeline))
+    pool.close()
     (result,) = second
     assert (result["outcome"], result["error"], result["plan"]["action"]) == ("refused", "another_run", "join")
     assert (result["changed"], result["repaired"]) == (False, [])
@@ -490,9 +490,9 @@ def test_a_run_that_is_asked_to_end_does_not_go_on() -> None:
     world = World(1)
     asked: list[bool] = []
     late(world, then=lambda: asked.append(True))
-    clock, fleet = FakeClock(world), FakeFleet(world)
-    result = fail_over(Run(fleet, Request(NAME, target=R), clock, Timeline(clock), lambda: bool(asked)))
-    fleet.close()
+    clock, pool = FakeClock(world), FakePool(world)
+    result = fail_over(Run(pool, Request(NAME, target=R), clock, Timeline(clock), lambda: bool(asked)))
+    pool.close()
     assert (result["outcome"], result["new_master"]) == ("incomplete", S.as_result())
     assert "the master was not moved on: the run was asked to end" in result["notes"]
 

@@ -16,7 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from unit.builders import L0, L1, L2, NAME, OM, R, S
-from unit.fake_connection import FakeClock, FakeFleet
+from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault, Killed, text
 from unit.runs import assert_never_split, assert_truthful, killed, late, masters, named, prefer, run
 from unit.world import World
@@ -68,15 +68,15 @@ def test_messages_in_sequence_from_the_fence_to_the_last_sentinel(ahead: int, ro
 
 def test_no_thread_is_used_under_the_fence(monkeypatch: pytest.MonkeyPatch) -> None:
     world, in_threads = contested(), []
-    gather = FakeFleet.gather
+    gather = FakePool.gather
 
-    def noted(fleet: FakeFleet, keys: Iterable[Any], ask: Callable[[Any], Any]) -> dict[Any, Any]:
+    def noted(pool: FakePool, keys: Iterable[Any], ask: Callable[[Any], Any]) -> dict[Any, Any]:
         before = len(world.exchanges)
-        answers = gather(fleet, keys, ask)
+        answers = gather(pool, keys, ask)
         in_threads.extend(range(before, len(world.exchanges)))
         return answers
 
-    monkeypatch.setattr(FakeFleet, "gather", noted)
+    monkeypatch.setattr(FakePool, "gather", noted)
     section = critical_section(world)
     assert in_threads
     assert not set(section) & set(in_threads)
@@ -217,7 +217,7 @@ def test_a_failover_that_begins_before_the_second_move_leaves_one_master(step: s
 
     word = "CKQUORUM" if step == "discover" else "ROLE"
     rival = Fault("run", word, alone=step == "recheck", action=interfere)
-    clock, fleet = FakeClock(world), FakeFleet(world)
+    clock, pool = FakeClock(world), FakePool(world)
     moves_on = []
 
     def arm(entry: Entry) -> None:
@@ -225,7 +225,7 @@ def test_a_failover_that_begins_before_the_second_move_leaves_one_master(step: s
         if any(moves_on) and (entry.kind, entry.step) == ("step_begins", step) and rival not in world.faults:
             world.faults.append(rival)
 
-    result = fail_over(Run(fleet, Request(NAME, target=R), clock, Timeline(clock, arm)))
+    result = fail_over(Run(pool, Request(NAME, target=R), clock, Timeline(clock, arm)))
     assert (result["error"], result["lossless"], masters(world)) == ("moved_on", False, [R])
 
 

@@ -14,7 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps import promote_by_sentinel
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.discover import prepare
 from unit.builders import L1, NAME, OM, S
-from unit.fake_connection import FakeClock, FakeFleet
+from unit.fake_connection import FakeClock, FakePool
 from unit.faults import text
 from unit.world import World
 
@@ -45,8 +45,8 @@ def test_the_old_master_is_given_back_only_where_nobody_else_can_be_the_master(
     meanwhile: Callable[[World], None], candidate_was_master: bool, error: str
 ) -> None:
     world = World(1)
-    clock, fleet = FakeClock(world), FakeFleet(world)
-    run = Run(fleet, Request(NAME), clock, Timeline(clock))
+    clock, pool = FakeClock(world), FakePool(world)
+    run = Run(pool, Request(NAME), clock, Timeline(clock))
     plan = prepare(run, listen=False)
     meanwhile(world)
     before = len(world.exchanges)

@@ -11,14 +11,14 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import STEERING
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import OVERRIDE_PRIORITY
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import NEVER_MS, Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Plan, Steering
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Plan, PriorityOverride
 from unit.builders import (
     L0,
     L1,
@@ -465,19 +465,19 @@ def test_the_smallest_down_after_of_all_counts() -> None:
         ({R: 100, S: 100}, {}, R, ()),
         ({R: 50, S: 100}, {}, R, ()),
         ({R: 100, S: 50}, {}, S, ()),
-        ({R: 100, S: 50}, {"target": R}, R, (Steering(S, 50),)),
-        ({R: 100, S: 100}, {"target": S}, S, (Steering(R, 100),)),
+        ({R: 100, S: 50}, {"target": R}, R, (PriorityOverride(S, 50),)),
+        ({R: 100, S: 100}, {"target": S}, S, (PriorityOverride(R, 100),)),
         ({R: 50, S: 100}, {"target": R}, R, ()),
         ({R: 100, S: 0}, {"target": R}, R, ()),
         ({R: 100, S: 0}, {}, R, ()),
         ({R: 0, S: 100}, {}, S, ()),
-        ({R: 50, S: 100}, {"avoid": (OM.host, R.host)}, S, (Steering(R, 50),)),
-        ({R: 100, S: 100}, {"avoid": (OM.host,)}, R, (Steering(S, 100),)),
-        ({R: 100, S: 100 + STEERING}, {"target": R}, R, (Steering(S, 100),)),
+        ({R: 50, S: 100}, {"avoid": (OM.host, R.host)}, S, (PriorityOverride(R, 50),)),
+        ({R: 100, S: 100}, {"avoid": (OM.host,)}, R, (PriorityOverride(S, 100),)),
+        ({R: 100, S: 100 + OVERRIDE_PRIORITY}, {"target": R}, R, (PriorityOverride(S, 100),)),
     ],
 )
 def test_choice_and_steering_where_sentinel_promotes(
-    priorities: dict[Address, int], request_of: dict[str, Any], chosen: Address, steered: tuple[Steering, ...]
+    priorities: dict[Address, int], request_of: dict[str, Any], chosen: Address, steered: tuple[PriorityOverride, ...]
 ) -> None:
     seen = views(
         lambda view: replace(view, replicas=tuple(replica_entry(a, priority=p) for a, p in priorities.items()))
@@ -486,7 +486,7 @@ def test_choice_and_steering_where_sentinel_promotes(
     it = plan(seen, promotion="sentinel", **request_of)
     assert (it.new_master, it.steering) == (chosen, steered)
     for steer in it.steering:
-        assert steer.raised - STEERING == steer.priority
+        assert steer.raised - OVERRIDE_PRIORITY == steer.priority
     # The program promotes the chosen replica itself. The leading Sentinel accepts that, whichever replica it had chosen.
     it = plan(seen, **request_of)
     assert (it.new_master, it.steering, it.any_candidate) == (chosen, (), True)
@@ -494,7 +494,7 @@ def test_choice_and_steering_where_sentinel_promotes(
 
 def test_a_lagging_sibling_is_steered_and_not_waited_for() -> None:
     it = plan(nodes(replica_node(S, link={"applied_offset": 0})), target=R, max_lag_bytes=100)
-    assert (it.siblings, it.lagging, it.steering) == ((), (S,), (Steering(S, 100),))
+    assert (it.siblings, it.lagging, it.steering) == ((), (S,), (PriorityOverride(S, 100),))
     assert any(str(S) in note for note in it.notes)
 
 
@@ -640,7 +640,9 @@ def test_addresses_by_name() -> None:
     assert plan(snapshot(identities={name: OM}), expected_master=name).action == "move"
 
 
-STEERED = replica_node(S, config={"replica-priority": str(STEERING + 100)}, link={"priority": STEERING + 100})
+STEERED = replica_node(
+    S, config={"replica-priority": str(OVERRIDE_PRIORITY + 100)}, link={"priority": OVERRIDE_PRIORITY + 100}
+)
 FENCED = master_node(config={"min-replicas-to-write": "2000000001", "min-replicas-max-lag": "1000000010"})
 
 
@@ -732,7 +734,7 @@ def test_a_replica_on_a_host_to_leave_is_steered_away_from_also_without_a_fence(
     seen = replace(seen, nodes=(master_node(), replica_node(R, link={"priority": 50}), replica_node(S)))
     it = plan(seen, strategy=strategy, accept_loss=True, avoid=(OM.host, R.host))
     assert it.new_master == S
-    assert it.steering == (Steering(R, 50),)
+    assert it.steering == (PriorityOverride(R, 50),)
 
 
 def test_a_replica_that_would_refuse_writes_is_not_chosen() -> None:

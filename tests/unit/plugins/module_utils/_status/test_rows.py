@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.action.status_info import status_lines
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.answers import OF_STATUS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.before import planned
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import Evidence, Situation
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import CheckContext, ProbeResults
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._status.rows import Examined, status_result
@@ -20,7 +20,7 @@ from unit.builders import L0, L1, L2, OM, R, S, master_node, replica_node, senti
 
 
 def examined(seen: Snapshot, **evidence: Any) -> Examined:
-    situation = Situation(seen, Evidence(**evidence))
+    situation = CheckContext(seen, ProbeResults(**evidence))
     return Examined(situation, examine(situation, "before"), planned(situation))
 
 

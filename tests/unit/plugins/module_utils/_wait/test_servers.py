@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import ConnectionOptions
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import AuthError, LinkError, RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
@@ -208,13 +208,13 @@ def test_who_does_not_answer_comes_before_those_who_do_not_see_him_and_each_serv
 
 def look_at(error: LinkError, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     """Look once without ``expected``, while the only named Sentinel gives this error."""
-    monkeypatch.setattr(Fleet, "gather", lambda _fleet, keys, _ask: dict.fromkeys(keys, error))
-    fleet = Fleet(ConnectionOptions((L0,)))
+    monkeypatch.setattr(ConnectionPool, "gather", lambda _fleet, keys, _ask: dict.fromkeys(keys, error))
+    pool = ConnectionPool(ConnectionOptions((L0,)))
     try:
         module: Any = SimpleNamespace(params={"expected": {}, "max_lag_bytes": 0})
-        return wait_for_servers.look(module, fleet)
+        return wait_for_servers.look(module, pool)
     finally:
-        fleet.close()
+        pool.close()
 
 
 def test_a_sentinel_that_has_not_started_is_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:

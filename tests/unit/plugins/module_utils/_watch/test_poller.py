@@ -15,7 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event, parse_event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.poller import Watcher
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.poller import Poller
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.timing import SILENT_S, LastAnswer, NodeState
 from unit.builders import L0, L1, L2, NAME, OM, R, S, snapshot
 from unit.scripted import Answer, ScriptedFleet
@@ -75,15 +75,15 @@ class Watch:
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.now_s = BEGAN_S
-        self.fleet = WatchedFleet()
+        self.pool = WatchedFleet()
         monkeypatch.setattr(time, "monotonic", lambda: self.now_s)
 
-    def of(self, seen: Snapshot | None = None) -> Watcher:
-        return Watcher(self.fleet, seen or snapshot(), OM)
+    def of(self, seen: Snapshot | None = None) -> Poller:
+        return Poller(self.pool, seen or snapshot(), OM)
 
     def look(self, *servers: Address) -> None:
         """Wait until each of these servers was looked at, and its answer was noted."""
-        looks = self.fleet.looks
+        looks = self.pool.looks
         wanted = {server: looks[server] + AGAIN for server in servers or looks}
         limit_s = REAL_S() + 20
         while any(looks[server] < number for server, number in wanted.items()):
@@ -95,15 +95,15 @@ class Watch:
 def watch(monkeypatch: pytest.MonkeyPatch) -> Iterator[Watch]:
     watch = Watch(monkeypatch)
     yield watch
-    watch.fleet.close()
+    watch.pool.close()
 
 
 def test_what_stays_as_it_is_is_noted_once(watch: Watch) -> None:
-    with watch.of() as watcher:
+    with watch.of() as poller:
         watch.look()
         watch.now_s += 0.5
         watch.look()
-        seen = watcher.seen()
+        seen = poller.seen()
     assert seen.states == {
         OM: (NodeState(BEGAN_S, True, is_master=True),),
         R: (NodeState(BEGAN_S, True, follows=OM, link_up=True),),
@@ -119,8 +119,8 @@ def test_what_stays_as_it_is_is_noted_once(watch: Watch) -> None:
 def test_servers_are_asked_nothing_but_who_is_master(watch: Watch) -> None:
     with watch.of():
         watch.look()
-    assert {command for node in (OM, R, S) for command in watch.fleet.sent(node)} == {("INFO", "replication")}
-    assert {command for sentinel in (L0, L1, L2) for command in watch.fleet.sent(sentinel)} == {
+    assert {command for node in (OM, R, S) for command in watch.pool.sent(node)} == {("INFO", "replication")}
+    assert {command for sentinel in (L0, L1, L2) for command in watch.pool.sent(sentinel)} == {
         ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME)
     }
 
@@ -137,74 +137,74 @@ def test_nobody_is_asked_any_more_when_the_watch_is_over(watch: Watch) -> None:
 
 @pytest.mark.parametrize("silence", [stopped, None], ids=["process stopped", "connection refused"])
 def test_a_silence_counts_from_the_last_answer_and_only_where_it_is_long(watch: Watch, silence: Answer | None) -> None:
-    with watch.of() as watcher:
+    with watch.of() as poller:
         watch.look()
         watch.now_s += 7.0
         watch.look()
-        watch.fleet.servers[OM] = silence
+        watch.pool.servers[OM] = silence
         watch.now_s += SILENT_S - 0.01
         watch.look()
-        assert watcher.seen().states[OM] == (NodeState(BEGAN_S, True, is_master=True),)
+        assert poller.seen().states[OM] == (NodeState(BEGAN_S, True, is_master=True),)
         watch.now_s += 0.02
         watch.look()
-        seen = watcher.seen()
+        seen = poller.seen()
     assert seen.states[OM][1:] == (NodeState(BEGAN_S + 7.0, answers=False),)
     assert seen.last_answers[OM] == LastAnswer(BEGAN_S + 7.0, 700)
 
 
 def test_what_the_old_master_writes_as_a_replica_is_not_among_its_last_writes(watch: Watch) -> None:
     """It comes back before every other replica follows the new master, and has received new writes by then."""
-    with watch.of() as watcher:
+    with watch.of() as poller:
         watch.look()
-        watch.fleet.servers[OM] = None
+        watch.pool.servers[OM] = None
         watch.now_s += SILENT_S
         watch.look()
-        watch.fleet.servers[OM] = as_node(R, offset=900)
+        watch.pool.servers[OM] = as_node(R, offset=900)
         watch.now_s += 1.0
         watch.look()
-        seen = watcher.seen()
+        seen = poller.seen()
     assert seen.states[OM][-1].follows == R
     assert seen.last_answers[OM] == LastAnswer(BEGAN_S, 700)
 
 
 def test_a_server_that_never_answers_is_silent_since_the_watch_began(watch: Watch) -> None:
-    watch.fleet.servers.update({S: None, L2: None})
-    with watch.of() as watcher:
+    watch.pool.servers.update({S: None, L2: None})
+    with watch.of() as poller:
         watch.look()
-        assert S not in watcher.seen().states
+        assert S not in poller.seen().states
         watch.now_s += SILENT_S
         watch.look()
-        seen = watcher.seen()
+        seen = poller.seen()
     assert seen.states[S] == (NodeState(BEGAN_S, answers=False),)
     assert seen.named[L2] == ((BEGAN_S, None),)
     assert seen.asked == {L0, L1}, "who answers nothing cannot name the new master"
 
 
 def test_a_server_that_answers_with_an_error_is_as_good_as_silent(watch: Watch) -> None:
-    watch.fleet.servers[R] = lambda _command: ReplyError(str(R), "LOADING", "Redis is loading the dataset in memory")
-    watch.fleet.servers[L1] = lambda _command: ReplyError(str(L1), "NOPERM", "no")
-    with watch.of() as watcher:
+    watch.pool.servers[R] = lambda _command: ReplyError(str(R), "LOADING", "Redis is loading the dataset in memory")
+    watch.pool.servers[L1] = lambda _command: ReplyError(str(L1), "NOPERM", "no")
+    with watch.of() as poller:
         watch.now_s += SILENT_S
         watch.look()
-        seen = watcher.seen()
+        seen = poller.seen()
     assert seen.states[R] == (NodeState(BEGAN_S, answers=False),)
     assert seen.asked == {L0, L2}
 
 
 def test_a_promotion_is_noted_with_the_end_of_the_old_history(watch: Watch) -> None:
-    with watch.of() as watcher:
+    with watch.of() as poller:
         watch.look()
         watch.now_s += 1.0
-        watch.fleet.servers[R] = as_node(None, offset=720, second_offset=701)
-        watch.fleet.servers[L0] = as_sentinel(R)
+        watch.pool.servers[R] = as_node(None, offset=720, second_offset=701)
+        watch.pool.servers[L0] = as_sentinel(R)
         watch.look()
         watch.now_s += 1.0
-        watch.fleet.servers[S] = as_node(R, link="down")
+        watch.pool.servers[S] = as_node(R, link="down")
         watch.look()
         watch.now_s += 1.0
-        watch.fleet.servers[S] = as_node(R)
+        watch.pool.servers[S] = as_node(R)
         watch.look()
-        seen = watcher.seen()
+        seen = poller.seen()
     assert seen.states[R][1:] == (NodeState(BEGAN_S + 1.0, True, is_master=True),)
     assert seen.history_ended_at == 700, "its own history begins with the next byte"
     assert seen.named[L0] == ((BEGAN_S, OM), (BEGAN_S + 1.0, R))
@@ -215,39 +215,39 @@ def test_a_promotion_is_noted_with_the_end_of_the_old_history(watch: Watch) -> N
 
 
 def test_two_new_masters_have_no_history_in_common_to_be_compared(watch: Watch) -> None:
-    watch.fleet.servers[R] = as_node(None, second_offset=701)
-    watch.fleet.servers[S] = as_node(None, second_offset=651)
-    with watch.of() as watcher:
+    watch.pool.servers[R] = as_node(None, second_offset=701)
+    watch.pool.servers[S] = as_node(None, second_offset=651)
+    with watch.of() as poller:
         watch.look()
-        assert watcher.seen().history_ended_at is None
+        assert poller.seen().history_ended_at is None
 
 
 def test_a_sentinel_that_answers_again_counts_again(watch: Watch) -> None:
-    watch.fleet.servers[L2] = None
-    with watch.of() as watcher:
+    watch.pool.servers[L2] = None
+    with watch.of() as poller:
         watch.now_s += SILENT_S
         watch.look()
-        watch.fleet.servers[L2] = as_sentinel(OM)
+        watch.pool.servers[L2] = as_sentinel(OM)
         watch.now_s += 1.0
         watch.look()
-        seen = watcher.seen()
+        seen = poller.seen()
     assert seen.named[L2] == ((BEGAN_S, None), (BEGAN_S + SILENT_S + 1.0, OM))
     assert L2 in seen.asked
 
 
 def test_a_sentinel_that_does_not_know_the_master_names_nobody(watch: Watch) -> None:
-    watch.fleet.servers[L1] = as_sentinel(None)
-    with watch.of() as watcher:
+    watch.pool.servers[L1] = as_sentinel(None)
+    with watch.of() as poller:
         watch.look()
-        assert watcher.seen().named[L1] == ((BEGAN_S, None),)
+        assert poller.seen().named[L1] == ((BEGAN_S, None),)
 
 
 def test_a_master_by_another_name_is_the_same_master(watch: Watch) -> None:
     name = Address("redis-1", OM.port)
-    watch.fleet.servers.update({R: as_node(name), L1: as_sentinel(name), S: as_node(Address("10.0.9.9", 1))})
-    with watch.of() as watcher:
+    watch.pool.servers.update({R: as_node(name), L1: as_sentinel(name), S: as_node(Address("10.0.9.9", 1))})
+    with watch.of() as poller:
         watch.look()
-        seen = watcher.seen()
+        seen = poller.seen()
     assert seen.states[R][0].follows == OM
     assert seen.named[L1] == ((BEGAN_S, OM),)
     assert seen.states[S][0].follows == Address("10.0.9.9", 1), "one that nobody knows stays as it is"
@@ -255,20 +255,20 @@ def test_a_master_by_another_name_is_the_same_master(watch: Watch) -> None:
 
 def test_who_could_not_be_asked_before_is_neither_asked_nor_waited_for(watch: Watch) -> None:
     known = views()
-    with watch.of(snapshot([*known[:2], dead(known[2])], nodes(unreachable(S)))) as watcher:
+    with watch.of(snapshot([*known[:2], dead(known[2])], nodes(unreachable(S)))) as poller:
         watch.look(OM, R, L0, L1)
-        seen = watcher.seen()
-    assert watch.fleet.looks[S] == watch.fleet.looks[L2] == 0
+        seen = poller.seen()
+    assert watch.pool.looks[S] == watch.pool.looks[L2] == 0
     assert seen.waited_for == {R}
     assert seen.asked == {L0, L1}
 
 
 def test_events_are_kept_with_their_sentinel_and_who_sends_none_is_named(watch: Watch) -> None:
-    watch.fleet.without_events.add(L1)
+    watch.pool.without_events.add(L1)
     event = parse_event("+sdown", f"master {NAME} {OM.host} {OM.port}")
-    with watch.of() as watcher:
-        watch.fleet.listeners[L0](L0, BEGAN_S + 5.1, event)
-        seen = watcher.seen()
+    with watch.of() as poller:
+        watch.pool.listeners[L0](L0, BEGAN_S + 5.1, event)
+        seen = poller.seen()
     assert seen.events == ((L0, BEGAN_S + 5.1, event),)
-    assert watch.fleet.listeners.keys() == {L0, L2}
-    assert watcher.deaf == {L1: f"{L1}: it sends no events"}
+    assert watch.pool.listeners.keys() == {L0, L2}
+    assert poller.deaf == {L1: f"{L1}: it sends no events"}

@@ -12,7 +12,7 @@ import pytest
 from ansible.errors import AnsibleError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Access, redis_py_to_install
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import Fleet
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError, failure
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory import connect as _access
@@ -34,24 +34,24 @@ def refusal(**values: Any) -> str:
 
 def test_what_is_not_given_comes_from_the_environment_or_is_the_default(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("REDIS_PASSWORD", "hidden")
-    with opened_fleet({"sentinels": ["192.0.2.11"], "redis_username": "ops", "redis_password": None}) as fleet:
-        assert fleet.options.sentinels == (Address("192.0.2.11", 26379),)
-        assert fleet.options.node_access == Access("ops", "hidden")
-        assert fleet.options.connect_timeout_s == 3.0
+    with opened_fleet({"sentinels": ["192.0.2.11"], "redis_username": "ops", "redis_password": None}) as pool:
+        assert pool.options.sentinels == (Address("192.0.2.11", 26379),)
+        assert pool.options.node_access == Access("ops", "hidden")
+        assert pool.options.connect_timeout_s == 3.0
 
 
 def test_it_is_closed_at_the_end_whatever_happens(monkeypatch: pytest.MonkeyPatch) -> None:
-    closed: list[Fleet] = []
+    closed: list[ConnectionPool] = []
 
-    def close(fleet: Fleet) -> None:
-        closed.append(fleet)
+    def close(pool: ConnectionPool) -> None:
+        closed.append(pool)
 
-    monkeypatch.setattr(Fleet, "close", close)
-    with opened_fleet({}) as fleet:
+    monkeypatch.setattr(ConnectionPool, "close", close)
+    with opened_fleet({}) as pool:
         assert closed == []
     with pytest.raises(ZeroDivisionError), opened_fleet({}) as other:
         raise ZeroDivisionError
-    assert closed == [fleet, other]
+    assert closed == [pool, other]
 
 
 def test_a_wrong_name_is_refused_with_the_right_ones() -> None:

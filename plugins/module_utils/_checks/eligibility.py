@@ -32,7 +32,7 @@ SENTINEL_PING_MAX_AGE_MS = 5_000
 
 
 @dataclass(frozen=True)
-class Fitness:
+class Eligibility:
     """Whether one replica could be promoted, and why not.
 
     Attributes:
@@ -40,7 +40,7 @@ class Fitness:
         priority: Its ``replica-priority`` without our own steering.
         run_id: Its run id, by which Sentinel breaks a tie.
         lag_bytes: How far its applied offset was behind the master's; -1 if that is not known.
-        sentinel_objections: Why Sentinels would not choose it, as (code, text).
+        sentinel_reasons: Why Sentinels would not choose it, as (code, text).
         own_objections: Why this program would not promote it, as (code, text).
         electable: Whether at least one Sentinel could choose it.
         hidden: Whether the master shows it and no Sentinel does. Sentinel may choose such a replica, but cannot be told to.
@@ -50,7 +50,7 @@ class Fitness:
     priority: int
     run_id: str
     lag_bytes: int
-    sentinel_objections: tuple[tuple[str, str], ...]
+    sentinel_reasons: tuple[tuple[str, str], ...]
     own_objections: tuple[tuple[str, str], ...]
     electable: bool
     hidden: bool = False
@@ -58,23 +58,23 @@ class Fitness:
     @property
     def fit(self) -> bool:
         """Whether it may be the replica to promote."""
-        return not self.objections and not self.hidden
+        return not self.reasons and not self.hidden
 
     @property
     def in_step(self) -> bool:
         """Whether it has every write of the master, or will have it in a moment."""
-        return not self.sentinel_objections and all(code == REFUSES_WRITES for code, _text in self.own_objections)
+        return not self.sentinel_reasons and all(code == REFUSES_WRITES for code, _text in self.own_objections)
 
     @property
-    def objections(self) -> tuple[tuple[str, str], ...]:
-        return self.sentinel_objections + self.own_objections
+    def reasons(self) -> tuple[tuple[str, str], ...]:
+        return self.sentinel_reasons + self.own_objections
 
     @property
     def why_not(self) -> str:
-        return "; ".join(text for _code, text in self.objections)
+        return "; ".join(text for _code, text in self.reasons)
 
 
-def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Fitness]:
+def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]:
     """Assess every replica of this deployment that a Sentinel knows, in the order in which Sentinel prefers replicas with equal offsets."""
     foreign = {snapshot.identity(node.address) for node in foreign_nodes(snapshot)}
     known: dict[Address, Address] = {}
@@ -90,47 +90,45 @@ def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Fitness]:
     return sorted([*listed, *hidden], key=lambda it: (it.priority, it.run_id.lower()))
 
 
-def _assess_hidden(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> Fitness:
+def _assess_hidden(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> Eligibility:
     own, lag_bytes = _own_objections(snapshot, node, max_lag_bytes)
     if not node.reachable:
         own = [("target_down", f"it cannot be asked: {node.error}")]
     priority = node.replication.priority if node.replication is not None and node.replication.priority >= 0 else 1
-    return Fitness(
+    return Eligibility(
         address=node.address,
         priority=plain_priority(priority),
         run_id=node.run_id,
         lag_bytes=lag_bytes,
-        sentinel_objections=(),
+        sentinel_reasons=(),
         own_objections=tuple(own),
         electable=priority != 0,
         hidden=True,
     )
 
 
-def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Fitness:
+def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Eligibility:
     entries = snapshot.rows(address)
     node = snapshot.node(address)
-    objections = [
-        sentinel_objections(view.address, entry, view.master.link_down_limit_ms)
-        for view, entry in entries
-        if view.master
+    reasons = [
+        sentinel_reasons(view.address, entry, view.master.link_down_limit_ms) for view, entry in entries if view.master
     ]
     by_sentinel: dict[str, str] = {}
-    for code, text in (objection for of_one in objections for objection in of_one):
+    for code, text in (objection for of_one in reasons for objection in of_one):
         by_sentinel.setdefault(code, text)
     if all(_is_stale_while_down(view.master, entry) for view, entry in entries):
         text = f"while the Sentinels see the master down they want an INFO of the last {SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS} ms, and get one every 10 s"
         by_sentinel.setdefault("target_stale", text)
     own, lag_bytes = _own_objections(snapshot, node, max_lag_bytes)
     priority = node.replication.priority if node and node.replication and node.replication.priority >= 0 else None
-    return Fitness(
+    return Eligibility(
         address=address,
         priority=plain_priority(entries[0][1].priority if priority is None else priority),
         run_id=entries[0][1].run_id,
         lag_bytes=lag_bytes,
-        sentinel_objections=tuple(by_sentinel.items()),
+        sentinel_reasons=tuple(by_sentinel.items()),
         own_objections=tuple((code, text) for code, text in own if code not in by_sentinel),
-        electable=not all(objections),
+        electable=not all(reasons),
     )
 
 
@@ -141,21 +139,21 @@ def _is_stale_while_down(master: MasterEntry | None, entry: ReplicaEntry) -> boo
     return entry.info_age_ms > SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS
 
 
-def sentinel_objections(sentinel: Address, entry: ReplicaEntry, link_down_limit_ms: int) -> list[tuple[str, str]]:
+def sentinel_reasons(sentinel: Address, entry: ReplicaEntry, link_down_limit_ms: int) -> list[tuple[str, str]]:
     """Why a Sentinel would not choose the replica that it shows in this entry, as (code, text) (``sentinelSelectSlave``)."""
-    objections = []
+    reasons = []
     if entry.down:
-        objections.append(("target_down", f"Sentinel {sentinel} sees it down ({','.join(sorted(entry.flags))})"))
+        reasons.append(("target_down", f"Sentinel {sentinel} sees it down ({','.join(sorted(entry.flags))})"))
     elif entry.last_ok_ping_ms > SENTINEL_PING_MAX_AGE_MS:
-        objections.append(("target_down", f"it has not answered Sentinel {sentinel} for {entry.last_ok_ping_ms} ms"))
+        reasons.append(("target_down", f"it has not answered Sentinel {sentinel} for {entry.last_ok_ping_ms} ms"))
     if entry.priority == 0:
-        objections.append(("target_never_promoted", "its replica-priority is 0: it is never to be promoted"))
+        reasons.append(("target_never_promoted", "its replica-priority is 0: it is never to be promoted"))
     if not entry.down and entry.info_age_ms > SENTINEL_INFO_MAX_AGE_MS:
         age = "never" if entry.info_age_ms >= NEVER_MS else f"{entry.info_age_ms} ms ago"
-        objections.append(("target_stale", f"Sentinel {sentinel} had its last INFO {age}"))
+        reasons.append(("target_stale", f"Sentinel {sentinel} had its last INFO {age}"))
     if entry.link_down_ms > link_down_limit_ms:
-        objections.append(("target_link_down", f"its link to the master has been down for {entry.link_down_ms} ms"))
-    return objections
+        reasons.append(("target_link_down", f"its link to the master has been down for {entry.link_down_ms} ms"))
+    return reasons
 
 
 def _own_objections(snapshot: Snapshot, node: NodeView | None, max_lag_bytes: int) -> tuple[list[tuple[str, str]], int]:
@@ -163,27 +161,25 @@ def _own_objections(snapshot: Snapshot, node: NodeView | None, max_lag_bytes: in
         # Only the fenced strategy needs to ask the node, and it has a check for that.
         return [], -1
     replication = node.replication
-    objections = []
+    reasons = []
     if replication.priority == 0:
-        objections.append(("target_never_promoted", "its replica-priority is 0: it is never to be promoted"))
+        reasons.append(("target_never_promoted", "its replica-priority is 0: it is never to be promoted"))
     if replication.is_master:
-        return [*objections, ("target_is_master", "it says that it is a master itself")], -1
+        return [*reasons, ("target_is_master", "it says that it is a master itself")], -1
     if not snapshot.same(replication.master, snapshot.master_address):
-        objections.append(("target_chained", f"it follows {replication.master}, not the master"))
+        reasons.append(("target_chained", f"it follows {replication.master}, not the master"))
     if node.info.get("loading", "0") != "0":
-        objections.append(("target_loading", "it is loading its data"))
-    objections += _link_objections(replication, snapshot.node(snapshot.master_address))
-    objections += _size_objections(node, snapshot.node(snapshot.master_address))
-    objections += _refusal_objections(node, snapshot.node(snapshot.master_address))
-    objections += [
+        reasons.append(("target_loading", "it is loading its data"))
+    reasons += _link_objections(replication, snapshot.node(snapshot.master_address))
+    reasons += _size_objections(node, snapshot.node(snapshot.master_address))
+    reasons += _refusal_objections(node, snapshot.node(snapshot.master_address))
+    reasons += [
         ("target_lagging", text) for address, text in snapshot.stuck.items() if snapshot.same(address, node.address)
     ]
     behind_bytes = lag_bytes(snapshot, replication)
     if behind_bytes is not None and behind_bytes > max_lag_bytes:
-        objections.append(
-            ("target_lagging", f"it is {behind_bytes} bytes behind the master, {max_lag_bytes} are allowed")
-        )
-    return objections, -1 if behind_bytes is None else behind_bytes
+        reasons.append(("target_lagging", f"it is {behind_bytes} bytes behind the master, {max_lag_bytes} are allowed"))
+    return reasons, -1 if behind_bytes is None else behind_bytes
 
 
 def _size_objections(node: NodeView, master: NodeView | None) -> list[tuple[str, str]]:
