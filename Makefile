@@ -62,6 +62,10 @@ $(SUITES): setup
 coverage: setup  ## Show the lines and branches of module_utils and plugin_utils that no unit test reaches; fail below 95 %
 	@python tests/tools/check.py coverage -- --cov-report=term-missing $(ARGS)
 
+.PHONY: generate
+generate: setup  ## Write the files that are made from the code
+	@python tests/tools/generate.py
+
 .PHONY: bench
 bench: setup  ## Measure the figures of docs/benchmarks.md; BENCH_ARGS goes to the program
 	@python -m bench $(BENCH_ARGS)
