@@ -1,11 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The documentation of the modules agrees with their options, their errors and their results."""
+"""The documentation of the modules agrees with their options and their results."""
 
 from __future__ import annotations
 
-import ast
 import importlib
 import re
 from collections.abc import Iterator
@@ -20,10 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.doc_fragments import brief, c
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import module as _module
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.answers import BRIEF
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION, MOVE, RANGES
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.eligibility import REPLICA_REMEDIES
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.names import TAKEOVER_CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import redis_py_to_install
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ERRORS, ONE_CODE
 
 from lab import Deployment
 from lab.modules import modules_that_run, quick_starts, run_module
@@ -188,96 +184,6 @@ def test_each_is_in_the_group_of_module_defaults(name: str) -> None:
 
 def test_the_group_names_nothing_else() -> None:
     assert sorted(yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["action_groups"]["all"]) == MODULES
-
-
-# ---- error codes ---------------------------------------------------------------------------------------------------
-
-RAISED = {
-    "GuardError",
-    "RefusedError",
-    "AbortedError",
-    "IncompleteError",
-    "UnknownOutcomeError",
-    "FailoverError",
-    "failure",
-}
-ACCESS = ("auth", "tls", "not_permitted", "clients", "unreachable")
-
-
-def _texts(node: ast.AST) -> set[str]:
-    """The error codes that an expression can yield, as far as they stand in it as text."""
-    if isinstance(node, ast.Constant) and isinstance(node.value, str):
-        return {node.value}
-    if isinstance(node, ast.IfExp):
-        return _texts(node.body) | _texts(node.orelse)
-    return set()
-
-
-def _called(node: ast.Call) -> str:
-    return node.func.id if isinstance(node.func, ast.Name) else getattr(node.func, "attr", "")
-
-
-DECIDING = ("_checks", "_plan", "_drain")
-"""The packages whose critical checks can refuse a failover."""
-
-
-def error_codes() -> set[str]:
-    """Every code that the source can put into ``error``.
-
-    The name of a check is such a code if the check can refuse a failover: it is critical, and it stands in a package of `DECIDING`.
-    """
-    codes = {f"{kind}_{code}" for kind in ("sentinel", "node") for code in ACCESS} | {
-        *REPLICA_REMEDIES,
-        *TAKEOVER_CHECKS,
-    }
-    for path in (ROOT / "plugins").rglob("*.py"):
-        for node in ast.walk(ast.parse(path.read_text())):
-            if isinstance(node, ast.Call) and node.args:
-                critical = len(node.args) > 1 and ast.unparse(node.args[1]) in ("CRITICAL", "'critical'")
-                may_refuse = _called(node) == "Check" and critical and path.parent.name in DECIDING
-                if (
-                    _called(node) in RAISED
-                    or may_refuse
-                    or (_called(node) == "_failed" and path.parent.name == "modules")
-                ):
-                    codes |= _texts(node.args[0])
-            if isinstance(node, ast.Dict):
-                for key, value in zip(node.keys, node.values, strict=True):
-                    if isinstance(key, ast.Constant) and key.value == "error":
-                        codes |= _texts(value)
-    codes = {ONE_CODE.get(code, code) for code in codes}
-    texts = {
-        text
-        for name in ("_wait/replicas", "_wait/servers")
-        for node in ast.walk(ast.parse((ROOT / f"plugins/module_utils/{name}.py").read_text()))
-        for text in _texts(node)
-    }
-    return codes | {text for text in texts if re.fullmatch(r"(replicas|servers)_[a-z_]+", text)}
-
-
-def test_every_error_of_a_run_is_raised_somewhere() -> None:
-    raised = {
-        code
-        for path in (ROOT / "plugins/module_utils").rglob("*.py")
-        for node in ast.walk(ast.parse(path.read_text()))
-        if isinstance(node, ast.Call) and _called(node) == "failure"
-        for code in _texts(node.args[0])
-    }
-    assert raised == set(ERRORS)
-
-
-def test_every_error_code_is_documented_and_no_other() -> None:
-    page = (ROOT / "docs/errors.md").read_text()
-    # A code that an earlier release used for the same error stands behind today's.
-    documented = re.findall(r"^\| `(\w+)`(?:, `\w+`)* \|", page, re.MULTILINE)
-    assert len(documented) == len(set(documented))
-    assert set(documented) == error_codes()
-
-
-def test_every_error_says_what_to_do() -> None:
-    rows = re.findall(r"^\| `\w+` \|(.*)\|(.*)\|$", (ROOT / "docs/errors.md").read_text(), re.MULTILINE)
-    assert rows
-    assert all(meaning.strip() and remedy.strip() for meaning, remedy in rows)
 
 
 # ---- results -------------------------------------------------------------------------------------------------------

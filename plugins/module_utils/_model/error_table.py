@@ -1,0 +1,553 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Every error code, with its outcome, meaning and default remedy. ``make generate`` writes docs/errors.md from this table.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+
+class Row(NamedTuple):
+    """One error.
+
+    Attributes:
+        meaning: What has happened, in Markdown.
+        advice: What to do. Commands and names stand in backticks; there are no links, because results show it, too.
+        template: The default remedy of a result, if it says more than ``advice``. Who raises the error fills in the names in braces.
+        outcome: What became of the deployment, if that is not the outcome of the section.
+        code: The code that the user sees, if that is not the key of the row. An error with two outcomes or remedies has two rows.
+    """
+
+    meaning: str
+    advice: str
+    template: str = ""
+    outcome: str = ""
+    code: str = ""
+
+    @property
+    def remedy(self) -> str:
+        """The default remedy of a result, as plain text."""
+        return self.template or self.advice.replace("`", "")
+
+
+class Section(NamedTuple):
+    """The errors under one heading of the page. ``outcome`` is empty if they do not share one, or come from modules that have none."""
+
+    title: str
+    outcome: str
+    rows: dict[str, Row]
+
+
+_LOOK = "Look at this server, and at the deployment with `topology_info`, and run again."
+_LOOK_AT_NODE = "Look at this node and run again."
+_REPORT = "Report it with `msg`, and run again."
+_REPORT_IN_FULL = (
+    "This is a fault of the program, not of the servers: please report it with this message. Look at the deployment with topology_info, and run"
+    " again: the next run puts right what this one has begun."
+)
+_SET_BY_HAND = "Set it by hand, or run again when the node can be asked."
+_EQUALISE = "Run the command in `msg`, or add this code to `waivers`."
+_PERMIT = "Grant what `msg` names."
+_NAME_THE_HOST = "Name the host as Sentinel shows it."
+
+SECTIONS = (
+    Section(
+        "Options and library",
+        "refused",
+        {
+            "option_invalid": Row("The value of an option cannot be used.", "Correct it."),
+            "library_missing": Row(
+                "The module's Python cannot import redis-py.", "Install it, or set `ansible_python_interpreter`."
+            ),
+            "library_too_old": Row("redis-py is [too old](compatibility.md).", "Upgrade it."),
+            "name_unknown": Row("A variable or a waived check has an unknown name.", "Use the name that `msg` offers."),
+            "name_misplaced": Row(
+                "`module_defaults` set an option that the roles do not use.", "Set the variable that `msg` names."
+            ),
+            "option_unsupported": Row(
+                "An extra variable is an option that this playbook lacks, or asks for a dry run; or `--limit` excludes the controller.",
+                "Leave it out. For a dry run use `--check`.",
+            ),
+        },
+    ),
+    Section(
+        "Sentinels",
+        "refused",
+        {
+            "sentinel_unreachable": Row(
+                "A Sentinel does not answer.", "Start it, or fix the network; behind NAT set `address_map`."
+            ),
+            "sentinel_auth": Row(
+                "A Sentinel refuses the login, or requires one.", "Set `sentinel_username` and `sentinel_password`."
+            ),
+            "sentinel_clients": Row("A Sentinel takes no more connections.", "Raise its `maxclients`."),
+            "sentinel_tls": Row(
+                "The [TLS handshake](connecting.md#tls) with a Sentinel failed.", "Check CA and certificates."
+            ),
+            "sentinel_not_permitted": Row(
+                "A [permission](permissions.md) is missing on a Sentinel.",
+                _PERMIT,
+                "Give the collection's user +sentinel|set on the Sentinels (docs/permissions.md).",
+            ),
+            "sentinels_missing": Row(
+                "Fewer Sentinels answer than `min_sentinels` (default: all), or one fell silent before the demotion.",
+                "Start them. If one is gone for good or has a new run id, run `forget`, or set `min_sentinels`.",
+                "Start it, or mend the way to it, and run again.",
+            ),
+            "master_unknown": Row(
+                "No Sentinel knows this master, or its address.", "Use a name that `topology_info` lists."
+            ),
+            "sentinels_disagree": Row(
+                "The Sentinels report different masters or epochs, or one lacks the name.",
+                "With different epochs, wait ten seconds. Otherwise follow `remedy`.",
+            ),
+            "sentinel_ids": Row(
+                "Two Sentinels have one run id: a `sentinel.conf` was copied.",
+                "On all but one: stop it, remove `sentinel myid`, start it.",
+            ),
+            "too_many_servers": Row(
+                "The deployment exceeds [the limits](compatibility.md#limits).", "Name fewer masters, or run `forget`."
+            ),
+            "tilt": Row("A Sentinel is in TILT.", "Wait 30 s and run again."),
+            "no_quorum": Row(
+                "A Sentinel sees no quorum or no majority.",
+                "Start Sentinels, fix their network, or correct the quorum.",
+            ),
+            "master_seen": Row(
+                "A Sentinel sees the master down. [Do not start a dead master](troubleshooting.md).",
+                "Fix that Sentinel's network or `auth-pass`.",
+            ),
+            "sentinels_apart": Row(
+                "A Sentinel does not know, reach or hear another.", "Fix their network or passwords."
+            ),
+            "no_replica": Row("Sentinel lists no replica.", "Attach one, or set `replica-announced yes`."),
+            "no_failover": Row(
+                "The new master of a failover is down, and too few Sentinels are free to replace it. [No node takes writes](troubleshooting.md).",
+                "Follow `remedy`.",
+            ),
+        },
+    ),
+    Section(
+        "Nodes",
+        "refused",
+        {
+            "node_unreachable": Row(
+                "A node does not answer. [Do not start a dead master](troubleshooting.md).",
+                "Fix the network; behind NAT set `address_map`.",
+                _LOOK_AT_NODE,
+            ),
+            "node_auth": Row(
+                "A node refuses the login, or requires one.", "Set `redis_username` and `redis_password`."
+            ),
+            "node_clients": Row("A node has no room for the run's three connections.", "Raise its `maxclients`."),
+            "node_tls": Row("The [TLS handshake](connecting.md#tls) with a node failed.", "Check CA and certificates."),
+            "node_not_permitted": Row("A [permission](permissions.md) is missing on a node.", _PERMIT),
+            "command_unavailable": Row(
+                "Commands are renamed or disabled on a node.",
+                "Enable them, or set `renamed_commands` and `sentinel rename-command`.",
+            ),
+            "master_is_replica": Row(
+                "The reported master is a replica. It may have [restarted without its data](troubleshooting.md#the-master-came-back-without-its-data).",
+                "If not, run again once the node that it follows answers.",
+            ),
+            "last_copy": Row(
+                "A node follows itself, and has data that the master may lack.",
+                "At once: `SAVE` on it, and copy its dump file. Then follow `remedy`.",
+            ),
+            "two_masters": Row(
+                "A second node is a master. Sentinel will demote it.",
+                "If it may have writes of its own, stop it and save them. Otherwise wait.",
+            ),
+            "other_names": Row(
+                "A server is monitored under [another name](design.md#a-master-with-several-names-is-not-moved), or by an unknown Sentinel.",
+                "Point the applications to one name, then `SENTINEL REMOVE` the other.",
+            ),
+            "foreign_node": Row(
+                "A Sentinel lists a node of another deployment, and will overwrite its data.", "Run `forget` at once."
+            ),
+            "one_address": Row(
+                "A Sentinel lists one server at several addresses.", "Let it announce one, then run `forget`."
+            ),
+            "hidden_replica": Row(
+                "Sentinel could promote an unlisted replica that is behind or not the target.",
+                "Set `replica-announced yes` or `replica-priority 0`, and wait ten seconds.",
+            ),
+            "server_too_old": Row(
+                "A server is older than 6.0.",
+                "Upgrade it. `strategy: plain` with `accept_loss` moves it, and loses writes.",
+            ),
+            "node_failover_in_progress": Row(
+                "The master is in a `FAILOVER` of its own.", "Wait for it to end, or send `FAILOVER ABORT`."
+            ),
+            "replica_writable": Row("The master would take writes after its demotion.", "Set `replica-read-only yes`."),
+            "min_replicas": Row(
+                "`min-replicas-to-write` is not met, now or after the move.", "Attach replicas, or lower it."
+            ),
+            "masterauth_missing": Row("The master has no `masterauth` to follow the replica.", "Set it on every node."),
+            "replication_login": Row(
+                "A node could not log in to the replica to promote.", "Set `masteruser` and `masterauth` on every node."
+            ),
+            "node_out_of_memory": Row(
+                "The master is above `maxmemory`, and refuses transactions (up to Redis 7.2).",
+                "Raise `maxmemory` for the move.",
+            ),
+            "sentinel_user": Row(
+                "Sentinel's user lacks a [permission](permissions.md) for the strategy `coordinated`.", _PERMIT
+            ),
+        },
+    ),
+    Section(
+        "Target and strategy",
+        "refused",
+        {
+            "expected_master_mismatch": Row("The master is not `expected_master`.", "Find out who moved it."),
+            "target_unknown": Row("`target` is no replica of this master.", "Name one as Sentinel shows it."),
+            "target_avoided": Row("`target` is on a host to leave.", "Name another."),
+            "hosts_unknown": Row("No server is on any of `hosts`.", _NAME_THE_HOST),
+            "avoid_unknown": Row("No server is on any host of `avoid`.", _NAME_THE_HOST),
+            "targets_unknown": Row(
+                "`targets` names a master outside the drain.", "Correct it, or add it to `master_names`."
+            ),
+            "avoid_leaves_nobody": Row("Every replica is on a host to leave.", "Leave fewer hosts."),
+            "no_suitable_replica": Row("No replica is eligible.", "Fix what `msg` names."),
+            "target_down": Row(
+                "Sentinel sees the replica down.",
+                "Start it, or mend its network, and wait until Sentinel sees it again.",
+            ),
+            "target_never_promoted": Row(
+                "Its priority is 0.", "Set its `replica-priority` to more than 0, or name another target."
+            ),
+            "target_stale": Row(
+                "Sentinel's last `INFO` of it is too old.",
+                "Fix the network between them.",
+                "Mend the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
+            ),
+            "target_link_down": Row(
+                "Its link to the master is down.",
+                "Mend its replication: look at `masterauth`, the network and its log.",
+            ),
+            "target_is_master": Row(
+                "It is a master itself.",
+                "Look with `topology_info`.",
+                "Look at the deployment with topology_info: two nodes say that they are masters.",
+            ),
+            "target_chained": Row(
+                "It follows another replica.",
+                "Let it follow the master.",
+                "Let it follow the master directly (Sentinel does so after failover-timeout), or name another target.",
+            ),
+            "target_loading": Row("It is loading.", "Wait until it has loaded its data."),
+            "target_syncing": Row("It is in a full synchronisation.", "Wait until its synchronisation has ended."),
+            "target_too_small": Row(
+                "The master's data do not fit into it.", "Raise its `maxmemory` to at least the master's."
+            ),
+            "target_refuses_writes": Row(
+                "It would refuse writes: it cannot save, or is nearly full with `noeviction`.",
+                "Fix its disk, or its `maxmemory-policy`.",
+                "Look at its log and its disk, and let BGSAVE succeed on it. Or give it the maxmemory-policy of the master.",
+            ),
+            "target_lagging": Row(
+                "It is too far behind.",
+                "Wait, or raise `max_lag_bytes` or `catch_up_timeout`.",
+                "Wait until the replica has caught up, or raise catch_up_timeout: writes may then stand still for that long.",
+            ),
+            "target_not_catching_up": Row(
+                "It does not catch up within `catch_up_timeout`.",
+                "Wait, or raise that option.",
+                "Wait until the replica has caught up, or raise catch_up_timeout: writes may then stand still for that long.",
+                code="target_lagging",
+            ),
+            "target_not_steerable": Row(
+                "Sentinel might choose another replica, whose priority cannot be set.",
+                "Let this host reach the replicas, or name no target.",
+            ),
+            "takeover_data": Row(
+                "The replica [lacks data](checks.md#the-comparison-with-the-master), or has keys of its own.",
+                "Follow `remedy`. Only `accept_loss` accepts a loss.",
+            ),
+            "takeover_users": Row("A connected user could not work on the replica.", _EQUALISE),
+            "takeover_replication": Row("The old master could not follow the replica.", _EQUALISE),
+            "takeover_modules": Row("The replica lacks a module in use.", _EQUALISE),
+            "takeover_settings": Row("A limit of the replica is below the master's load.", _EQUALISE),
+            "loss_not_accepted": Row(
+                "`strategy: plain` would lose writes: the master is up.",
+                "Use `strategy: fenced`, or set `accept_loss`.",
+            ),
+            "master_not_down": Row(
+                "`strategy: plain` was asked for, and the master may be alive.",
+                "Wait: Sentinel moves a dead master itself.",
+            ),
+            "strategy_unavailable": Row("No usable Sentinel knows `COORDINATED`.", "Use `strategy: fenced`."),
+            "news_closed": Row(
+                "`promotion: program` was asked for, and the module cannot publish hellos.",
+                "Fix what `msg` names, or use `promotion: auto`.",
+                "Mend what is named, or leave promotion at auto: then Sentinel promotes, and writes stand still for about 1.2 s.",
+            ),
+            "no_lossless_way": Row(
+                "No lossless strategy is left. Always the last of several reasons.", "Fix the others."
+            ),
+        },
+    ),
+    Section(
+        "Before the write pause",
+        "refused",
+        {
+            "contact_lost": Row("A server stopped answering, and no other code fits.", _LOOK),
+            "program_failed": Row("The module has a bug.", _REPORT, _REPORT_IN_FULL),
+            "another_run": Row(
+                "Another run holds the lock, a connection to the master.",
+                "Wait. If its host is gone, the lock ends after `tcp-keepalive`; `remedy` ends it at once.",
+                "Wait until that run has ended, and look with topology_info before you run again. If the host of that run is gone, the master closes the"
+                " connection by itself after tcp-keepalive (300 s unless it is set; never if it is 0)."
+                " To close it at once, send CLIENT KILL ID {connection} to the master.",
+            ),
+            "repair_failed": Row("A setting that an interrupted run left could not be restored.", _SET_BY_HAND),
+            "steering_failed": Row("A `replica-priority` could not be raised.", _LOOK_AT_NODE),
+            "steering_not_shown": Row(
+                "No Sentinel showed the raised priorities, or a healthy target, in time.",
+                "Check the network between Sentinels and replicas.",
+                "Look at the network between the Sentinels and the replicas, and run again.",
+            ),
+            "too_far": Row(
+                "The servers answer so slowly that [the pause would end too early](protocol.md#if-the-pause-ends-too-early).",
+                "Run the module nearer to them, or raise `down-after-milliseconds`.",
+                "Writes were not stopped. Run the module nearer to the servers, for example on the host of a Sentinel. Or raise down-after-milliseconds:"
+                " the pause lasts for a quarter of it, and 2 s at most.",
+            ),
+            "too_late": Row(
+                "It is past `not_after`.",
+                "Nothing was moved. Run again in the next window, or with a later `not_after`.",
+            ),
+            "interrupted": Row("The run was asked to end.", "Nothing was moved. Run again when it suits."),
+            "master_changed": Row("The master changed meanwhile.", "Look with `topology_info` and run again."),
+            "master_silent": Row(
+                "The master may have just died. A failed failover would delay Sentinel's own.",
+                "Wait: Sentinel moves a dead master itself.",
+                "Nothing was begun. Wait: Sentinel itself moves a dead master, some seconds after down-after-milliseconds. Look with topology_info.",
+            ),
+            "failover_started": Row("A Sentinel began a failover.", "Run again: the run joins this failover."),
+        },
+    ),
+    Section(
+        "Rolled back",
+        "aborted",
+        {
+            "fence_failed": Row(
+                "Writes could not be paused.",
+                "Look at the master.",
+                "Nothing was moved. Look at this node and run again.",
+            ),
+            "fence_lost": Row(
+                "The fence could not be renewed.",
+                "Run again.",
+                "Nothing was moved, and a pause ends by itself. Look at this node and run again.",
+            ),
+            "fence_lapsed": Row(
+                "The pause [expired before the demotion](protocol.md#if-the-pause-ends-too-early), in the last of three tries.",
+                "Look for stalls of this host or a Sentinel, or do as for `too_far`.",
+                "Nothing was moved or lost. Look for pauses of this host and for a slow Sentinel, run the module nearer to the servers, or raise"
+                " down-after-milliseconds: the lease is a quarter of it.",
+            ),
+            "catch_up_timeout": Row(
+                "The replicas did not catch up in time.",
+                "Find what slows them, or raise `catch_up_timeout`.",
+                "Nothing was moved; writes stood still for {stood_ms} ms. Look at what slows this replica, or raise catch_up_timeout.",
+            ),
+            "late_writes": Row(
+                "A replica that Sentinel could promote lacked acknowledged writes. Nothing was lost.",
+                "Look for stalls of this host, or run at a quieter time.",
+                "Nothing was lost. The fence did not hold: look for long pauses of this host, raise down-after-milliseconds, or run again at a quieter time.",
+            ),
+            "demotion_refused": Row(
+                "The master refused to become a replica.", "Nothing was moved; writes go on. Look at this node."
+            ),
+            "demotion_not_sent": Row(
+                "The command never reached the master.",
+                "Run again.",
+                "Nothing was moved; writes go on when the pause ends.",
+            ),
+            "demotion_lost": Row("The command was lost.", "Nothing was moved; writes go on. Run again."),
+            "rival_failover": Row(
+                "A Sentinel began a concurrent failover, and has promoted no replica.",
+                "Look with `topology_info`, and run again.",
+                "Nothing was moved by this run. Look with topology_info where that failover led, and run again.",
+            ),
+            "trigger_refused": Row(
+                "No Sentinel promoted the replica.",
+                "Look at the Sentinels with `topology_info`.",
+                "Nothing was moved. Look at the Sentinels with topology_info. A Sentinel that had begun a failover begins none by itself for twice"
+                " failover-timeout.",
+            ),
+            "joined_failover_failed": Row(
+                "Somebody else's failover moved nothing.", "Nothing was moved. Run again to move the master."
+            ),
+        },
+    ),
+    Section(
+        "Something is left to do",
+        "incomplete",
+        {
+            "left_to_do": Row(
+                "The master was moved, but a Sentinel or replica has not followed, or a file was not rewritten.",
+                "Fix what `msg` names. A slow replica needs only time.",
+                "Mend what is named; a replica that is only slow needs nothing but time. Look with topology_info.",
+            ),
+            "repair_left": Row("As above, after the master was moved.", _SET_BY_HAND, code="repair_failed"),
+            "master_elsewhere": Row(
+                "The master was moved, but not, or not verifiably, where it should be.",
+                "Run again without `expected_master`.",
+                "Run again without expected_master: the run moves the master from where it is now.",
+            ),
+            "moved_on": Row(
+                "After the move, Sentinel failed over again. There may be two masters, or none.",
+                "Look with `topology_info`, and into the Sentinels' logs.",
+                "Look with topology_info whether one master is left. Find out in the logs of the Sentinels why they failed over."
+                " They may have seen {master} as down. Or an order to fail over came late, perhaps from this run. Run again if the master should be elsewhere.",
+            ),
+            "rival_won": Row(
+                "A concurrent failover promoted a replica. The old master's last writes may be lost.",
+                "Find out who began that failover. Run again if the master is not where it should be.",
+            ),
+            "writes_lost": Row(
+                "The master is back in its role, but [has copied a replica that was behind](protocol.md#if-the-pause-ends-too-early), has restarted,"
+                " or does not say what it has.",
+                "Check its data: the last writes may be missing, or all after a restart.",
+                "The master was not moved, and writes go on. Check its data: the last writes before the demotion may be missing, or all data if a node has"
+                " restarted. Look for long pauses of this host or of the network before you run again.",
+            ),
+            "new_master_restarted": Row(
+                "The new master [may have lost its data](protocol.md#if-the-new-master-has-lost-its-data) in a restart."
+                " The old one has them until `failover-timeout`.",
+                "At once, before another run: `SAVE` on the old master, and copy its dump file. Then follow `remedy`.",
+                "Act at once: after failover-timeout, three minutes by default, Sentinel makes {old_master} copy {master}."
+                " Then every write that only {old_master} has is lost. Send SAVE to {old_master}, and copy its dump file to another folder."
+                " Do not run again before that. Then look at the data of {master}."
+                " If they are complete, make {old_master} follow it with REPLICAOF. If not, the dump file has what is missing.",
+            ),
+            "new_master_restarted_and_copied": Row(
+                "The same, and the old master has copied it.",
+                "Restore missing data from a backup.",
+                "Look at the data of {master} before you go on. Its replicas copy what it has. If data are missing, restore them from a backup."
+                " Find out in its log why it has restarted.",
+                code="new_master_restarted",
+            ),
+        },
+    ),
+    Section(
+        "The end is not known",
+        "unknown",
+        {
+            "contact_lost_halfway": Row("As above, during the move.", _LOOK, code="contact_lost"),
+            "program_failed_halfway": Row(
+                "As above, during the move.", _REPORT, _REPORT_IN_FULL, code="program_failed"
+            ),
+            "fence_left": Row(
+                "Contact was lost with a node that still refuses writes ([repair by hand](troubleshooting.md#repair-by-hand)).",
+                "Run again as soon as it answers.",
+                "Run again as soon as this node can be asked: the run lifts the fence. By hand: CONFIG SET {settings}",
+            ),
+            "writes_missing": Row(
+                "After an interrupted run, the replica lacks acknowledged writes, and an unreachable Sentinel may promote it.",
+                "Bring that Sentinel back and run again at once, or these writes are lost.",
+                "Start this Sentinel, or mend the way to it, and run again at once: the run makes {old_master} the master again, and nothing is lost. If the"
+                " process of this Sentinel has certainly ended, REPLICAOF NO ONE on {old_master} does the same. If nobody does either, {if_left_alone}."
+                " If it promotes one, the writes that only {old_master} has are lost.",
+            ),
+            "demotion_in_doubt": Row(
+                "Contact was lost during the demotion. No write is lost unless the fence had expired."
+                " [Sentinel usually steps in](troubleshooting.md#if-nobody-runs-it-again).",
+                "Run again: that finishes the move.",
+                "If the old master is still a master, writes go on. If not, run again: the run finishes the move. Otherwise {if_left_alone}."
+                " No write is lost either way, unless the demotion came after the fence had ended, and the replica was behind.",
+            ),
+            "roll_back_failed": Row(
+                "The old master could not be made a master again. See `lossless`.",
+                "Run again: that finishes the move.",
+                "Run again: the run finishes the move. Otherwise {if_left_alone}.",
+            ),
+            "give_back_failed": Row("The first release's name for `roll_back_failed`.", "The same."),
+            "promotion_timeout": Row(
+                "No Sentinel reports a new master within `timeout`.",
+                "Run again: that joins or finishes the failover.",
+                "The failover may still end well. Look with topology_info, and run again: the run joins the failover, or finishes it.",
+            ),
+            "promotion_in_doubt": Row(
+                "A Sentinel may still promote the replica, or [failed over while the run stalled](protocol.md#if-the-run-stands-still);"
+                " the old master is a master again or unreachable; or a joined failover left no master.",
+                "Run again: the run joins the failover, finishes it, or begins a new one.",
+            ),
+            "sentinels_split": Row(
+                "Sentinels of one epoch report two masters, and will never agree.",
+                "Find the true master. Copy the other Sentinels' `sentinel.conf` for its settings, then follow `remedy`.",
+                "Sentinels of one epoch never agree by themselves. Find out, with topology_info, which of these nodes is the master{hint}. On each Sentinel"
+                " that names another node: SENTINEL REMOVE {name}. Only then, on each of them: SENTINEL MONITOR {name} with the address of the master, and"
+                " SENTINEL SET for its settings.",
+            ),
+            "joined_failover_unfinished": Row(
+                "Somebody else's failover outlasted `timeout`.",
+                "That failover may still end. Look with `topology_info` and run again.",
+            ),
+        },
+    ),
+    Section(
+        "Other modules",
+        "",
+        {
+            "masters_left": Row(
+                "`drain` did not move every master.", "Follow the remedies in `masters`, and run again."
+            ),
+            "not_begun": Row("`drain` stopped before this master: `stop_on_failure`, or a signal.", "Run again."),
+            "not_well": Row("A master is as bad as `fail_on`, or none is monitored.", "See the findings in `masters`."),
+            "replicas_stalled": Row("The replicas made no progress for `stall_timeout`.", "Look at them."),
+            "replicas_timeout": Row("A replica is not in sync within `timeout`.", "Wait again."),
+            "servers_stalled": Row("Servers are not back, with no progress for `stall_timeout`.", "Look at them."),
+            "servers_timeout": Row("Servers are not back within `timeout`.", "Wait again."),
+            "master_not_stopped": Row(
+                "A drill's master still answers after `stop_timeout`.", "Check the stop command."
+            ),
+            "master_came_back": Row(
+                "A drill's master came back before Sentinel moved it.", "Find what restarts it (systemd: `Restart`)."
+            ),
+            "watch_timeout": Row(
+                "A drill's replicas do not all follow a new master within `timeout`.", "Read the Sentinels' logs."
+            ),
+            "marker_not_written": Row("The master refused the key.", "Check the user's permissions."),
+            "marker_not_arrived": Row("The key did not reach every replica in time.", "Run `wait_for_replicas`."),
+        },
+    ),
+    Section(
+        "Roles",
+        "",
+        {
+            "precheck_failed": Row(
+                "A [check](checks.md) failed. Nothing was moved.", "Fix it, or add it to `precheck_waivers`."
+            ),
+            "not_confirmed": Row("Nobody typed `yes`. Nothing was moved.", "Run again, or leave out `confirm`."),
+            "vetoed": Row("`failover_before_tasks` failed. Nothing was moved.", "Read their messages."),
+            "module_failed": Row(
+                "The module ended without a result.",
+                "Look with `topology_info` where the master is, then run it again.",
+            ),
+            "postcheck_failed": Row(
+                "The master was moved, and a check failed.", "Fix it, then run `health_check` with `phase=after`."
+            ),
+            "after_tasks_failed": Row(
+                "The master was moved, and `failover_after_tasks` failed.", "Do by hand what is left."
+            ),
+            "drill_failed": Row(
+                "A drill failed, and no other code fits.", "If the master may still be stopped, run the start command."
+            ),
+        },
+    ),
+)
+
+ERRORS = {
+    key: row._replace(outcome=row.outcome or section.outcome, code=row.code or key)
+    for section in SECTIONS
+    for key, row in section.rows.items()
+}
+"""The key of each row -> the row, with its outcome and code filled in."""

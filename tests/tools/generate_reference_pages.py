@@ -1,0 +1,51 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Write the pages that are made from tables of the source. `make generate` runs this program."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.error_table import SECTIONS, Row, Section
+
+ROOT = Path(__file__).resolve().parents[2]
+TEMPLATES = Path(__file__).with_name("page_templates")
+ESCAPED_BAR = r"\|"
+
+
+def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+    """A table in Markdown."""
+    lines = [f"| {' | '.join(cell.replace('|', ESCAPED_BAR) for cell in cells)} |" for cells in (head, *rows)]
+    return "\n".join([lines[0], "|---" * len(head) + "|", *lines[1:]])
+
+
+def page(name: str, source: str, **parts: str) -> str:
+    """The template of a page, with its parts filled in."""
+    note = f"<!-- `make generate` writes this page from {source} and {TEMPLATES.relative_to(ROOT)}/{name}. -->"
+    return (TEMPLATES / name).read_text().format(note=note, **parts)
+
+
+def _error_row(key: str, row: Row) -> tuple[str, str, str]:
+    outcome = f" Outcome: `{row.outcome}`." if row.outcome else ""
+    return f"`{row.code or key}`", row.meaning + outcome, row.advice
+
+
+def _error_section(section: Section) -> str:
+    outcome = f" (`{section.outcome}`)" if section.outcome else ""
+    rows = (_error_row(key, row) for key, row in section.rows.items())
+    return f"## {section.title}{outcome}\n\n{table(('code', 'meaning', 'remedy'), rows)}"
+
+
+def errors_page() -> str:
+    sections = "\n\n".join(map(_error_section, SECTIONS))
+    return page("errors.md.in", "plugins/module_utils/_model/error_table.py", sections=sections)
+
+
+PAGES = {"docs/errors.md": errors_page}
+
+
+if __name__ == "__main__":
+    for path, text_of in PAGES.items():
+        (ROOT / path).write_text(text_of())
