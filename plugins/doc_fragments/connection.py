@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Documentation of the connection options, which all modules that ask a server share. It must match CONNECTION in module_utils/_ansible/argspec.py."""
+"""Documentation of the connection options, which all modules that ask a server share."""
 
 from __future__ import annotations
 
@@ -11,13 +11,14 @@ class ModuleDocFragment:
 
     DOCUMENTATION = r"""
 options:
+  # BEGIN generated: module options. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
   sentinels:
     description:
-      - Sentinels to begin with, each as C(host:port) or C(host); an IPv6 address is written C([address]:port).
-      - Commas, semicolons, blanks and line ends separate. C(host port), URLs such as C(redis+sentinel://one:26379,two:26379/mymaster), pairs, and
-        mappings with C(host) and C(port) are read, too. A URL with a password is refused.
-      - One is enough, the others are discovered. All that are known must answer, whichever are named here.
-      - If not set, the environment variable E(REDIS_SENTINELS) is used, a list separated by commas.
+      - Sentinels to begin with, each as C(host:port) or C(host); a text separated by commas will do. One is enough, the others are discovered.
+      - An IPv6 address is written C([address]:port). Commas, semicolons, blanks and line ends separate. C(host port), URLs such as
+        C(redis+sentinel://one:26379,two:26379/mymaster), pairs, and mappings with C(host) and C(port) are read, too. A URL with a password is refused.
+      - All Sentinels that are known must answer, whichever are named here.
+      - If not set, the environment variable E(REDIS_SENTINELS) is used.
     type: list
     elements: raw
     default: ["127.0.0.1:26379"]
@@ -29,9 +30,9 @@ options:
   sentinel_password:
     description:
       - Password for the Sentinels.
+      - In an ad-hoc command, a password among the arguments stands in the list of processes. Use the environment variable, or a file of variables that
+        is encrypted with Ansible Vault.
       - If not set, the environment variable E(REDIS_SENTINEL_PASSWORD) is used.
-      - In an ad-hoc command, a password among the arguments stands in the list of processes. Use the environment variable, or a file of variables
-        that is encrypted with Ansible Vault.
     type: str
   redis_username:
     description:
@@ -41,7 +42,9 @@ options:
   redis_password:
     description:
       - Password for the data nodes.
-      - If not set, the environment variable E(REDIS_PASSWORD) is used. What is said of O(sentinel_password) holds here, too.
+      - In an ad-hoc command, a password among the arguments stands in the list of processes. Use the environment variable, or a file of variables that
+        is encrypted with Ansible Vault.
+      - If not set, the environment variable E(REDIS_PASSWORD) is used.
     type: str
   tls:
     description:
@@ -56,13 +59,13 @@ options:
     type: bool
   validate_certs:
     description:
-      - Whether a server's certificate must be signed by a known authority and name the host that is connected to.
+      - Whether a server's certificate must be signed by a trusted CA and name the host that is connected to.
       - If not set, the environment variable E(REDIS_VALIDATE_CERTS) is used.
     type: bool
     default: true
   ca_certs:
     description:
-      - File with the certificates of the authorities to trust, in PEM form; the system's own if it is left out.
+      - File with the CA certificates to trust, in PEM form. Without it, those of the system are trusted.
       - If not set, the environment variable E(REDIS_CA_CERTS) is used.
     type: path
   client_cert_file:
@@ -77,26 +80,27 @@ options:
     type: path
   connect_timeout:
     description:
-      - How many seconds a connection, and an answer, may take. From 0.1 to 60.
-      - The time holds for the whole answer. An answer is also refused if it is garbled, or beyond a limit. The limits are 64 MiB for a text,
-        64 KiB for a line, and 8 MiB, 200,000 elements and 16 levels for a list.
+      - How many seconds a connection, and a reply, may take. From 0.1 to 60.
+      - The time holds for the whole reply. A reply is also refused if it is garbled, or beyond a limit. The limits are 64 MiB for a text, 64 KiB for a
+        line, and 8 MiB, 200,000 elements and 16 levels for a list.
     type: float
     default: 3.0
   address_map:
     description:
-      - Where servers are reached from here, if not at the address that Sentinel announces (NAT, containers).
-      - Leads from C(host:port) or C(host), as Sentinel announces it, to C(host:port) or C(host).
+      - Where servers are reached from here, if not at the address that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
+        announces it, to C(host:port) or C(host).
     type: dict
     default: {}
   renamed_commands:
     description:
-      - What the data nodes call commands that C(rename-command) renamed there, for example C(CONFIG) leading to C(ADMINCONFIG). One word leads to
-        one word; what follows a command, as in C(CONFIG SET), stays.
+      - What the data nodes call commands that C(rename-command) renamed there. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
+      - Each side is one word; what follows a command, as in C(CONFIG SET), stays.
       - Sentinel has to be told of the new names, too (C(sentinel rename-command)).
-      - The new names are masked in all that a task prints, writes and returns. So a very short one, such as C(x), is masked wherever it occurs, even within
-        other words.
+      - The new names are masked in all that a task prints, writes and returns. So a very short one, such as C(x), is masked wherever it occurs, even
+        within other words.
     type: dict
     default: {}
+  # END generated
 requirements:
   - Python 3.9 or later
   - redis-py 3.5 or later; on Python 3.12 and later, redis-py 4.3.4 or later
@@ -117,6 +121,7 @@ attributes:
     # Ansible itself reads the environment for a plugin that is not a module.
     PLUGIN = r"""
 options:
+  # BEGIN generated: plugin environment. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
   sentinels:
     env:
       - name: REDIS_SENTINELS
@@ -150,4 +155,5 @@ options:
   client_key_file:
     env:
       - name: REDIS_CLIENT_KEY_FILE
+  # END generated
 """

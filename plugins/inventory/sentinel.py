@@ -37,9 +37,8 @@ options:
     choices: [redis_ha.sentinel.sentinel]
   deployments:
     description:
-      - Several deployments in one inventory. Each is a dictionary with its C(name) and with those of O(sentinels), O(sentinel_username), O(sentinel_password),
-        O(redis_username), O(redis_password), O(tls), O(sentinel_tls), O(validate_certs), O(ca_certs), O(client_cert_file), O(client_key_file),
-        O(connect_timeout), O(address_map) and O(renamed_commands) that differ from the options beside it. Values may be templates.
+      - Several deployments in one inventory. Each is a dictionary with its C(name) and with those options of the connection, such as O(sentinels) and
+        O(redis_password), that differ from the options beside it. Values may be templates.
       - With it, the groups of a master are called C(redis_DEPLOYMENT_NAME), C(redis_master_of_DEPLOYMENT_NAME) and so on, and C(redis_DEPLOYMENT) has all
         hosts of a deployment.
       - If one of them cannot be asked, the source fails. An inventory that silently lacks a deployment would be worse than none.
@@ -114,7 +113,7 @@ from typing import Any
 from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
 
-from ..module_utils._ansible.argspec import CONNECTION
+from ..module_utils._ansible.connection_options import CONNECTION
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
 from ..plugin_utils._guard.names import nearest

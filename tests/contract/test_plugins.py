@@ -17,7 +17,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.doc_fragments.connection import ModuleDocFragment
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory import hosts as _hosts
 from unit.builders import L0, NAME, snapshot
@@ -35,7 +35,9 @@ def documentation(kind: str, name: str = "") -> dict[str, Any]:
     return read
 
 
-@pytest.mark.parametrize(("kind", "public"), [("modules", modules_that_run()), ("filter", ["report"])])
+@pytest.mark.parametrize(
+    ("kind", "public"), [("modules", modules_that_run()), ("filter", ["report"]), ("lookup", ["master"])]
+)
 def test_what_only_the_roles_use_is_marked_and_nothing_else(kind: str, public: list[str]) -> None:
     """docs/compatibility.md tells the two kinds apart by this mark."""
     folder = ROOT / "plugins" / kind
@@ -83,11 +85,6 @@ def test_each_option_has_its_type_its_default_and_its_variable(kind: str) -> Non
             wanted.get("default"),
         )
         assert [entry["name"] for entry in option.get("env", [])] == wanted.get("fallback", (None, []))[1]
-
-
-def test_the_options_of_a_deployment_are_those_of_the_connection() -> None:
-    text = " ".join(documentation("inventory")["options"]["deployments"]["description"])
-    assert re.findall(r"O\((\w+)\)", text) == list(CONNECTION)
 
 
 def test_the_choices_are_those_that_the_code_knows() -> None:

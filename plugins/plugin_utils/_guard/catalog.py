@@ -16,7 +16,8 @@ from typing import Any
 from ansible.module_utils.common.yaml import yaml_load
 
 from ...module_utils._ansible.answers import BRIEF
-from ...module_utils._ansible.argspec import CONNECTION, DRAIN, FAILOVER, HEALTH, MARKER, SERVERS, WAIT, WATCH
+from ...module_utils._ansible.argspec import DRAIN, FAILOVER, HEALTH, MARKER, SERVERS, WAIT, WATCH
+from ...module_utils._ansible.connection_options import CONNECTION
 from .._common.host_match import ADDRESS
 
 COLLECTION = Path(__file__).resolve().parents[3]

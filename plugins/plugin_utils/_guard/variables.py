@@ -24,6 +24,19 @@ _OMITTED = "__omit_place_holder__"
 """How the value of ``omit`` begins, up to ansible-core 2.18."""
 
 
+def evaluate(templar: Any, raw: Any) -> Any:
+    """The value of a variable with its templates evaluated; ``None`` if it is ``omit``.
+
+    Raises:
+        AnsibleError: It cannot be evaluated.
+    """
+    if raw is None:
+        return None
+    # In a mapping, ansible-core 2.19 and later drop a value that is ``omit``. By itself it would be an error.
+    value = templar.template({"value": raw}).get("value")
+    return None if isinstance(value, str) and value.startswith(_OMITTED) else value
+
+
 class Variables:
     """Evaluates variables strictly, and as if no extra variable of this collection were blank. Use it through :func:`variables_of`.
 
@@ -71,14 +84,10 @@ class Variables:
         return name in self._task.get_play().get_vars()
 
     def _evaluated(self, name: str, raw: Any) -> Any:
-        if raw is None:
-            return None
         try:
-            # In a mapping, ansible-core 2.19 and later drop a value that is ``omit``. By itself it would be an error.
-            value = self._templar.template({"value": raw}).get("value")
+            return evaluate(self._templar, raw)
         except AnsibleError as error:
             raise OptionError(_why_not(name, raw, error)) from None
-        return None if isinstance(value, str) and value.startswith(_OMITTED) else value
 
 
 def _why_not(name: str, raw: Any, error: AnsibleError) -> str:

@@ -151,28 +151,35 @@ argument_specs:
             A text separated by commas will do.
         type: list
         elements: str
+      # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
       redis_ha_sentinels:
         description:
-          - Sentinels to begin with, each as C(host:port); a text separated by commas will do. One is enough, the others are discovered.
-          - If left out or empty, the environment variable E(REDIS_SENTINELS), then C(127.0.0.1:26379).
+          - Sentinels to begin with, each as C(host:port) or C(host); a text separated by commas will do. One is enough, the others are discovered.
+          - If left out or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
         type: list
         elements: raw
       redis_ha_sentinel_username:
         description:
-          - User name for the Sentinels. If left out or empty, the environment variable E(REDIS_SENTINEL_USERNAME).
+          - User name for the Sentinels. Sentinel knows user names since Redis 6.2; leave it out for a password alone.
+          - If left out or empty, the environment variable E(REDIS_SENTINEL_USERNAME).
         type: str
       redis_ha_sentinel_password:
         description:
-          - Password for the Sentinels. If left out or empty, the environment variable E(REDIS_SENTINEL_PASSWORD). Keep it in Ansible Vault.
+          - Password for the Sentinels.
+          - If left out or empty, the environment variable E(REDIS_SENTINEL_PASSWORD).
+          - Keep it in Ansible Vault.
         type: str
         no_log: true
       redis_ha_redis_username:
         description:
-          - User name for the data nodes. If left out or empty, the environment variable E(REDIS_USERNAME).
+          - User name for the data nodes; leave it out for a password alone.
+          - If left out or empty, the environment variable E(REDIS_USERNAME).
         type: str
       redis_ha_redis_password:
         description:
-          - Password for the data nodes. If left out or empty, the environment variable E(REDIS_PASSWORD). Keep it in Ansible Vault.
+          - Password for the data nodes.
+          - If left out or empty, the environment variable E(REDIS_PASSWORD).
+          - Keep it in Ansible Vault.
         type: str
         no_log: true
       redis_ha_tls:
@@ -182,36 +189,43 @@ argument_specs:
         type: bool
       redis_ha_sentinel_tls:
         description:
-          - Whether to speak TLS to the Sentinels, where that differs from O(redis_ha_tls). If left out, the environment variable E(REDIS_SENTINEL_TLS).
+          - Whether to speak TLS to the Sentinels, where that differs from O(redis_ha_tls).
+          - If left out, the environment variable E(REDIS_SENTINEL_TLS).
         type: bool
       redis_ha_validate_certs:
         description:
-          - Whether a server's certificate must be signed by a known authority and name the host that is connected to.
+          - Whether a server's certificate must be signed by a trusted CA and name the host that is connected to.
           - If left out, the environment variable E(REDIS_VALIDATE_CERTS), then V(true).
         type: bool
       redis_ha_ca_certs:
         description:
-          - File with the certificates of the authorities to trust, in PEM form. If left out or empty, the environment variable E(REDIS_CA_CERTS).
+          - File with the CA certificates to trust, in PEM form. Without it, those of the system are trusted.
+          - If left out or empty, the environment variable E(REDIS_CA_CERTS).
         type: path
       redis_ha_client_cert_file:
         description:
-          - File with the client certificate, in PEM form. If left out or empty, the environment variable E(REDIS_CLIENT_CERT_FILE).
+          - File with the client certificate, in PEM form. Needs O(redis_ha_client_key_file).
+          - If left out or empty, the environment variable E(REDIS_CLIENT_CERT_FILE).
         type: path
       redis_ha_client_key_file:
         description:
-          - File with the key of the client certificate, in PEM form. If left out or empty, the environment variable E(REDIS_CLIENT_KEY_FILE).
+          - File with the key of the client certificate, in PEM form. Needs O(redis_ha_client_cert_file).
+          - If left out or empty, the environment variable E(REDIS_CLIENT_KEY_FILE).
         type: path
       redis_ha_connect_timeout:
         description:
-          - How many seconds a connection, and an answer, may take. If left out, V(3.0).
+          - How many seconds a connection, and a reply, may take. From 0.1 to 60.
+          - If left out, V(3.0).
         type: float
       redis_ha_address_map:
         description:
-          - Where servers are reached from here, if not at the address that Sentinel announces (NAT, containers).
-          - Leads from C(host:port) or C(host), as Sentinel announces it, to C(host:port) or C(host).
+          - Where servers are reached from here, if not at the address that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
+            announces it, to C(host:port) or C(host).
         type: dict
       redis_ha_renamed_commands:
         description:
-          - What the data nodes call commands that C(rename-command) renamed there, for example C(CONFIG) leading to C(ADMINCONFIG).
+          - What the data nodes call commands that C(rename-command) renamed there. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
+          - Keep it in Ansible Vault.
         type: dict
         no_log: true
+      # END generated

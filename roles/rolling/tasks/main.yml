@@ -15,21 +15,7 @@
 
 - name: Plan
   module_defaults:
-    group/redis_ha.sentinel.all:
-      sentinels: "{{ redis_ha_sentinels | default(omit, true) }}"
-      sentinel_username: "{{ redis_ha_sentinel_username | default(omit, true) }}"
-      sentinel_password: "{{ redis_ha_sentinel_password | default(omit, true) }}"
-      redis_username: "{{ redis_ha_redis_username | default(omit, true) }}"
-      redis_password: "{{ redis_ha_redis_password | default(omit, true) }}"
-      tls: "{{ redis_ha_tls | default(omit) }}"
-      sentinel_tls: "{{ redis_ha_sentinel_tls | default(omit) }}"
-      validate_certs: "{{ redis_ha_validate_certs | default(omit) }}"
-      ca_certs: "{{ redis_ha_ca_certs | default(omit, true) }}"
-      client_cert_file: "{{ redis_ha_client_cert_file | default(omit, true) }}"
-      client_key_file: "{{ redis_ha_client_key_file | default(omit, true) }}"
-      connect_timeout: "{{ redis_ha_connect_timeout | default(omit) }}"
-      address_map: "{{ redis_ha_address_map | default(omit, true) }}"
-      renamed_commands: "{{ redis_ha_renamed_commands | default(omit, true) }}"
+    group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   vars:
     ansible_python_interpreter: "{{ rolling_python_interpreter }}"
   block:

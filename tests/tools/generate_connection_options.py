@@ -1,0 +1,119 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Writes the text that Ansible needs of the options of the connection, from their one definition.
+
+A file takes part by a line ``# BEGIN generated: NAME`` and a line ``# END generated``. The lines between them are replaced, at the same indentation.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import textwrap
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import OPTIONS, Option
+
+ROOT = Path(__file__).resolve().parents[2]
+FILES = ("plugins/doc_fragments/connection.py", "playbooks/vars/options.yml", "roles/*/meta/argument_specs.yml")
+BLOCK = re.compile(r"^(( *)# BEGIN generated: ([^.\n]+).*\n)(?:.*\n)*?( *# END generated\n)", re.MULTILINE)
+WIDTH = 150
+"""Leaves room for the indentation of a block within the 160 characters of a line."""
+
+
+def _entry(name: str, paragraphs: list[str], rules: dict[str, object]) -> Iterator[str]:
+    yield f"{name}:"
+    yield "  description:"
+    for paragraph in paragraphs:
+        text = json.dumps(paragraph) if ": " in paragraph or " #" in paragraph else paragraph
+        yield from textwrap.wrap(
+            text,
+            WIDTH,
+            initial_indent="    - ",
+            subsequent_indent="      ",
+            break_long_words=False,
+            break_on_hyphens=False,
+        )
+    for key, value in rules.items():
+        yield f"  {key}: {value if key in ('type', 'elements') else json.dumps(value)}"
+
+
+def _rules(option: Option, *keys: str) -> dict[str, object]:
+    return {key: value for key, value in option.spec().items() if key in ("type", "elements", *keys)}
+
+
+def _summary(option: Option) -> str:
+    return option.summary + (" From {:g} to {:g}.".format(*option.limits) if option.limits else "")
+
+
+def module_options() -> Iterator[str]:
+    """The documentation of modules and plugins."""
+    for name, option in OPTIONS.items():
+        fallback = [f"If not set, the environment variable E({option.environment}) is used."] * bool(option.environment)
+        yield from _entry(name, [_summary(option), *option.details, *fallback], _rules(option, "default"))
+
+
+def plugin_environment() -> Iterator[str]:
+    """The environment variables of the inventory plugin and the lookup."""
+    for name, option in OPTIONS.items():
+        if option.environment:
+            yield from (f"{name}:", "  env:", f"    - name: {option.environment}")
+
+
+def role_variables() -> Iterator[str]:
+    """The specification of a role. It has no defaults, so that the module can read the environment."""
+    for name, option in OPTIONS.items():
+        paragraphs = [_summary(option).replace("O(", "O(redis_ha_"), *_if_left_out(option)]
+        paragraphs += ["Keep it in Ansible Vault."] * option.is_secret
+        yield from _entry(f"redis_ha_{name}", paragraphs, _rules(option, "no_log"))
+
+
+def _if_left_out(option: Option) -> list[str]:
+    sources = [f"the environment variable E({option.environment})"] * bool(option.environment)
+    if option.default not in (None, {}):
+        default = ",".join(option.default) if isinstance(option.default, list) else json.dumps(option.default)
+        sources.append(f"V({default})")
+    return [f"If left out{' or empty' * option.can_be_empty}, {', then '.join(sources)}."] if sources else []
+
+
+def playbook_variables() -> Iterator[str]:
+    """The variables by which a playbook takes each option by its short name."""
+    for name, option in OPTIONS.items():
+        yield f"redis_ha_{name}: >-"
+        yield f"  {{{{ {name} | default('')"
+        yield f"     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].redis_ha_{name}"
+        yield f"     | default({_playbook_default(option)})) }}}}"
+
+
+def _playbook_default(option: Option) -> str:
+    if option.can_be_empty:
+        return {"list": "[]", "dict": "{}"}.get(option.type, "''")
+    if not option.environment:
+        return json.dumps(option.default)
+    # A switch cannot be left empty, and a module does not look up in the environment what it is given. So the playbook reads the environment.
+    default = f"redis_ha_{option.follows}" if option.follows else f"'{json.dumps(option.default)}'"
+    return f"lookup('ansible.builtin.env', '{option.environment}', default={default})"
+
+
+BLOCKS: dict[str, Callable[[], Iterator[str]]] = {
+    block.__name__.replace("_", " "): block
+    for block in (module_options, plugin_environment, role_variables, playbook_variables)
+}
+
+
+def _filled(found: re.Match[str]) -> str:
+    begin, indent, name, end = found.groups()
+    return begin + "".join(f"{indent}{line}\n" for line in BLOCKS[name]()) + end
+
+
+def generated() -> dict[Path, str]:
+    """Each file that has generated lines, with the text that it should have."""
+    texts = {path: path.read_text() for pattern in FILES for path in sorted(ROOT.glob(pattern))}
+    return {path: BLOCK.sub(_filled, text) for path, text in texts.items() if BLOCK.search(text)}
+
+
+if __name__ == "__main__":
+    for file, content in generated().items():
+        file.write_text(content)
