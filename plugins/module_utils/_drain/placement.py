@@ -19,9 +19,9 @@ from .._model.address import Address
 from .._model.errors import RefusedError
 from .._model.request import Request
 from .._model.snapshot import Host, Snapshot
-from .._plan.candidate import equally_suited
 from .._plan.decide import decide
 from .._plan.plan import MOVE, NOTHING, Plan
+from .._plan.ranking import equally_suited
 
 QUICK_MS = 15.0
 SLOW_MS = 30.0
