@@ -11,6 +11,15 @@ class ModuleDocFragment:
 
     DOCUMENTATION = r"""
 options:
+  prefer:
+    description:
+      - Hosts to go to first, by name or IP address, in any order. A replica there is promoted whatever its C(replica-priority) above 0 and its
+        version. The option does not decide whether a master is moved, and a named target wins over it.
+      - A replica there is passed over if it is not eligible, or differs from the master in a way that may hurt applications. A note says why.
+      - At least one of these hosts must have a server, or the move is refused. The result names the others.
+    type: list
+    elements: str
+    default: []
   min_sentinels:
     description:
       - How many Sentinels must answer, from 1 to 1000. If left out, all that are known must.

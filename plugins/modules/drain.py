@@ -16,8 +16,8 @@ description:
     one master, with the same checks and the same promise.
   - All servers are asked once for all masters. Writes are stopped on one master after the other. So they stand still no longer than if each master were
     moved alone.
-  - Spreads the new masters over the remaining hosts, by the number of masters that each has today. It does not choose a replica with a higher
-    C(replica-priority) for that.
+  - Spreads the new masters over the remaining hosts, by the number of masters that each has today. It chooses only among replicas that are equal
+    by O(prefer), C(replica-priority), version and availability zone.
   - A master that cannot be moved does not stop the others. The task then fails at its end, and says what became of each master.
   - A second run moves the masters that are left, and finishes what an interrupted run has begun.
 author:
@@ -239,7 +239,7 @@ hosts:
   sample:
     - {host: 192.0.2.21, masters: 50, masters_planned: 0}
 unknown_hosts:
-  description: Of O(hosts), those on which no server was found.
+  description: Of O(hosts), O(avoid) and O(prefer), those on which no server was found.
   returned: always
   type: list
   elements: str

@@ -60,9 +60,9 @@ options:
     description:
       - The replica to promote, as C(host:port). If it is the master already, nothing is done.
       - If this host is too slow, Sentinel may promote another replica. Nothing is lost then, and the run moves the master on to this one by itself.
-      - If left out, replicas that differ from the master in a way that may hurt applications are passed over. Of the others, the one with the lowest
-        C(replica-priority) is promoted. Among equals, the master's own version comes first, then a newer version,
-        then an older one. If several replicas are still equal, Sentinel's own preference decides.
+      - If left out, replicas that differ from the master in a way that may hurt applications are passed over. Of the others, those on a host of
+        O(prefer) come first, then those with the lowest C(replica-priority). Among equals, the master's own version comes first, then a newer
+        version, then an older one. Then the master's C(availability-zone) decides, which Valkey reports, and last Sentinel's own preference.
     type: str
   avoid:
     description:

@@ -155,3 +155,9 @@ def snapshot(
     views = tuple(sentinel_view(address) for address in (L0, L1, L2)) if sentinels is None else tuple(sentinels)
     known = (master_node(), replica_node(R), replica_node(S)) if nodes is None else tuple(nodes)
     return Snapshot(NAME, views, known, **changes)
+
+
+def snapshot_with(*changed: NodeView) -> Snapshot:
+    """A healthy deployment, except for these nodes."""
+    nodes = {node.address: node for node in (master_node(), replica_node(R), replica_node(S), *changed)}
+    return snapshot(nodes=nodes.values())

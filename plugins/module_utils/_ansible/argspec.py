@@ -57,6 +57,7 @@ CONNECTION: dict[str, dict[str, Any]] = {
 CONNECTION_CONSTRAINTS: dict[str, Any] = {"required_together": [("client_cert_file", "client_key_file")]}
 
 MOVE: dict[str, dict[str, Any]] = {
+    "prefer": {"type": "list", "elements": "str", "default": []},
     "min_sentinels": {"type": "int"},
     "strategy": {"type": "str", "choices": [AUTO, FENCED, COORDINATED, PLAIN], "default": AUTO},
     "promotion": {"type": "str", "choices": [AUTO, PROGRAM, SENTINEL], "default": AUTO},
@@ -172,7 +173,17 @@ WAIVABLE = frozenset({*CHECK_NAMES, "marker", "master_settled", "replica_in_sync
 GUARDS = ("target", "avoid", "expected_master", "not_after", "master_names")
 """Options that limit what a run may do. A blank one limits nothing, and often comes from a variable that is not set."""
 
-ADDRESS_OPTIONS = ("sentinels", "target", "avoid", "expected_master", "hosts", "targets", "excused", "address_map")
+ADDRESS_OPTIONS = (
+    "sentinels",
+    "target",
+    "avoid",
+    "prefer",
+    "expected_master",
+    "hosts",
+    "targets",
+    "excused",
+    "address_map",
+)
 """Options into which somebody may paste a URL with a password."""
 
 
@@ -398,5 +409,6 @@ def move_request(params: Mapping[str, Any], now_s: float) -> Request:
         catch_up_timeout_s=params["catch_up_timeout"],
         timeout_s=params["timeout"],
         waivers=waivers,
+        prefer=read("prefer", read_addresses.hosts, params["prefer"]),
         rewrite_config=params["rewrite_config"],
     )

@@ -14,6 +14,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from .._checks.hosts import require_known_hosts, servers_on
 from .._checks.result import Check, refuse
 from .._model.address import Address
 from .._model.errors import RefusedError
@@ -51,9 +52,16 @@ class DrainRequest:
     stop_on_failure: bool = False
     avoid: tuple[str, ...] = ()
 
+    @property
+    def named_hosts(self) -> dict[str, tuple[str, ...]]:
+        """The options that name hosts, with their values."""
+        return {"hosts": self.hosts, "avoid": self.avoid, "prefer": self.each.prefer}
+
     def of(self, master_name: str) -> Request:
         """The request for one master."""
-        return replace(self.each, master_name=master_name, target=self.targets.get(master_name), avoid=self.hosts)
+        return replace(
+            self.each, master_name=master_name, target=self.targets.get(master_name), avoid=self.hosts, in_drain=True
+        )
 
 
 @dataclass(frozen=True)
@@ -109,7 +117,7 @@ class DrainPlan:
         load: How many masters each host has now, by its IP address.
         load_after: How many masters each host is to have afterwards.
         spelled: The name of each of these hosts in the tables of the Sentinels.
-        unknown_hosts: The hosts to leave on which no server was found.
+        unknown_hosts: The named hosts on which no server was found.
     """
 
     rows: tuple[Row, ...]
@@ -140,9 +148,11 @@ def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> Drai
     Raises:
         RefusedError: No server of these masters is on a host to leave, or a target is given for a master that is not among them.
     """
-    unknown = _require_known_hosts(snapshots, request)
-    if request.avoid:
-        unknown += _require_known_hosts(snapshots, replace(request, hosts=request.avoid))
+    unknown = tuple(
+        host
+        for option, hosts in request.named_hosts.items()
+        for host in require_known_hosts(snapshots.values(), hosts, option)
+    )
     _require_known_targets(snapshots, request)
     rows = {name: _row(snapshot, _request_of(snapshot, request)) for name, snapshot in sorted(snapshots.items())}
     load = _load(snapshots)
@@ -223,36 +233,6 @@ def pace(at_once: int, most: int, recheck_ms: float | None) -> int:
 
 
 # ---- hosts -----------------------------------------------------------------------------------------------------------
-
-
-def servers_on(snapshot: Snapshot, hosts: Iterable[str]) -> list[Address]:
-    """The nodes and Sentinels of a master that are on one of these hosts."""
-    wanted = tuple(hosts)
-    return [address for address in snapshot.servers if snapshot.on_host(address, wanted)]
-
-
-def _require_known_hosts(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> tuple[str, ...]:
-    """Return the hosts to leave that have no server. The caller may give all addresses of one host, so it is enough if one has a server.
-
-    Raises:
-        RefusedError: No host has one. If the run went on, the caller might take down a host that no master has left.
-    """
-    unknown = tuple(
-        host for host in request.hosts if not any(servers_on(snapshot, (host,)) for snapshot in snapshots.values())
-    )
-    if not snapshots or len(unknown) < len(request.hosts):
-        return unknown
-    known = sorted({address.host for snapshot in snapshots.values() for address in snapshot.servers})
-    raise refuse(
-        [
-            Check(
-                "hosts_unknown",
-                "critical",
-                f"no server is on {', '.join(request.hosts)}; the servers are on {', '.join(known)}",
-                "Name the host as Sentinel shows it. All addresses of a host may be given (ansible_all_ipv4_addresses): one of them must be among these.",
-            )
-        ]
-    )
 
 
 def _require_known_targets(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> None:

@@ -26,6 +26,7 @@ AUTO = "auto"
 class Request:
     """What the caller asks for: the options of ``redis_ha.sentinel.failover``.
 
+    ``in_drain`` says that the move is one of many. Then the preferred hosts may carry servers of the other masters only.
     ``is_proposal`` says that a drain has set ``target`` to spread the masters. Then another replica will do, too.
     ``is_late`` says that ``not_after`` was over when the run began.
     """
@@ -43,10 +44,12 @@ class Request:
     max_lag_bytes: int = 10 * 1024 * 1024
     catch_up_timeout_s: float = 1.0
     timeout_s: float = 120.0
+    in_drain: bool = False
     is_proposal: bool = False
     is_late: bool = False
     waivers: tuple[str, ...] = ()
     rewrite_config: bool = True
+    prefer: tuple[str, ...] = ()
 
 
 def understood(request: Request) -> str:
@@ -59,6 +62,8 @@ def understood(request: Request) -> str:
         f"strategy {request.strategy}",
         f"promotion {request.promotion}",
     ]
+    if request.prefer:
+        words.append(f"preferably to {', '.join(request.prefer)}")
     if request.min_sentinels is not None:
         words.append(f"at least {request.min_sentinels} Sentinels")
     if request.not_after:

@@ -120,6 +120,11 @@ class NodeView:
         return int(value) if value.isdigit() else None
 
     @property
+    def availability_zone(self) -> str:
+        """The setting ``availability-zone``, which only Valkey has; empty if there is none."""
+        return self.info.get("availability_zone", "")
+
+    @property
     def sync_counters(self) -> tuple[int, int]:
         """Full and partial resynchronisations that this node has served since it started."""
         return int(self.info.get("sync_full", 0)), int(self.info.get("sync_partial_ok", 0))

@@ -16,6 +16,7 @@ from .._checks.access import check_failover_permitted
 from .._checks.commands import is_asked
 from .._checks.difference import Weight, described
 from .._checks.eligibility import REPLICA_REMEDIES, Eligibility, assess_replicas, skipped_writes
+from .._checks.hosts import require_known_hosts
 from .._checks.replicas import hidden_check
 from .._checks.result import Check, critical, refuse
 from .._checks.takeover import Comparison, compare
@@ -26,6 +27,7 @@ from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot
 from .leader import find_promoter, fit_leaders
 from .plan import PriorityOverride
+from .preference import preference_notes
 from .ranking import best_suited, obstacles
 
 
@@ -38,7 +40,7 @@ class Move:
         request: What the caller asks for.
         old_master: The master now.
         target: The replica to promote.
-        wanted: Whether it must be this replica: the caller names it or hosts to leave, or it is preferred for its version or its likeness.
+        wanted: Whether it must be this replica: the caller names it or hosts to leave, or it is preferred for its host, version, likeness or zone.
         others: All other replicas that should follow the new master afterwards.
         electable: The other replicas that a Sentinel could choose.
         leaders: Sentinels that could lead, and that permit SENTINEL FAILOVER.
@@ -95,6 +97,8 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, deaf:
     Raises:
         RefusedError: No replica may be promoted, or no Sentinel may be told to fail over.
     """
+    if not request.in_drain:
+        require_known_hosts([snapshot], request.prefer, "prefer")
     eligibility = assess_replicas(snapshot, request.max_lag_bytes)
     compared = {it.address: compare(snapshot, it.address) for it in eligibility}
     target, preference = _choose(snapshot, request, eligibility, compared)
@@ -108,12 +112,17 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, deaf:
         request,
         old_master,
         target,
-        wanted=request.target is not None or bool(request.avoid) or bool(preference),
+        wanted=bool(request.target or request.avoid or preference) or snapshot.on_host(target.address, request.prefer),
         others=known_replicas(snapshot, (old_master, target.address)),
         electable=tuple(it for it in eligibility if it.electable and it.address != target.address),
         leaders=tuple(leaders),
         promoter=find_promoter(snapshot, request, target.address, leaders, deaf),
-        notes=(*preference, *_warning_of(snapshot, target.address), *_notes_on(compared[target.address])),
+        notes=(
+            *preference_notes(snapshot, request, target.address, eligibility, compared),
+            *preference,
+            *_warning_of(snapshot, target.address),
+            *_notes_on(compared[target.address]),
+        ),
         # The priority of a hidden replica cannot be raised, so it has to be waited for.
         unsuited=tuple(
             it.address

@@ -3,6 +3,8 @@
 
 """Which of the eligible replicas suit best.
 
+In this order count: differences from the master that may hurt, preferred hosts, priority, version, slight differences, the availability zone.
+
 Pure. This module is private to the collection redis_ha.sentinel.
 """
 
@@ -10,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from .._checks.difference import Weight, described
+from .._checks.difference import Weight, described, shown
 from .._checks.eligibility import Eligibility, assess_replicas, skipped_writes
 from .._checks.min_replicas import too_few_after
 from .._checks.result import Check
@@ -18,6 +20,7 @@ from .._checks.takeover import Comparison, compare
 from .._model.address import Address
 from .._model.request import Request
 from .._model.snapshot import NodeView, Snapshot
+from .preference import on_preferred_hosts, shared_zone
 
 
 def obstacles(request: Request, comparison: Comparison) -> list[Check]:
@@ -26,7 +29,7 @@ def obstacles(request: Request, comparison: Comparison) -> list[Check]:
 
 
 def equally_suited(snapshot: Snapshot, request: Request) -> tuple[Address, ...]:
-    """The replica that would be promoted, and after it all that are as good: by their differences from the master, priority and version."""
+    """The replica that would be promoted, and after it all that are as good."""
     eligibility = assess_replicas(snapshot, request.max_lag_bytes)
     allowed = [it for it in eligibility if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
     compared = {it.address: compare(snapshot, it.address) for it in allowed}
@@ -42,27 +45,40 @@ def best_suited(
     if not able:
         return [], ()
     takes_writes = [it for it in able if not too_few_after(snapshot, it.address)] or able
-    suited, notes = _suited_by_data(snapshot, takes_writes, compared)
+    suited, notes = _suited_by_data(snapshot, request, takes_writes, compared)
     first = compared[suited[0].address]
     # Slight differences decide only between equals. A replica that cannot be asked has none that are known, which is no merit.
-    chosen = min(
-        suited, key=lambda it: (compared[it.address].made != first.made, len(compared[it.address].differences))
-    )
+    unlike = {it: (compared[it.address].made != first.made, len(compared[it.address].differences)) for it in suited}
+    most_alike = min(suited, key=unlike.__getitem__)
+    chosen = min(suited, key=lambda it: (unlike[it], not shared_zone(snapshot, it.address)))
     best = compared[chosen.address]
     passed_over = [
         compared[it.address]
         for it in fit
         if obstacles(request, compared[it.address])
         or compared[it.address].harm > best.harm
-        or (it is suited[0] and it is not chosen)
+        or (it is suited[0] and it is not most_alike)
     ]
-    return [chosen, *(it for it in suited if it is not chosen)], (
+    equals, by_zone = _suited_by_zone(snapshot, chosen, suited)
+    return equals, (
         *notes,
+        *by_zone,
         *(
             f"{best.address} is preferred to {it.address}, which differs in {described(it.differences)}"
             for it in passed_over
         ),
     )
+
+
+def _suited_by_zone(
+    snapshot: Snapshot, chosen: Eligibility, suited: list[Eligibility]
+) -> tuple[list[Eligibility], tuple[str, ...]]:
+    """Return ``chosen`` and its equals. If it is in the zone of the master, the replicas in other zones are not, and a note says so."""
+    zone = shared_zone(snapshot, chosen.address)
+    equals = [chosen, *(it for it in suited if it is not chosen and (not zone or shared_zone(snapshot, it.address)))]
+    if len(equals) == len(suited):
+        return equals, ()
+    return equals, (f"{chosen.address} is preferred for its availability zone {shown(zone)}, which is the master's",)
 
 
 def _least_harmful(replicas: list[Eligibility], compared: Mapping[Address, Comparison]) -> list[Eligibility]:
@@ -76,12 +92,13 @@ def _least_harmful(replicas: list[Eligibility], compared: Mapping[Address, Compa
 
 
 def _suited_by_data(
-    snapshot: Snapshot, replicas: list[Eligibility], compared: Mapping[Address, Comparison]
+    snapshot: Snapshot, request: Request, replicas: list[Eligibility], compared: Mapping[Address, Comparison]
 ) -> tuple[list[Eligibility], tuple[str, ...]]:
-    """Return the best of these replicas. What is known to hurt counts first, then skipped commands, then what may hurt, then priority and version."""
+    """Return the best of these replicas. What is known to hurt counts first, then skipped commands, then what may hurt, then the rest."""
     sound = [it for it in replicas if not compared[it.address].at_least(Weight.CRITICAL)] or replicas
     complete = [it for it in sound if not skipped_writes(snapshot.node(it.address))]
-    suited, notes = _suited_by_version(snapshot, _least_harmful(complete or sound, compared))
+    harmless = _least_harmful(complete or sound, compared)
+    suited, notes = _suited_by_version(snapshot, on_preferred_hosts(snapshot, request, harmless) or harmless)
     passed_over = sound[0]
     if complete and passed_over not in complete:
         why = skipped_writes(snapshot.node(passed_over.address))

@@ -22,8 +22,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError, ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.candidate import equally_suited
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.ranking import equally_suited
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import render
 from unit.builders import NAME, OM, R, S, master_entry, master_node, replica_entry, replica_node, snapshot

@@ -346,3 +346,37 @@ def test_nothing_to_do_is_no_change() -> None:
     plan = planned([deployment("m-0", H2, H1)], H1)
     result = drain_result(plan, request(H1), {}, check_mode=False)
     assert (result["changed"], result.get("failed"), result["counts"]) == (False, None, {"unchanged": 1})
+
+
+# ---- prefer, and the availability zone -------------------------------------------------------------------------------
+
+
+def preferring(snapshots: Iterable[Snapshot], *hosts: str) -> DrainPlan:
+    return plan_drain(several(*snapshots), DrainRequest((H1,), Request("", prefer=hosts)))
+
+
+def test_masters_are_spread_over_the_preferred_hosts_alone() -> None:
+    plan = preferring((deployment(f"cache-{number}", H1, H2, H3, H4) for number in range(4)), H3, H4, "typo")
+    assert Counter(where(plan).values()) == {H3: 2, H4: 2}
+    assert plan.unknown_hosts == ("typo",)
+
+
+def test_a_master_without_an_eligible_preferred_replica_goes_elsewhere() -> None:
+    down = deployment("cache-1", H1, H2, H3, on_3={"link": {"link_up": False}})
+    plan = preferring([down, deployment("cache-2", H1, H4)], H3)
+    assert where(plan) == {"cache-1": H2, "cache-2": H4}
+    first, second = drain_result(plan, request(H1), {}, check_mode=True)["masters"]
+    assert f"prefer: {H3}:7001 is passed over: its link to the master is down" in first["notes"]
+    assert f"prefer: no replica of cache-2 is on {H3}" in second["notes"]
+
+
+def test_a_drain_is_refused_if_no_preferred_host_has_a_server() -> None:
+    with pytest.raises(RefusedError, match="prefer: no server is on typo"):
+        preferring([deployment("cache-1", H1, H2)], "typo")
+
+
+def test_masters_are_spread_within_their_zone() -> None:
+    zone = {"info": {"availability_zone": "a"}}
+    snapshots = [deployment(f"cache-{number}", H1, H2, H3, H4, on_3=zone, on_4=zone) for number in range(4)]
+    zoned = [replace(it, nodes=(replace(it.nodes[0], **zone), *it.nodes[1:])) for it in snapshots]
+    assert Counter(where(planned(zoned, H1)).values()) == {H3: 2, H4: 2}

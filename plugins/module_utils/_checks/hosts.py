@@ -1,0 +1,43 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether the hosts that a caller names have a server.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Sequence
+
+from .._model.address import Address
+from .._model.snapshot import Snapshot
+from .result import CRITICAL, Check, refuse
+
+
+def servers_on(snapshot: Snapshot, hosts: Iterable[str]) -> list[Address]:
+    """The nodes and Sentinels of a master that are on one of these hosts."""
+    wanted = tuple(hosts)
+    return [address for address in snapshot.servers if snapshot.on_host(address, wanted)]
+
+
+def require_known_hosts(snapshots: Collection[Snapshot], hosts: Sequence[str], option: str) -> tuple[str, ...]:
+    """Return the hosts of an option that have no server. The caller may give all addresses of one host, so it is enough if one has a server.
+
+    Raises:
+        RefusedError: No host has one. After a typo the caller might take down a host that no master has left.
+    """
+    unknown = tuple(host for host in hosts if not any(servers_on(snapshot, (host,)) for snapshot in snapshots))
+    if not snapshots or not hosts or len(unknown) < len(hosts):
+        return unknown
+    known = sorted({address.host for snapshot in snapshots for address in snapshot.servers})
+    raise refuse(
+        [
+            Check(
+                "hosts_unknown",
+                CRITICAL,
+                f"{option}: no server is on {', '.join(hosts)}; the servers are on {', '.join(known)}",
+                "Name the host as Sentinel shows it. All addresses of a host may be given (ansible_all_ipv4_addresses): one of them must be among these.",
+            )
+        ]
+    )

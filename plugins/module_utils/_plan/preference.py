@@ -1,0 +1,87 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Where the master is best placed: on a host of the option ``prefer``, and in the availability zone of the old master.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from .._checks.commands import is_asked
+from .._checks.difference import Weight, described
+from .._checks.eligibility import Eligibility, skipped_writes
+from .._checks.min_replicas import too_few_after
+from .._checks.takeover import Comparison
+from .._model.address import Address
+from .._model.request import Request
+from .._model.snapshot import Snapshot
+
+
+def on_preferred_hosts(snapshot: Snapshot, request: Request, replicas: Sequence[Eligibility]) -> list[Eligibility]:
+    """Those of these replicas that are on a preferred host. One that does not answer is left out if another does: a move to it would be refused."""
+    reachable = [it for it in replicas if is_asked(snapshot, it.address)] or replicas
+    return [it for it in reachable if snapshot.on_host(it.address, request.prefer)]
+
+
+def shared_zone(snapshot: Snapshot, replica: Address) -> str:
+    """The availability zone of the master, if this replica is in it; else empty."""
+    master, node = snapshot.node(snapshot.master_address), snapshot.node(replica)
+    if master is None or node is None or master.availability_zone != node.availability_zone:
+        return ""
+    return master.availability_zone
+
+
+def preference_notes(
+    snapshot: Snapshot,
+    request: Request,
+    target: Address,
+    replicas: Sequence[Eligibility],
+    compared: Mapping[Address, Comparison],
+) -> list[str]:
+    """Say which preferred hosts have no replica, and why each preferred replica is passed over for ``target``.
+
+    If ``target`` is on a preferred host itself, a replica that is merely its equal needs no note.
+    """
+    empty = [host for host in request.prefer if not any(snapshot.on_host(it.address, (host,)) for it in replicas)]
+    notes = [f"prefer: no replica of {snapshot.master_name} is on {', '.join(empty)}"] if empty else []
+    is_met = snapshot.on_host(target, request.prefer)
+    named = request.target is not None and not request.is_proposal
+    otherwise = "" if is_met else f"the target is {target}" if named else "a move to it would be refused"
+    for it in replicas:
+        if it.address != target and snapshot.on_host(it.address, request.prefer):
+            why = _ineligible(snapshot, request, it) or _worse(snapshot, compared[it.address], compared[target])
+            if why or otherwise:
+                notes.append(f"prefer: {it.address} is passed over: {why or otherwise}")
+    return [*notes, *(_other_version(snapshot, target) if is_met else ())]
+
+
+def _ineligible(snapshot: Snapshot, request: Request, replica: Eligibility) -> str:
+    if snapshot.on_host(replica.address, request.avoid):
+        return "it is on a host that is to get no master"
+    if replica.hidden:
+        return "no Sentinel lists it"
+    if replica.reasons:
+        return replica.why_not
+    node = snapshot.node(replica.address)
+    return f"it is unreachable: {node.error}" if node is not None and not node.reachable else ""
+
+
+def _worse(snapshot: Snapshot, replica: Comparison, target: Comparison) -> str:
+    if replica.at_least(Weight.CRITICAL) or replica.harm > target.harm:
+        return f"it differs from the master in {described(replica.at_least(Weight.HARMFUL))}"
+    if too_few_after(snapshot, replica.address):
+        return "as a master it would have too few replicas for its min-replicas-to-write"
+    return skipped_writes(snapshot.node(replica.address))
+
+
+def _other_version(snapshot: Snapshot, target: Address) -> list[str]:
+    """A preferred host counts for more than the version, so the caller has to learn of a difference."""
+    master, node = snapshot.node(snapshot.master_address), snapshot.node(target)
+    if master is None or node is None or not master.reachable or not node.reachable or node.same_series(master):
+        return []
+    return [
+        f"prefer: {target} runs {node.product} {node.dotted_version}, the master {master.product} {master.dotted_version}"
+    ]

@@ -1,0 +1,124 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The option `prefer` and the availability zone: which replica is promoted, and what the notes say of the others."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import NOTHING, Plan
+from unit.builders import NAME, OM, R, S, master_node, replica_node, snapshot_with
+
+
+def plan(*nodes: NodeView, **request: Any) -> Plan:
+    return decide(snapshot_with(*nodes), Request(NAME, **request))
+
+
+def said(planned: Plan) -> list[str]:
+    return [note.removeprefix("prefer: ") for note in planned.notes if note.startswith("prefer: ")]
+
+
+def test_a_preferred_host_wins_over_the_priority() -> None:
+    assert plan(replica_node(S, link={"priority": 200})).new_master == R
+    planned = plan(replica_node(S, link={"priority": 200}), prefer=(S.host,))
+    assert (planned.new_master, said(planned)) == (S, [])
+
+
+def test_sentinel_is_made_to_choose_it() -> None:
+    steering = plan(prefer=(S.host,), promotion="sentinel").as_result()["steering"]
+    assert list(steering) == [str(R)]
+
+
+def test_a_preferred_host_wins_over_the_version_and_a_note_names_both_versions() -> None:
+    planned = plan(replica_node(S, version=(7, 2, 4)), prefer=(S.host,))
+    assert (planned.new_master, said(planned)) == (S, [f"{S} runs redis 7.2.4, the master redis 7.0.15"])
+
+
+def test_among_preferred_hosts_the_priority_decides_and_not_their_order() -> None:
+    planned = plan(replica_node(S, link={"priority": 10}), prefer=(R.host, S.host))
+    assert (planned.new_master, said(planned)) == (S, [])
+
+
+PASSED_OVER: dict[str, tuple[NodeView, dict[str, Any], str]] = {
+    "priority 0": (replica_node(S, link={"priority": 0}), {}, "its replica-priority is 0"),
+    "link down": (replica_node(S, link={"link_up": False}), {}, "its link to the master is down"),
+    "unreachable": (NodeView(S, error="Connection refused", error_code="unreachable"), {}, "it is unreachable"),
+    "skipped writes": (replica_node(S, info={"unexpected_error_replies": "2"}), {}, "it could not run commands"),
+    "too few replicas": (
+        replica_node(S, config={"min-replicas-to-write": "3", "min-replicas-max-lag": "10"}),
+        {},
+        "as a master it would have too few",
+    ),
+    "avoided": (replica_node(S), {"avoid": (OM.host, S.host)}, "it is on a host that is to get no master"),
+    "another target": (replica_node(S), {"target": R}, f"the target is {R}"),
+}
+
+
+@pytest.mark.parametrize(("node", "options", "why"), PASSED_OVER.values(), ids=PASSED_OVER)
+def test_a_preferred_replica_is_passed_over_with_the_reason(node: NodeView, options: dict[str, Any], why: str) -> None:
+    planned = plan(replica_node(R, link={"priority": 10}), node, prefer=(S.host,), **options)
+    (note,) = said(planned)
+    assert planned.new_master == R
+    assert note.startswith(f"{S} is passed over: {why}")
+
+
+def test_a_preferred_replica_that_lacks_a_module_is_passed_over() -> None:
+    with_module = Profile(modules={"search": "1"})
+    nodes = master_node(profile=with_module), replica_node(R, profile=with_module)
+    planned = plan(*nodes, replica_node(S, profile=Profile(modules={})), prefer=(S.host,))
+    assert planned.new_master == R
+    assert said(planned)[0].startswith(f"{S} is passed over: it differs from the master in module search")
+
+
+def test_hosts_without_a_replica_are_named() -> None:
+    planned = plan(prefer=("typo", OM.host, S.host))
+    assert (planned.new_master, said(planned)) == (S, [f"no replica of {NAME} is on typo, {OM.host}"])
+
+
+def test_no_move_begins_if_no_preferred_host_has_a_server() -> None:
+    with pytest.raises(RefusedError, match=r"prefer: no server is on typo; the servers are on 10\.0\.0\.1") as caught:
+        plan(prefer=("typo",))
+    assert caught.value.code == "hosts_unknown"
+
+
+def test_it_moves_no_master_that_may_stay() -> None:
+    assert plan(avoid=(R.host,), prefer=(S.host,)).action == NOTHING
+
+
+def zones(master: str, first: str, second: str, **of_second: Any) -> tuple[NodeView, ...]:
+    return (
+        master_node(info={"availability_zone": master}),
+        replica_node(R, info={"availability_zone": first}),
+        replica_node(S, info={"availability_zone": second}, **of_second),
+    )
+
+
+def test_among_equals_the_zone_of_the_master_comes_first() -> None:
+    planned = plan(*zones("a", "b", "a"), promotion="sentinel")
+    assert planned.new_master == S
+    assert f"{S} is preferred for its availability zone a, which is the master's" in planned.notes
+    assert list(planned.as_result()["steering"]) == [str(R)]
+
+
+@pytest.mark.parametrize(
+    ("nodes", "options"),
+    [
+        (zones("a", "b", "a", link={"priority": 200}), {}),
+        (zones("a", "b", "a", version=(7, 2, 4)), {}),
+        (zones("a", "b", "a"), {"prefer": (R.host,)}),
+        (zones("a", "a", "a"), {}),
+        (zones("", "b", ""), {}),
+    ],
+    ids=["priority", "version", "prefer", "one zone", "the master has none"],
+)
+def test_the_zone_decides_nothing_else(nodes: tuple[NodeView, ...], options: dict[str, Any]) -> None:
+    planned = plan(*nodes, **options)
+    assert planned.new_master == R
+    assert not [note for note in planned.notes if "zone" in note]
