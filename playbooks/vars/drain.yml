@@ -24,3 +24,6 @@ drain_history_file: >-
 drain_avoid: >-
   {{ avoid | default('')
      | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drain_avoid | default([])) }}
+drain_prefer: >-
+  {{ prefer | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].drain_prefer | default([])) }}

@@ -10,6 +10,9 @@ failover_target: >-
 failover_avoid: >-
   {{ avoid | default('')
      | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].failover_avoid | default([])) }}
+failover_prefer: >-
+  {{ prefer | default('')
+     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].failover_prefer | default([])) }}
 failover_expected_master: >-
   {{ expected_master | default('')
      | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].failover_expected_master | default('')) }}

@@ -87,6 +87,7 @@ _READERS: dict[str, Callable[[Any], Any]] = {
     "target": lambda value: str(addresses.one(value) or ""),
     "expected_master": lambda value: str(addresses.server(value) or ""),
     "avoid": lambda value: list(addresses.hosts(value)),
+    "prefer": lambda value: list(addresses.hosts(value)),
     "drain_hosts": lambda value: list(addresses.hosts(value)),
     "excused": lambda value: list(map(str, addresses.servers(value))),
     "waivers": lambda value: list(checks(value)),

@@ -36,7 +36,7 @@ def understood(request: Mapping[str, Any], defaults: Mapping[str, Any]) -> str:
     always = {"master_name", "target", "expected_master", "hosts" if "hosts" in request else "avoid"}
     for name, value in request.items():
         if name not in always and not name.endswith(NOT_OF_THE_REQUEST) and _text(value) != _text(defaults.get(name)):
-            said.append(f"{name} {_text(value)}")
+            said.append(f"{'preferably to' if name == 'prefer' else name} {_text(value)}")
     return f"{about}: {'; '.join(said)}"
 
 

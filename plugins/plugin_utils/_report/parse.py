@@ -43,6 +43,7 @@ MOST_ENTRIES = 800
 REQUEST = (
     "target",
     "avoid",
+    "prefer",
     "expected_master",
     "strategy",
     "promotion",

@@ -6,6 +6,7 @@ drain_hosts: "{{ undef(hint='name the hosts to leave in drain_hosts') }}"
 drain_master_names: []
 drain_targets: {}
 drain_avoid: []
+drain_prefer: []
 drain_max_parallel: 4
 drain_stop_on_failure: false
 drain_strategy: "auto"

@@ -37,6 +37,12 @@ argument_specs:
         type: list
         elements: str
         default: []
+      drain_prefer:
+        description:
+          - Hosts to go to first, in any order; a text separated by commas will do. A replica there that is not eligible is passed over, and a note says why.
+        type: list
+        elements: str
+        default: []
       drain_max_parallel:
         description:
           - How many masters are moved at once, at most.

@@ -7,6 +7,7 @@
   redis_ha.sentinel.drain:
     hosts: "{{ __drain_options.hosts }}"
     avoid: "{{ __drain_options.avoid }}"
+    prefer: "{{ __drain_options.prefer }}"
     master_names: "{{ [] if __drain_all | default(false) else __drain_options.master_names }}"
     targets: "{{ __drain_options.targets }}"
     max_parallel: "{{ __drain_options.max_parallel }}"

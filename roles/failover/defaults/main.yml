@@ -5,6 +5,7 @@
 failover_master_name: "{{ redis_ha_master_name }}"
 failover_target: ""
 failover_avoid: []
+failover_prefer: []
 failover_expected_master: ""
 failover_strategy: "auto"
 failover_promotion: "auto"

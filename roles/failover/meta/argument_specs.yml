@@ -31,6 +31,12 @@ argument_specs:
         type: list
         elements: str
         default: []
+      failover_prefer:
+        description:
+          - Hosts to go to first, in any order; a text separated by commas will do. A replica there that is not eligible is passed over, and a note says why.
+        type: list
+        elements: str
+        default: []
       failover_expected_master:
         description:
           - The master that the caller believes to be there, as C(host:port). If another one is, nothing is done and the role fails. Empty for any.

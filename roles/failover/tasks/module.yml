@@ -9,6 +9,7 @@
     master_name: "{{ __failover_options.master_name }}"
     target: "{{ __failover_ask.target | default(omit, true) }}"
     avoid: "{{ __failover_ask.avoid | default(omit, true) }}"
+    prefer: "{{ __failover_options.prefer }}"
     min_sentinels: "{{ __failover_options.min_sentinels | default(omit, true) }}"
     expected_master: "{{ __failover_ask.expected_master | default(omit, true) }}"
     strategy: "{{ __failover_options.strategy }}"

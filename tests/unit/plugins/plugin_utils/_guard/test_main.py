@@ -177,5 +177,6 @@ def test_one_line_says_what_was_understood():
         master_name="m", target="c:1", avoid="a b", expected_master="a:1", accept_loss="y", failover_timeout="9"
     )
     assert understood(full, defaults) == "m: target c:1; away from a, b; expected a:1; accept_loss yes; timeout 9"
+    assert understood({**defaults, "prefer": ["a", "b"]}, defaults).endswith("; preferably to a, b")
     drain = options("drain", drain_hosts="b, a", drain_targets={"m": "c:1"})
     assert understood(drain, options("drain", drain_hosts="a")) == "drain: away from b, a; targets m=c:1"
