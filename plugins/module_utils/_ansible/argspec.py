@@ -12,8 +12,6 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any, Callable, TypeVar
 
-from ansible.module_utils.basic import env_fallback
-
 from .._checks.names import CHECK_NAMES
 from .._client.connection import Access, ConnectionOptions, Tls
 from .._client.tls import unusable_file
@@ -25,36 +23,14 @@ from .._model.address import Address
 from .._model.errors import RefusedError
 from .._model.hello import PROGRAM, SENTINEL
 from .._model.request import AUTO, COORDINATED, FENCED, PLAIN, Request
+from .connection_options import CONNECTION as CONNECTION
+from .connection_options import CONNECTION_CONSTRAINTS as CONNECTION_CONSTRAINTS
+from .connection_options import CONNECTION_RANGES
 
 Value = TypeVar("Value")
 FindServer = Callable[[str, str], Address]
 """Takes the name of a master and a host."""
 
-
-def _from_environment(name: str, **spec: Any) -> dict[str, Any]:
-    return {**spec, "fallback": (env_fallback, [name])}
-
-
-CONNECTION: dict[str, dict[str, Any]] = {
-    "sentinels": _from_environment("REDIS_SENTINELS", type="list", elements="raw", default=["127.0.0.1:26379"]),
-    "sentinel_username": _from_environment("REDIS_SENTINEL_USERNAME", type="str"),
-    "sentinel_password": _from_environment("REDIS_SENTINEL_PASSWORD", type="str", no_log=True),
-    "redis_username": _from_environment("REDIS_USERNAME", type="str"),
-    "redis_password": _from_environment("REDIS_PASSWORD", type="str", no_log=True),
-    "tls": _from_environment("REDIS_TLS", type="bool", default=False),
-    "sentinel_tls": _from_environment("REDIS_SENTINEL_TLS", type="bool"),
-    "validate_certs": _from_environment("REDIS_VALIDATE_CERTS", type="bool", default=True),
-    "ca_certs": _from_environment("REDIS_CA_CERTS", type="path"),
-    "client_cert_file": _from_environment("REDIS_CLIENT_CERT_FILE", type="path"),
-    "client_key_file": _from_environment("REDIS_CLIENT_KEY_FILE", type="path"),
-    "connect_timeout": {"type": "float", "default": 3.0},
-    "address_map": {"type": "dict", "default": {}},
-    # Who renames a command often does so to hide it.
-    "renamed_commands": {"type": "dict", "default": {}, "no_log": True},
-}
-"""The options that doc_fragments/connection.py documents."""
-
-CONNECTION_CONSTRAINTS: dict[str, Any] = {"required_together": [("client_cert_file", "client_key_file")]}
 
 MOVE: dict[str, dict[str, Any]] = {
     "prefer": {"type": "list", "elements": "str", "default": []},
@@ -149,7 +125,7 @@ HEALTH: dict[str, dict[str, Any]] = {
 """The options of ``health_check`` alone."""
 
 RANGES: dict[str, tuple[float, float]] = {
-    "connect_timeout": (0.1, 60),
+    **CONNECTION_RANGES,
     "min_sentinels": (1, 1000),
     "max_parallel": (1, 32),
     "max_lag_bytes": (0, 2**53),
