@@ -27,7 +27,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over as run_to_the_end
 
 from lab import Deployment, Process
-from lab.modules import CHECKOUT, moved_by_program, run_module
+from lab.modules import CHECKOUT, run_module
 
 PAGE = (CHECKOUT / "docs" / "permissions.md").read_text(encoding="utf-8")
 NODE_USER, SENTINEL_USER, SENTINELS_OWN_USER, REPLICAS_USER, PEER_USER = (
@@ -89,10 +89,11 @@ def fail_over(deployment: Deployment, **options: Any) -> dict[str, Any]:
     )
 
 
+@pytest.mark.timed
 def test_they_are_enough(deployment: Deployment) -> None:
     allow(deployment.nodes(), NODE_USER)
     allow(deployment.sentinels, SENTINEL_USER)
-    result = moved_by_program(lambda: fail_over(deployment))
+    result = fail_over(deployment)
     assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "program"), str(result)
     assert not [note for note in result["notes"] if "events" in note]
     deployment.wait_ready()
@@ -110,6 +111,7 @@ def test_one_less_on_the_nodes_is_named(deployment: Deployment, missing: str) ->
     assert deployment.master().address == master
 
 
+@pytest.mark.timed
 def test_what_is_seldom_needed_is_named_where_it_is(deployment: Deployment) -> None:
     deployment.wait_ready()
     allow(deployment.nodes(), [rule for rule in NODE_USER if rule != SELDOM])
@@ -119,7 +121,7 @@ def test_what_is_seldom_needed_is_named_where_it_is(deployment: Deployment) -> N
     assert (refused["outcome"], refused["error"], refused["changed"]) == ("refused", "node_not_permitted", False)
     assert sibling.address in refused["msg"]
     assert "CONFIG SET" in refused["msg"]
-    result = moved_by_program(lambda: fail_over(deployment, target=deployment.replicas()[0].address))
+    result = fail_over(deployment, target=deployment.replicas()[0].address)
     assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "program"), str(result)
 
 
@@ -153,11 +155,13 @@ def test_without_a_way_for_the_news_sentinel_promotes(deployment: Deployment, mi
 
 
 @pytest.mark.parametrize("missing", DISPENSABLE)
+@pytest.mark.timed
+@pytest.mark.exhaustive
 def test_a_run_goes_on_without_what_the_page_says_it_can_do_without(deployment: Deployment, missing: str) -> None:
     deployment.wait_ready()
     allow(deployment.nodes(), NODE_USER)
     allow(deployment.sentinels, [rule for rule in SENTINEL_USER if rule != missing])
-    result = moved_by_program(lambda: fail_over(deployment))
+    result = fail_over(deployment)
     assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "program"), str(result)
     listed = run_module(
         "topology_info",
