@@ -18,6 +18,7 @@ from dataclasses import dataclass, field
 from typing import Any, Callable
 
 from .._checks.commands import PROBED_COMMANDS
+from .._checks.hosts import servers_on
 from .._client.pool import ConnectionPool
 from .._client.snapshot_many import take_snapshots, watched_masters, with_settings
 from .._client.snapshot_one import with_hellos
@@ -31,7 +32,7 @@ from .._move.context import Run, Shared
 from .._move.main import fail_over
 from .._move.result import Record, tried_again
 from .._move.stranded import Stranded
-from .placement import DrainPlan, DrainRequest, Row, pace, plan_drain, servers_on
+from .placement import DrainPlan, DrainRequest, Row, pace, plan_drain
 from .result import Ended
 
 SNAPSHOT_IS_GOOD_S = 20.0
@@ -87,9 +88,8 @@ def drain(
 def ask_everybody(pool: ConnectionPool, request: DrainRequest) -> dict[str, Snapshot]:
     """Take a snapshot of each master. If one of its servers is on a host to leave, the snapshot has all that a move needs."""
     names = request.master_names or watched_masters(pool)
-    snapshots = take_snapshots(
-        pool, names, settings=False, probe=True, hosts=(*request.hosts, *request.avoid), targets=request.targets
-    )
+    hosts = [host for named in request.named_hosts.values() for host in named]
+    snapshots = take_snapshots(pool, names, settings=False, probe=True, hosts=hosts, targets=request.targets)
     concerned = {name: it for name, it in snapshots.items() if servers_on(it, request.hosts)}
     concerned = with_settings(pool, concerned, PROBED_COMMANDS)
     strange = {name: it for name, it in concerned.items() if unexplained_watchers(it)}

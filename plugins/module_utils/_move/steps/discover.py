@@ -171,7 +171,7 @@ def ask_everybody(run: Run) -> Snapshot:
     """Take a new snapshot of all servers."""
     request = run.request
     also = [address for address in (request.target, request.expected_master) if address is not None]
-    return take_snapshot(run.pool, request.master_name, PROBED_COMMANDS, also, request.avoid)
+    return take_snapshot(run.pool, request.master_name, PROBED_COMMANDS, also, (*request.avoid, *request.prefer))
 
 
 def _listen(run: Run) -> tuple[Address, ...]:
