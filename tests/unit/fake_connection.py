@@ -10,15 +10,12 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import (
-    Access,
-    Client,
-    ConnectionOptions,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Client
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access, ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ServerError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event
 from redis import exceptions
 from unit.answers import NodeAnswers, SentinelAnswers, error
@@ -291,7 +288,7 @@ class FakePool(ConnectionPool):
         def attempt(key: Any) -> Any:
             try:
                 return ask(key)
-            except (LinkError, ReplyError) as failure:
+            except ServerError as failure:
                 return failure
 
         return self._world.side_by_side(keys, attempt)

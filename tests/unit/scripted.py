@@ -8,12 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import (
-    Access,
-    Client,
-    ConnectionOptions,
-    Receive,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Client, Receive
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access, ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError

@@ -1,47 +1,35 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Makes the clients of Sentinels and nodes from the options. Only this module builds connections.
+"""One connection to a Sentinel or a node. ``query`` sends commands that may be repeated, and ``execute_once`` sends commands that may not.
 
-redis-py by itself repeats a command after a lost connection (ten times in 8.x). A lost reply would then send
-``SENTINEL FAILOVER`` twice. So the retries of redis-py are off. ``ask`` sends commands that may be repeated, and ``order``
-sends commands that may not. The protocol is always RESP2. This module is private to the collection redis_ha.sentinel.
+This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
 import contextlib
 import functools
-import inspect
 import socket
-import ssl
 import struct
-import sys
 import time
-import traceback
 from collections.abc import Hashable, Iterable, Mapping
-from dataclasses import dataclass, field
 from typing import Any, Callable, TypeVar
 
-from .._model.address import Address, parse_address
-from .._model.errors import AuthError, LinkError, ReplyError, TlsError
+from .._model.address import Address
+from .._model.errors import LinkError, ReplyError
 from .._model.reply_forms import why_garbled
-from .bounded_reads import with_bounded_reads
-from .tls import refusal
+from . import error_translation as former_error_translation
+from . import options as former_options
+from . import redis_py as former_redis_py
+from . import tls as former_tls
+from .error_translation import ClosedError, link_error, reply_error
+from .options import Access
 
-try:
-    import redis
+# redis_py.py reports a missing redis-py, before any connection is made.
+with contextlib.suppress(ImportError):
     from redis import exceptions as redis_errors
-    from redis.connection import Connection, SSLConnection
 
-    REDIS_IMPORT_ERROR = None
-except ImportError:
-    REDIS_IMPORT_ERROR = traceback.format_exc()
-
-MINIMUM_REDIS_PY = (3, 5)
-"""Debian 11 ships 3.5.3. Older versions cannot send a user name."""
-MINIMUM_SINCE_PYTHON_3_12 = (4, 3, 4)
-"""redis-py 3.5 imports distutils, which Python 3.12 no longer has. This is the oldest version that is tested there."""
 SHORTEST_WAIT_S = 0.001
 """How long a read waits at least, in seconds. So an answer that has arrived is read even if this host stood still until the time was up."""
 
@@ -49,159 +37,6 @@ Key = TypeVar("Key", bound=Hashable)
 Value = TypeVar("Value")
 Reply = Any
 Receive = Callable[[], list[Reply]]
-
-
-@dataclass(frozen=True)
-class Tls:
-    """How TLS connections are made. Paths are those of the host that runs the module."""
-
-    validate_certs: bool = True
-    ca_certs: str | None = None
-    client_cert_file: str | None = None
-    client_key_file: str | None = None
-
-
-@dataclass(frozen=True)
-class Access:
-    """How to log in to one kind of server: to the Sentinels, or to the data nodes."""
-
-    username: str | None = None
-    password: str | None = field(default=None, repr=False)
-    tls: Tls | None = None
-
-
-@dataclass(frozen=True)
-class ConnectionOptions:
-    """Everything that is needed to reach a deployment.
-
-    ``address_map`` maps a ``host:port`` or a ``host``, as Sentinel announces it, to the ``host:port`` or ``host`` that this host can reach.
-    An IPv6 address has brackets, except for an announced one without a port.
-    ``renamed_commands`` maps a command, in capitals, to its name on the nodes (``rename-command``).
-    """
-
-    sentinels: tuple[Address, ...]
-    sentinel_access: Access = Access()
-    node_access: Access = Access()
-    connect_timeout_s: float = 3.0
-    address_map: Mapping[str, str] = field(default_factory=dict)
-    renamed_commands: Mapping[str, str] = field(default_factory=dict)
-
-    def reachable(self, address: Address) -> Address:
-        """The address at which this host reaches the server that Sentinel announces as ``address``."""
-        reached = self.address_map.get(str(address), self.address_map.get(address.host))
-        return address if reached is None else parse_address(reached, address.port)
-
-    def reachable_host(self, host: str) -> str:
-        """The host at which this host reaches the servers that Sentinel announces on ``host``."""
-        reached = self.address_map.get(host)
-        return host if reached is None else parse_address(reached, 1).host
-
-
-def redis_py_to_install(python: tuple[int, ...] = sys.version_info[:2]) -> str:
-    """The oldest version of redis-py that works with this version of Python, for example ``3.5``."""
-    return ".".join(map(str, MINIMUM_REDIS_PY if python < (3, 12) else MINIMUM_SINCE_PYTHON_3_12))
-
-
-def redis_py_version() -> tuple[int, ...]:
-    """The version of redis-py. Parts that are not numbers are left out."""
-    return tuple(int(part) for part in redis.__version__.split(".")[:3] if part.isdigit())
-
-
-def open_connection(address: Address, access: Access, timeout_s: float) -> Any:
-    """A redis-py connection that is not connected yet."""
-    options: dict[str, Any] = {
-        "host": address.host,
-        "port": address.port,
-        "username": access.username,
-        "password": access.password,
-        "socket_timeout": timeout_s,
-        "socket_connect_timeout": timeout_s,
-        "socket_keepalive": True,
-        "decode_responses": True,
-        "encoding_errors": "replace",
-    }
-    kind: Any = Connection
-    if access.tls is not None:
-        kind = SSLConnection
-        options.update(
-            ssl_cert_reqs="required" if access.tls.validate_certs else "none",
-            ssl_check_hostname=access.tls.validate_certs,
-            ssl_ca_certs=access.tls.ca_certs,
-            ssl_certfile=access.tls.client_cert_file,
-            ssl_keyfile=access.tls.client_key_file,
-        )
-    accepted = _accepted_options(kind)
-    if "retry" in accepted:
-        from redis.backoff import NoBackoff
-        from redis.retry import Retry
-
-        options["retry"] = Retry(NoBackoff(), 0)
-    if "protocol" in accepted:
-        options["protocol"] = 2
-    if "driver_info" in accepted:
-        options["driver_info"] = None
-    elif "lib_name" in accepted:
-        options.update(lib_name=None, lib_version=None)
-    connection = with_bounded_reads(kind)(**options)
-    if "driver_info" in accepted:
-        # redis-py 7.2.0 to 7.4.0 take None for their default, and would send CLIENT SETINFO: one more round trip, and an entry in ACL LOG.
-        connection.driver_info = None
-    return connection
-
-
-@functools.cache
-def _accepted_options(kind: Any) -> set[str]:
-    """The options that a connection class of redis-py accepts. The answer is cached, because finding it takes longer than connecting."""
-    accepted: set[str] = set()
-    for ancestor in kind.__mro__[:-1]:
-        accepted.update(inspect.signature(ancestor.__init__).parameters)
-    return accepted
-
-
-def _causes(error: BaseException | None) -> Iterable[BaseException]:
-    seen: set[int] = set()
-    while error is not None and id(error) not in seen:
-        seen.add(id(error))
-        yield error
-        error = error.__cause__ or error.__context__
-
-
-def is_refused(error: LinkError) -> bool:
-    """Whether nobody listens at the address: the process of the server has ended. A host that is gone, or stands still, does not answer at all."""
-    return any(isinstance(cause, ConnectionRefusedError) for cause in _causes(error))
-
-
-def _is_closed(causes: Iterable[BaseException]) -> bool:
-    """Whether the server closed a connection that was open."""
-    return any(
-        isinstance(cause, (ConnectionResetError, BrokenPipeError)) or "closed by server" in str(cause)
-        for cause in causes
-    )
-
-
-_PREFIXES = {
-    "NoPermissionError": "NOPERM",
-    "ReadOnlyError": "READONLY",
-    "BusyLoadingError": "LOADING",
-    "ExecAbortError": "EXECABORT",
-    "MasterDownError": "MASTERDOWN",
-    "AuthenticationError": "NOAUTH",
-    "AuthenticationWrongNumberOfArgsError": "NOAUTH",
-}
-
-
-def _reply_error(address: Address, user: str, error: BaseException) -> ReplyError:
-    """The error of a server as a ``ReplyError``.
-
-    redis-py removes the first word of the errors that it knows; it is put back here. Servers before 7.2 do not name the user,
-    so the name is filled in.
-    """
-    text = str(error).replace("this user has no permissions", f"user {user} has no permissions")
-    first, _space, rest = text.partition(" ")
-    prefix = _PREFIXES.get(type(error).__name__)
-    if first.isupper() and first.isalpha() and len(first) > 2:
-        return ReplyError(str(address), first, rest)
-    return ReplyError(str(address), prefix or "ERR", text)
 
 
 def raise_first_error(replies: Iterable[Reply]) -> None:
@@ -258,7 +93,7 @@ class Client:
         """Whether a command can be sent without waiting for a connection."""
         return self._connection is not None and not self._unread
 
-    def ask(self, *command: object, timeout_s: float | None = None) -> Reply:
+    def query(self, *command: object, timeout_s: float | None = None) -> Reply:
         """Send a command that may arrive twice: a question, or a setting.
 
         If the server had closed the connection, the command is sent once more. Sentinel closes every connection of a node whose role it changes.
@@ -267,12 +102,12 @@ class Client:
             LinkError: The server cannot be reached or does not answer in time.
             ReplyError: The server answers with an error.
         """
-        return self.ask_many([command], timeout_s)[0]
+        return self.query_many([command], timeout_s)[0]
 
-    def ask_many(
+    def query_many(
         self, commands: list[tuple[object, ...]], timeout_s: float | None = None, keep_errors: bool = False
     ) -> list[Reply]:
-        """Send several commands at once, as ``ask`` does. With ``keep_errors`` the replies contain the errors, and none is raised."""
+        """Send several commands at once, as ``query`` does. With ``keep_errors`` the replies contain the errors, and none is raised."""
         replies = self.send(commands, timeout_s, once=False)()
         if not keep_errors:
             raise_first_error(replies)
@@ -284,7 +119,7 @@ class Client:
         Args:
             commands: The commands. They go out in one write.
             timeout_s: How long it may take from now until the last reply.
-            once: Whether they are sent as by ``order``, and not as by ``ask``.
+            once: Whether they are sent as by ``execute_once``, and not as by ``query``.
 
         Raises:
             LinkError: The server cannot be reached. The function raises it, too.
@@ -293,7 +128,7 @@ class Client:
         deadline_s = self._deadline_s(timeout_s)
         try:
             receive = self._send(commands, deadline_s, once)
-        except _ClosedError:
+        except ClosedError:
             if not may_repeat:
                 raise
             return self._send(commands, deadline_s, once)
@@ -301,22 +136,22 @@ class Client:
         def receive_or_repeat() -> list[Reply]:
             try:
                 return receive()
-            except _ClosedError:
+            except ClosedError:
                 return self._exchange(commands, deadline_s, once)
 
         return receive_or_repeat if may_repeat else receive
 
-    def order(self, *command: object, timeout_s: float | None = None) -> Reply:
+    def execute_once(self, *command: object, timeout_s: float | None = None) -> Reply:
         """Send a command that changes something. It is sent once and never repeated. It is not sent if connecting takes longer than ``timeout_s``.
 
         Raises:
             LinkError: The server cannot be reached or does not answer in time. ``sent`` tells whether it may have received the command.
             ReplyError: The server refused the command.
         """
-        return self.order_many([command], timeout_s)[0]
+        return self.execute_many_once([command], timeout_s)[0]
 
-    def order_many(self, commands: list[tuple[object, ...]], timeout_s: float | None = None) -> list[Reply]:
-        """Send several commands at once, as ``order`` does: for example a change, and questions about its effect."""
+    def execute_many_once(self, commands: list[tuple[object, ...]], timeout_s: float | None = None) -> list[Reply]:
+        """Send several commands at once, as ``execute_once`` does: for example a change, and questions about its effect."""
         replies = self._exchange(commands, self._deadline_s(timeout_s))
         raise_first_error(replies)
         return replies
@@ -341,10 +176,10 @@ class Client:
             The id of the connection. Once the server has closed the connection of this id, a transaction that is held up can no longer run.
 
         Raises:
-            LinkError, ReplyError: No transaction is open.
+            ServerError: No transaction is open.
         """
         try:
-            connection_id, _ok = self.ask_many([("CLIENT", "ID"), ("MULTI",)])
+            connection_id, _ok = self.query_many([("CLIENT", "ID"), ("MULTI",)])
         except ReplyError:
             self.close()
             raise
@@ -390,9 +225,12 @@ class Client:
         """Send MULTI alone, and wait for the reply. If it went out with the commands and were refused, they would run one by one."""
         raise_first_error(self._exchange([("MULTI",)], deadline_s))
 
+    # Former names, until their users have the new ones.
+    ask, ask_many, order = query, query_many, execute_once
+
     def set_name(self, name: str) -> None:
         """Name this connection in ``CLIENT LIST``. If this client has to reconnect, the new connection gets the same name."""
-        self.ask("CLIENT", "SETNAME", name)
+        self.query("CLIENT", "SETNAME", name)
         self._name = name
 
     def close(self) -> None:
@@ -494,7 +332,7 @@ class Client:
         try:
             reply = connection.read_response()
         except (redis_errors.ResponseError, redis_errors.AuthenticationError) as error:
-            refused = _reply_error(self.address, self._user, error)
+            refused = reply_error(self.address, self._user, error)
             if refused.prefix == "NOAUTH":
                 raise redis_errors.AuthenticationError(refused.message) from error
             if refused.prefix == "DENIED" and "protected mode" in refused.message:
@@ -503,70 +341,20 @@ class Client:
             return refused
         if isinstance(reply, list):
             return [
-                _reply_error(self.address, self._user, item) if isinstance(item, Exception) else item for item in reply
+                reply_error(self.address, self._user, item) if isinstance(item, Exception) else item for item in reply
             ]
         return reply
 
     def _link_error(self, error: BaseException, sent: bool) -> LinkError:
-        name = str(self.address)
-        causes = list(_causes(error))
-        # Once the server has answered, the handshake is over. A TLS error then only means that the connection ended.
-        handshake = self._access.tls is not None and not (sent and self._answered)
-        known = (
-            _login_error(name, causes, self._access)
-            or (_handshake_error(name, causes) if handshake else None)
-            or _network_error(name, causes, sent)
-        )
-        if known is not None:
-            return known
-        said = next((cause.strerror for cause in causes if isinstance(cause, OSError) and cause.strerror), str(error))
-        if not self._answered and _is_closed(causes):
-            if handshake:
-                return TlsError(name, f"the TLS handshake failed: {refusal(error)}", sent)
-            said = f"it closes the connection without an answer ({said}); if it speaks TLS only, set tls"
-        return (_ClosedError if sent else LinkError)(name, said, sent)
+        return link_error(self.address, self._access, error, sent, self._answered)
 
 
-def _login_error(name: str, causes: Iterable[BaseException], access: Access) -> LinkError | None:
-    """The error for a server that refuses the login or takes no more connections. ``None`` if the cause is another one."""
-    if any("max number of clients" in str(cause) for cause in causes):
-        return _FullError(name, "it has as many connections as its maxclients allows", sent=False)
-    for cause in causes:
-        if isinstance(cause, (redis_errors.AuthenticationError, redis_errors.ResponseError)):
-            return AuthError(name, f"it refuses the login: {str(cause).rstrip('.')}{_stray_blanks(access)}", sent=False)
-    return None
-
-
-def _stray_blanks(access: Access) -> str:
-    """What to add to a refused login if a file or a paste has left blanks around the user or the password. They may belong to it, so they are sent."""
-    for what, text in (("password", access.password), ("user name", access.username)):
-        if text and text != text.strip():
-            blank = "a line break" if text != text.strip("\r\n") else "a blank"
-            return f" (the {what} that was given begins or ends with {blank}; take it out, for example with the filter trim)"
-    return ""
-
-
-def _handshake_error(name: str, causes: Iterable[BaseException]) -> LinkError | None:
-    for cause in causes:
-        if isinstance(cause, ssl.SSLError) and not isinstance(cause, TimeoutError):
-            return TlsError(name, f"the TLS handshake failed: {refusal(cause)}", sent=False)
-    return None
-
-
-def _network_error(name: str, causes: Iterable[BaseException], sent: bool) -> LinkError | None:
-    if any(isinstance(cause, (redis_errors.TimeoutError, socket.timeout)) for cause in causes):
-        return LinkError(name, "it does not answer in time" if sent else "no connection in time", sent)
-    for cause in causes:
-        if isinstance(cause, socket.gaierror):
-            return LinkError(name, f"the name cannot be resolved: {cause.strerror}", sent=False)
-    return None
-
-
-class _ClosedError(LinkError):
-    """The server closed a connection that was open."""
-
-
-class _FullError(LinkError):
-    """The server has reached its ``maxclients``. It closes a further connection without reading what was sent."""
-
-    code = "clients"
+# Former names, until their users have the new ones.
+Tls = former_tls.Tls
+ConnectionOptions = former_options.ConnectionOptions
+REDIS_IMPORT_ERROR = former_redis_py.REDIS_IMPORT_ERROR
+MINIMUM_REDIS_PY = former_redis_py.MINIMUM_REDIS_PY
+redis_py_to_install = former_redis_py.redis_py_to_install
+redis_py_version = former_redis_py.redis_py_version
+open_connection = former_redis_py.open_connection
+is_refused = former_error_translation.is_refused

@@ -1,38 +1,14 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Makes a node that has started as a second master follow the real one, as Sentinel would some seconds later.
+"""The former place of ``second_master``.
 
 This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection
-from contextlib import suppress
+from . import second_master as former_second_master
 
-from .._model.address import Address
-from .._model.errors import LinkError, ReplyError
-from .._model.profile import parse_commands
-from .connection import Client
-
-
-def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewrite: bool) -> bool:
-    """Demote a node, and send its clients away. Return whether it follows now. If not, Sentinel demotes it later.
-
-    Args:
-        client: The node's client.
-        master: The master to follow, as Sentinel names it.
-        unless_it_ran: Commands, in lower case, that show that somebody has given the node its role.
-        rewrite: Whether the node saves its role.
-    """
-    try:
-        if parse_commands(str(client.ask("INFO", "commandstats"))).intersection(unless_it_ran):
-            return False
-        client.order("REPLICAOF", master.host, master.port)
-    except (LinkError, ReplyError):
-        return False
-    orders: list[tuple[object, ...]] = [("CLIENT", "KILL", "TYPE", kind) for kind in ("normal", "pubsub")]
-    with suppress(LinkError):
-        client.ask_many([*orders, *([("CONFIG", "REWRITE")] if rewrite else [])], keep_errors=True)
-    return True
+# Former names, until their users have the new ones.
+demote = former_second_master.demote

@@ -17,7 +17,7 @@ from .._model.address import Address
 from .._model.errors import AuthError, LinkError, ReplyError
 from .._model.identity import own_nodes
 from .._model.snapshot import Snapshot
-from .connection import Access
+from .options import Access
 from .pool import ConnectionPool
 
 REPLICATION_COMMANDS: dict[str, tuple[object, ...]] = {
@@ -63,7 +63,7 @@ def try_logins(
         For each pair of a node and a leader: empty if the node could log in, else the reason. ``None`` if this cannot be found out from here.
     """
     questions: list[tuple[object, ...]] = [("CONFIG", "GET", "masteruser"), ("CONFIG", "GET", "masterauth")]
-    settings = pool.gather(nodes, lambda address: pool.node(address).ask_many(questions))
+    settings = pool.gather(nodes, lambda address: pool.node(address).query_many(questions))
     followers_by_access: dict[Access, list[Address]] = {}
     logins: dict[tuple[Address, Address], str | None] = {}
     for follower, answer in settings.items():
@@ -88,7 +88,7 @@ def _replica_access(pool: ConnectionPool, settings: list[Any]) -> Access:
 def _log_in(pool: ConnectionPool, access: Access, leaders: list[Address]) -> dict[Address, str | None]:
     replica = pool.with_node_access(access)
     try:
-        answers = replica.gather(leaders, lambda address: replica.node(address).ask("PING"))
+        answers = replica.gather(leaders, lambda address: replica.node(address).query("PING"))
     finally:
         replica.close()
     results: dict[Address, str | None] = {}
@@ -144,7 +144,7 @@ def dry_run(
 ) -> tuple[str, ...] | None:
     """The commands, by name, that a user may not send. ``None`` if the server does not tell: before 7.0, or without the permission to ask."""
     questions: list[tuple[object, ...]] = [("ACL", "DRYRUN", user, *command) for command in commands.values()]
-    answers = pool.node(address).ask_many(questions, keep_errors=True)
+    answers = pool.node(address).query_many(questions, keep_errors=True)
     if any(isinstance(answer, ReplyError) and not _is_unknown_command(answer) for answer in answers):
         return None
     return tuple(

@@ -12,7 +12,7 @@ import math
 from collections.abc import Iterator
 from typing import Callable
 
-from .timeline import Clock
+from .clock import Clock
 
 
 def polling_loop(

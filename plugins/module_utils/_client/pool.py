@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The connections of one deployment, and the subscriptions to the events of its Sentinels.
+"""The connections of one deployment.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -9,36 +9,24 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import contextlib
-import selectors
 import socket
-import threading
 import time
 from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
-from typing import Any, Callable, Generic
+from typing import Callable, Generic
 
 from .._model.address import Address
-from .._model.errors import LinkError, ReplyError
-from .._model.replies import Event, parse_event
-from .connection import (
-    Access,
-    Client,
-    ConnectionOptions,
-    Key,
-    Receive,
-    Reply,
-    Value,
-    open_connection,
-    raise_first_error,
-)
+from .._model.errors import LinkError, ServerError
+from .._model.replies import Event
+from .connection import Client, Key, Receive, Reply, Value, raise_first_error
+from .listener import Listener, is_message
+from .options import Access, ConnectionOptions
+from .redis_py import open_connection
 
-# connection.py reports a missing redis-py, before any pool is made.
+# redis_py.py reports a missing redis-py, before any pool is made.
 with contextlib.suppress(ImportError):
     from redis import exceptions as redis_errors
-
-LONGEST_HOLD_S = 0.5
-"""How long the thread of a listener sleeps at most. A write pause that lasts longer has gone wrong, and then the events matter more."""
 
 
 @dataclass(frozen=True)
@@ -50,7 +38,7 @@ class Message(Generic[Value]):
         commands: The commands.
         parse: Makes the answer from their replies.
         timeout_s: How long the replies may take.
-        once: Whether the commands must never be repeated (``Client.order``).
+        once: Whether the commands must never be repeated (``Client.execute_once``).
     """
 
     client: Client
@@ -68,104 +56,10 @@ class Message(Generic[Value]):
         return self.parse(replies)
 
 
-def _is_message(reply: Any, kind: str, length: int) -> bool:
-    is_text = isinstance(reply, list) and all(isinstance(word, str) for word in reply)
-    return is_text and len(reply) == length and reply[0] == kind
-
-
-class Listener:
-    """A thread that passes every event of one Sentinel to ``on_event``, with the time at which it was read, in monotonic seconds."""
-
-    def __init__(self, address: Address, connection: Any, on_event: Callable[[Address, float, Event], None]) -> None:
-        self.address = address
-        self._connection = connection
-        self._on_event = on_event
-        self._ended = False
-        self._reading = threading.Lock()
-        self._released = threading.Event()
-        self._released.set()
-        self._thread = threading.Thread(target=self._listen, name=f"events of {address}", daemon=True)
-
-    def start(self) -> None:
-        """Subscribe, wait for the confirmation, and start the thread that listens.
-
-        Raises:
-            LinkError: The Sentinel cannot be reached, or does not permit the subscription. A failover also works without events.
-        """
-        try:
-            self._connection.connect()
-            self._connection.send_command("PSUBSCRIBE", "*")
-            self._connection.read_response()
-        except (redis_errors.RedisError, OSError) as error:
-            self._connection.disconnect()
-            raise LinkError(str(self.address), f"it sends no events: {error}") from error
-        self._bell, self._rung = socket.socketpair()
-        self._selector = selectors.DefaultSelector()
-        self._selector.register(self._connection._sock, selectors.EVENT_READ)
-        self._selector.register(self._rung, selectors.EVENT_READ)
-        self._thread.start()
-
-    def stop(self) -> None:
-        """Stop listening, and wait until the thread has ended."""
-        self._ended = True
-        self.release()
-        self._ring()
-        self._thread.join()
-        self._selector.close()
-        self._bell.close()
-        self._rung.close()
-        self._connection.disconnect()
-
-    def hold(self) -> None:
-        """Let the thread sleep until ``release``, whatever arrives. Meanwhile the caller can ``read``."""
-        self._released.clear()
-        self._ring()
-
-    def release(self) -> None:
-        self._released.set()
-
-    def read(self, timeout_s: float) -> bool:
-        """While the thread sleeps, wait for an event and pass on all that have arrived. Return ``False`` if it does not sleep, or no event can come."""
-        with self._reading:
-            if self._released.is_set() or self._ended:
-                return False
-            self._pass_on(timeout_s)
-        return True
-
-    def _ring(self) -> None:
-        with contextlib.suppress(OSError):
-            self._bell.send(b"!")
-
-    def _listen(self) -> None:
-        while True:
-            if not self._released.wait(LONGEST_HOLD_S):
-                self.release()
-            with self._reading:
-                self._pass_on(0)
-            if self._ended:
-                return
-            if any(key.fileobj is self._rung for key, _events in self._selector.select()):
-                self._rung.recv(64)
-
-    def _pass_on(self, timeout_s: float) -> None:
-        try:
-            while not self._ended and self._connection.can_read(timeout_s):
-                timeout_s = 0
-                message = self._connection.read_response()
-                if _is_message(message, "pmessage", 4):
-                    self._on_event(self.address, time.monotonic(), parse_event(message[2], message[3]))
-        except (redis_errors.RedisError, OSError):
-            self._ended = True
-            self._connection.disconnect()
-            self._on_event(
-                self.address, time.monotonic(), Event("events-lost", "the Sentinel closed the connection", "", None)
-            )
-
-
-def _attempt(ask: Callable[[Key], Value], key: Key) -> Value | LinkError | ReplyError:
+def _attempt(ask: Callable[[Key], Value], key: Key) -> Value | ServerError:
     try:
         return ask(key)
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         return error
 
 
@@ -260,7 +154,7 @@ class ConnectionPool:
             while (left_s := deadline_s - time.monotonic()) > 0:
                 if connection.can_read(left_s):
                     message = connection.read_response()
-                    if _is_message(message, "message", 3) and is_enough(message[2]):
+                    if is_message(message, "message", 3) and is_enough(message[2]):
                         return
         except (redis_errors.RedisError, OSError) as error:
             raise LinkError(str(address), f"it cannot be listened to: {error}") from error
@@ -282,7 +176,7 @@ class ConnectionPool:
                 self._resolved[host] = host.lower()
         return self._resolved[host]
 
-    def gather(self, keys: Iterable[Key], ask: Callable[[Key], Value]) -> dict[Key, Value | LinkError | ReplyError]:
+    def gather(self, keys: Iterable[Key], ask: Callable[[Key], Value]) -> dict[Key, Value | ServerError]:
         """Ask several servers side by side. Return the answer or the error of each."""
         asked = list(keys)
         if len(asked) == 1:
@@ -290,7 +184,7 @@ class ConnectionPool:
         futures = {key: self._pool.submit(_attempt, ask, key) for key in asked}
         return {key: future.result() for key, future in futures.items()}
 
-    def exchange(self, messages: Mapping[Key, Message[Value]]) -> dict[Key, Value | LinkError | ReplyError]:
+    def exchange(self, messages: Mapping[Key, Message[Value]]) -> dict[Key, Value | ServerError]:
         """Write each message to its socket, in the given order, and then read from each. Return the answer or the error of each.
 
         That takes one round trip and no thread. Only servers without an open connection are left to ``gather``, because connecting blocks.
@@ -298,14 +192,12 @@ class ConnectionPool:
         sent = {key: _attempt(Message.send, it) for key, it in messages.items() if it.client.is_connected}
         others = [key for key in messages if key not in sent]
         answers = self.gather(others, lambda key: messages[key].answer(messages[key].send()))
-        answers.update({key: it for key, it in sent.items() if isinstance(it, (LinkError, ReplyError))})
+        answers.update({key: it for key, it in sent.items() if isinstance(it, ServerError)})
         waiting = {key: it for key, it in sent.items() if callable(it)}
         answers.update(self._read_each(waiting, lambda key: messages[key].answer(waiting[key])))
         return {key: answers[key] for key in messages}
 
-    def _read_each(
-        self, keys: Iterable[Key], read: Callable[[Key], Value]
-    ) -> dict[Key, Value | LinkError | ReplyError]:
+    def _read_each(self, keys: Iterable[Key], read: Callable[[Key], Value]) -> dict[Key, Value | ServerError]:
         """Read one after the other. The deadlines run from the sending, so two silent servers take no longer than one."""
         return {key: _attempt(read, key) for key in keys}
 

@@ -20,7 +20,7 @@ WRITE_EVERY_S = 0.2
 LONGEST_LAST_WRITE_S = 1.0
 
 
-class Entry(Protocol):
+class Reportable(Protocol):
     """Something that can be written to the file: an entry of a timeline, or a finished move of a drain."""
 
     def as_result(self) -> dict[str, Any]:
@@ -41,7 +41,7 @@ class EntriesFile:
         self._mask = mask
         self.failure = ""
         self._path = path
-        self._entries: queue.SimpleQueue[Entry] = queue.SimpleQueue()
+        self._entries: queue.SimpleQueue[Reportable] = queue.SimpleQueue()
         self._closed = threading.Event()
         self._writer = threading.Thread(target=self._write_until_closed, daemon=True)
 
@@ -55,7 +55,7 @@ class EntriesFile:
         if self._writer.is_alive():
             self._writer.join(LONGEST_LAST_WRITE_S)
 
-    def put(self, entry: Entry) -> None:
+    def put(self, entry: Reportable) -> None:
         """Queue an entry for the writer thread. This neither waits nor fails."""
         if self._path:
             self._entries.put(entry)

@@ -17,18 +17,28 @@ from .._checks.access import access_check
 from .._checks.limits import require_few_masters, require_few_servers
 from .._checks.result import refuse
 from .._model.address import Address, parse_address
-from .._model.errors import LinkError, ReplyError
+from .._model.errors import LinkError, ReplyError, ServerError
 from .._model.identity import own_nodes
 from .._model.replies import MasterEntry, parse_master_entry
 from .._model.snapshot import Host, NodeView, SentinelView, Snapshot
 from .connection import Client
 from .pool import ConnectionPool
-from .snapshot_one import PROBES, QUESTIONS, about_master, ask_node, ask_settings, permitted, sentinel_of, snapshot_of
+from .snapshot_one import (
+    PROBES,
+    QUESTIONS,
+    about_master,
+    ask_node,
+    ask_settings,
+    permitted,
+    sentinel_of,
+    snapshot_of,
+    text_and_code,
+)
 
 MASTERS_AT_ONCE = 50
 """How many masters one exchange with a Sentinel covers. A Sentinel does nothing else during an exchange, so each is kept short."""
 
-Failure = (LinkError, ReplyError)
+Failure = ServerError
 
 
 def watched_masters(pool: ConnectionPool) -> list[str]:
@@ -56,14 +66,14 @@ def _names(pool: ConnectionPool, sentinels: Iterable[Address]) -> list[str]:
     """The names of all masters that these Sentinels watch.
 
     Raises:
-        LinkError, ReplyError: No Sentinel has answered; this is the error of the first.
+        ServerError: No Sentinel has answered; this is the error of the first.
     """
-    answers = pool.gather(sentinels, lambda address: pool.sentinel(address).ask("SENTINEL", "MASTERS"))
+    answers = pool.gather(sentinels, lambda address: pool.sentinel(address).query("SENTINEL", "MASTERS"))
     names: set[str] = set()
-    failure: LinkError | ReplyError | None = None
+    failure: ServerError | None = None
     answered = False
     for answer in answers.values():
-        if isinstance(answer, (LinkError, ReplyError)):
+        if isinstance(answer, ServerError):
             failure = failure or answer
         else:
             answered = True
@@ -185,7 +195,7 @@ def ask_sentinels(
 
 def _ask_side_by_side(
     pool: ConnectionPool, to_ask: Mapping[Address, Sequence[str]], probe: bool
-) -> dict[Address, dict[str, SentinelView] | LinkError | ReplyError]:
+) -> dict[Address, dict[str, SentinelView] | ServerError]:
     return pool.gather(to_ask, lambda address: ask_about(pool.sentinel(address), to_ask[address], probe))
 
 
@@ -196,11 +206,9 @@ def _first_of_each(pool: ConnectionPool, addresses: Iterable[Address]) -> list[A
     return list(found.values())
 
 
-def _view_of(
-    address: Address, answer: Mapping[str, SentinelView] | LinkError | ReplyError, master_name: str
-) -> SentinelView:
+def _view_of(address: Address, answer: Mapping[str, SentinelView] | ServerError, master_name: str) -> SentinelView:
     if isinstance(answer, Failure):
-        error, code = _said(answer)
+        error, code = text_and_code(answer)
         return SentinelView(address, error=error, error_code=code)
     return answer[master_name]
 
@@ -214,13 +222,6 @@ def _unasked_peers(pool: ConnectionPool, views: Sequence[SentinelView], asked: s
     known = {view.run_id for view in views if view.run_id}
     peers = (entry for view in views for entry in view.peers if entry.run_id not in known)
     return _first_of_each(pool, (entry.address for entry in peers if pool.endpoint(entry.address) not in asked))
-
-
-def _said(error: LinkError | ReplyError) -> tuple[str, str]:
-    """The text and the code of an error, as a snapshot carries them."""
-    if isinstance(error, LinkError):
-        return error.message, error.code
-    return f"{error.prefix} {error.message}", "not_permitted" if error.prefix == "NOPERM" else "error_reply"
 
 
 def ask_about(client: Client, master_names: Sequence[str], probe: bool = False) -> dict[str, SentinelView]:
@@ -240,7 +241,7 @@ def ask_about(client: Client, master_names: Sequence[str], probe: bool = False) 
     for first in range(0, len(master_names), MASTERS_AT_ONCE):
         names = master_names[first : first + MASTERS_AT_ONCE]
         questions: list[tuple[object, ...]] = [("SENTINEL", question, name) for name in names for question in QUESTIONS]
-        replies = client.ask_many(questions, keep_errors=True)
+        replies = client.query_many(questions, keep_errors=True)
         for position, name in enumerate(names):
             here = position * len(QUESTIONS)
             views[name] = replace(own, **about_master(replies[here : here + len(QUESTIONS)]))
@@ -251,9 +252,9 @@ def _own_view(client: Client, probe: bool) -> SentinelView:
     """The part of a Sentinel's view that is the same for every master."""
     questions: list[tuple[object, ...]] = [("INFO",), ("SENTINEL", "MYID")]
     if not probe:
-        return sentinel_of(client.address, *client.ask_many(questions, keep_errors=True))
+        return sentinel_of(client.address, *client.query_many(questions, keep_errors=True))
     questions += [("SENTINEL", "MASTERS"), *PROBES]
-    info_reply, my_id, masters, *probes = client.ask_many(questions, keep_errors=True)
+    info_reply, my_id, masters, *probes = client.query_many(questions, keep_errors=True)
     return replace(
         sentinel_of(client.address, info_reply, my_id),
         **permitted(probes),
@@ -295,7 +296,7 @@ def _ask_those_not_asked(
             seen.setdefault(pool.endpoint(address), address)
     for address, answer in _ask_nodes(pool, seen.values(), ask_node).items():
         if isinstance(answer, Failure):
-            error, code = _said(answer)
+            error, code = text_and_code(answer)
             asked[pool.endpoint(address)] = NodeView(address, error=error, error_code=code)
         else:
             asked[pool.endpoint(address)] = answer
@@ -303,7 +304,7 @@ def _ask_those_not_asked(
 
 def _ask_nodes(
     pool: ConnectionPool, addresses: Iterable[Address], ask: Callable[[Client], NodeView]
-) -> dict[Address, NodeView | LinkError | ReplyError]:
+) -> dict[Address, NodeView | ServerError]:
     """The answer of each node.
 
     Each connection is closed at once. A thousand nodes would otherwise need more open connections than a process may have.
@@ -347,7 +348,7 @@ def with_settings(
     answers = _ask_nodes(pool, own, lambda client: ask_settings(client, own[client.address], probe))
     for address, answer in answers.items():
         if isinstance(answer, Failure):
-            error, code = _said(answer)
+            error, code = text_and_code(answer)
             own[address] = NodeView(address, error=error, error_code=code)
         else:
             own[address] = answer

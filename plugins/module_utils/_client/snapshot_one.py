@@ -16,7 +16,7 @@ from typing import Any, Callable
 from .._checks.access import IS_A_DATA_NODE
 from .._checks.limits import require_few_servers
 from .._model.address import Address
-from .._model.errors import LinkError, ReplyError
+from .._model.errors import LinkError, ReplyError, ServerError
 from .._model.identity import ID_DIGITS, foreign_nodes, one_server_once, unexplained_watchers
 from .._model.replies import (
     HELLO_CHANNEL,
@@ -66,11 +66,11 @@ HELLO_WAIT_S = 2.5
 """Every Sentinel publishes a hello on each node every 2 s, one for each master name (``sentinel_publish_period``, plus its ticks)."""
 
 
-def _said(error: LinkError | ReplyError) -> tuple[str, str]:
+def text_and_code(error: ServerError) -> tuple[str, str]:
     """The text and the code of an error, as a snapshot carries them."""
-    if isinstance(error, LinkError):
-        return error.message, error.code
-    return f"{error.prefix} {error.message}", "not_permitted" if error.prefix == "NOPERM" else "error_reply"
+    if isinstance(error, ReplyError):
+        return f"{error.prefix} {error.message}", "not_permitted" if error.prefix == "NOPERM" else "error_reply"
+    return error.message, error.code if isinstance(error, LinkError) else LinkError.code
 
 
 def ask_sentinel(client: Client, master_name: str, probe: bool = False) -> SentinelView:
@@ -92,12 +92,12 @@ def ask_sentinel(client: Client, master_name: str, probe: bool = False) -> Senti
     ]
     if probe:
         questions += PROBES
-    info_reply, my_id, *replies = client.ask_many(questions, keep_errors=True)
+    info_reply, my_id, *replies = client.query_many(questions, keep_errors=True)
     own = sentinel_of(client.address, info_reply, my_id)
     told, probes = about_master(replies[: len(QUESTIONS)]), replies[len(QUESTIONS) :]
     # The other masters are asked for only if INFO says that there are any.
     several = parse_info(info_reply)["sentinel_masters"] not in ("0", "1")
-    masters = client.ask_many([("SENTINEL", "MASTERS")], keep_errors=True)[0] if several else []
+    masters = client.query_many([("SENTINEL", "MASTERS")], keep_errors=True)[0] if several else []
     return replace(
         own,
         **told,
@@ -175,7 +175,7 @@ def ask_node(client: Client) -> NodeView:
         LinkError: The node cannot be asked.
         ReplyError: The node does not permit INFO or ROLE.
     """
-    info_reply, role = client.ask_many([("INFO",), ("ROLE",)], keep_errors=True)
+    info_reply, role = client.query_many([("INFO",), ("ROLE",)], keep_errors=True)
     for reply in (info_reply, role):
         if isinstance(reply, ReplyError):
             raise reply
@@ -222,7 +222,7 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
         ("CONFIG", "GET", "requirepass"),
     ]
     questions += [("CONFIG", "GET", name) for name in CONFIG_READ]
-    replies = client.ask_many(questions + (profile_questions(view.is_master) if probe else []), keep_errors=True)
+    replies = client.query_many(questions + (profile_questions(view.is_master) if probe else []), keep_errors=True)
     client_help, modules, subscribers, master_auth, own_password, *settings = replies[: len(questions)]
     return replace(
         view,
@@ -348,7 +348,7 @@ def _ask_all_nodes(pool: ConnectionPool, master_name: str, sentinels: Iterable[S
 def _ask_each(pool: ConnectionPool, addresses: Iterable[Address], ask: Callable[[Address], NodeView]) -> list[NodeView]:
     answers = pool.gather(addresses, ask)
     return [
-        _unasked_node(address, answer) if isinstance(answer, (LinkError, ReplyError)) else answer
+        _unasked_node(address, answer) if isinstance(answer, ServerError) else answer
         for address, answer in answers.items()
     ]
 
@@ -385,7 +385,7 @@ def with_hellos(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot:
     if not strange:
         return snapshot
     heard = pool.gather(strange, lambda address: _hear(pool, snapshot, address, strange[address]))
-    hellos = {address: answer for address, answer in heard.items() if not isinstance(answer, (LinkError, ReplyError))}
+    hellos = {address: answer for address, answer in heard.items() if not isinstance(answer, ServerError)}
     everything = {address for said in hellos.values() for hello in said for address in (hello.sentinel, hello.master)}
     identities = {**{address: pool.endpoint(address) for address in everything}, **snapshot.identities}
     return replace(snapshot, hellos=hellos, identities=identities)
@@ -407,8 +407,8 @@ def _hear(pool: ConnectionPool, snapshot: Snapshot, address: Address, strangers:
     return tuple(sorted(hellos))
 
 
-def _unasked_node(address: Address, failure: LinkError | ReplyError) -> NodeView:
-    error, code = _said(failure)
+def _unasked_node(address: Address, failure: ServerError) -> NodeView:
+    error, code = text_and_code(failure)
     return NodeView(address, error=error, error_code=code)
 
 
@@ -427,8 +427,8 @@ def _ask_all_sentinels(pool: ConnectionPool, master_name: str, probe: bool) -> t
         )
         for endpoint, address in asked_now.items():
             answer = answers[address]
-            if isinstance(answer, (LinkError, ReplyError)):
-                error, code = _said(answer)
+            if isinstance(answer, ServerError):
+                error, code = text_and_code(answer)
                 views[endpoint] = SentinelView(address, error=error, error_code=code)
             elif not answer.process_id or answer.process_id not in {view.process_id for view in views.values()}:
                 views[endpoint] = answer

@@ -8,40 +8,19 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import datetime
 import threading
-import time
 from dataclasses import dataclass
 from typing import Any, Callable
 
+from .._model import entry_kinds as former_entry_kinds
 from .._model.address import Address
+from .._model.entry_kinds import ENTRY_KINDS, WHO_MODULE, EntryKind
 from .._model.replies import Event
-from .._model.steps import ENTRY_KINDS, STEP_BEGINS
-
-PROGRAM = "program"
-
-
-class Clock:
-    """The clock of a run. Tests pass their own."""
-
-    def now_s(self) -> float:
-        """Monotonic seconds."""
-        return time.monotonic()
-
-    def wall_s(self) -> float:
-        """Seconds since 1970."""
-        return time.time()
-
-    def sleep(self, seconds: float) -> None:
-        time.sleep(seconds)
-
-    def wait_for(self, come: threading.Event, seconds: float) -> bool:
-        """Wait until ``come`` is set, at most ``seconds``. Return whether it is set."""
-        return come.wait(seconds)
+from .clock import Clock, utc
 
 
 @dataclass(frozen=True)
-class Entry:
+class TimelineEntry:
     """One entry of the timeline.
 
     Attributes:
@@ -71,12 +50,6 @@ class Entry:
         }
 
 
-def utc(wall_s: float) -> str:
-    """Seconds since 1970 as text: UTC with milliseconds, for example ``2026-01-31T02:00:00.000Z``."""
-    moment = datetime.datetime.fromtimestamp(wall_s, datetime.timezone.utc)
-    return moment.strftime("%Y-%m-%dT%H:%M:%S.") + f"{moment.microsecond // 1000:03d}Z"
-
-
 class Timeline:
     """The entries of one run, from the program and from the Sentinels. The threads that listen to the Sentinels add theirs.
 
@@ -85,13 +58,13 @@ class Timeline:
         on_entry: Called with each entry, in the thread that adds it.
     """
 
-    def __init__(self, clock: Clock, on_entry: Callable[[Entry], None] | None = None) -> None:
+    def __init__(self, clock: Clock, on_entry: Callable[[TimelineEntry], None] | None = None) -> None:
         self._clock = clock
         self._on_entry = on_entry
         self._started_s = clock.now_s()
         self._started_wall_s = clock.wall_s()
         self._step = ""
-        self._entries: list[Entry] = []
+        self._entries: list[TimelineEntry] = []
         self._events: list[tuple[Address, float, Event]] = []
         self._lock = threading.Lock()
         self._news = threading.Event()
@@ -99,11 +72,11 @@ class Timeline:
     def begin(self, step: str, at_s: float | None = None) -> None:
         """Note that a step of the run begins."""
         self._step = step
-        self.add(STEP_BEGINS, at_s=at_s)
+        self.add(EntryKind.STEP_BEGINS, at_s=at_s)
 
     def add(
         self,
-        kind: str,
+        kind: EntryKind,
         subject: Address | None = None,
         detail: str = "",
         at_s: float | None = None,
@@ -123,7 +96,7 @@ class Timeline:
         """
         if kind not in ENTRY_KINDS:
             raise ValueError(f"{kind!r} is no kind of entry")
-        self._put(PROGRAM, kind, str(subject) if subject else "", detail, at_s, kept)
+        self._put(WHO_MODULE, str(kind), str(subject) if subject else "", detail, at_s, kept)
 
     def add_event(self, sentinel: Address, at_s: float, event: Event) -> None:
         """Add an event that a Sentinel published. A Sentinel may repeat an event at each of its ticks; the timeline shows it once."""
@@ -137,7 +110,7 @@ class Timeline:
         self._news.set()
 
     def _put(self, who: str, kind: str, subject: str, detail: str, at_s: float | None, kept: bool = True) -> None:
-        entry = Entry(self.since_start_ms(at_s), who, kind, self._step, subject, detail)
+        entry = TimelineEntry(self.since_start_ms(at_s), who, kind, self._step, subject, detail)
         if kept:
             with self._lock:
                 self._entries.append(entry)
@@ -175,3 +148,8 @@ class Timeline:
         """All entries as plain data, sorted by time."""
         with self._lock:
             return [entry.as_result() for entry in sorted(self._entries, key=lambda entry: entry.at_ms)]
+
+
+# Former names, until their users have the new ones.
+Entry = TimelineEntry
+PROGRAM = former_entry_kinds.WHO_MODULE

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Explains in words why a TLS connection failed, and checks that the certificate files can be used.
+"""The TLS options, whether their files can be used, and why a TLS connection failed.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -9,6 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import ssl
+from dataclasses import dataclass
 
 _EXPIRED = 10
 _NOT_YET_VALID = 9
@@ -19,6 +20,16 @@ _UNKNOWN_AUTHORITY = (2, 18, 19, 20, 21)
 
 _NO_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE", "HTTP_REQUEST", "UNKNOWN_PROTOCOL")
 _CLIENT_REFUSED = "it refuses the client certificate, or wants one"
+
+
+@dataclass(frozen=True)
+class Tls:
+    """How TLS connections are made. Paths are those of the host that runs the module."""
+
+    validate_certs: bool = True
+    ca_certs: str | None = None
+    client_cert_file: str | None = None
+    client_key_file: str | None = None
 
 
 def refusal(error: BaseException) -> str:

@@ -19,10 +19,11 @@ from typing import Any, Callable
 
 from .._checks.commands import PROBED_COMMANDS
 from .._checks.hosts import servers_on
+from .._client.clock import Clock
 from .._client.pool import ConnectionPool
 from .._client.snapshot_many import take_snapshots, watched_masters, with_settings
 from .._client.snapshot_one import with_hellos
-from .._client.timeline import Clock, Timeline
+from .._client.timeline import Timeline
 from .._model.address import Address
 from .._model.errors import LinkError
 from .._model.identity import unexplained_watchers

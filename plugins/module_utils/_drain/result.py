@@ -14,13 +14,14 @@ from dataclasses import dataclass
 from typing import Any
 
 from .._model.address import Address
-from .._move.result import OUTCOMES
+from .._model.outcome import Outcome
+from .._model.text_enum import text_or_none
 from .._plan.plan import Plan
 from .placement import DrainPlan, DrainRequest, Row
 
 NOT_BEGUN = "not_begun"
-DRAIN_OUTCOMES = (*OUTCOMES, NOT_BEGUN)
-FAILED = ("refused", "aborted", "incomplete", "unknown", NOT_BEGUN)
+DRAIN_OUTCOMES = (*map(str, Outcome), NOT_BEGUN)
+FAILED = (Outcome.REFUSED, Outcome.ABORTED, Outcome.INCOMPLETE, Outcome.UNKNOWN, NOT_BEGUN)
 
 COPIED_KEYS = (
     "outcome",
@@ -100,15 +101,15 @@ def drain_result(
 
 
 def _after(master: Mapping[str, Any]) -> Any:
-    return master["planned_master"] if master["outcome"] == "planned" else master["new_master"]
+    return master["planned_master"] if master["outcome"] == Outcome.PLANNED else master["new_master"]
 
 
 def headline(counts: Mapping[str, int], hosts: Sequence[str]) -> str:
     """Say in one sentence what became of all masters."""
-    words = {
-        "switched": "moved",
-        "planned": "to be moved",
-        "unchanged": "not on these hosts",
+    words: dict[str, str] = {
+        Outcome.SWITCHED: "moved",
+        Outcome.PLANNED: "to be moved",
+        Outcome.UNCHANGED: "not on these hosts",
         NOT_BEGUN: "not begun",
     }
     told = [f"{counts[outcome]} {words.get(outcome, outcome)}" for outcome in DRAIN_OUTCOMES if counts.get(outcome)]
@@ -132,7 +133,9 @@ def _master(row: Row, result: Mapping[str, Any] | None, check_mode: bool) -> dic
     planned_master = str(planned) if planned else None
     if result is not None:
         # A run that is refused before it has a plan names no new master.
-        stayed = result["outcome"] == "aborted" or (result["outcome"] == "refused" and not result.get("plan"))
+        stayed = result["outcome"] == Outcome.ABORTED or (
+            result["outcome"] == Outcome.REFUSED and not result.get("plan")
+        )
         return {
             "name": row.name,
             "msg": None,
@@ -154,18 +157,18 @@ def _without_a_move(row: Row, plan: Plan | None, check_mode: bool) -> dict[str, 
         if refused is None:
             raise ValueError("neither planned nor refused")
         return {
-            "outcome": "refused",
+            "outcome": str(Outcome.REFUSED),
             "phase": refused.phase or "check",
             "error": refused.code,
             "msg": refused.sentence,
             "remedy": refused.remedy,
         }
-    told = {"phase": "plan", "strategy": plan.strategy or None, "promotion": plan.promotion or None}
+    told = {"phase": "plan", "strategy": text_or_none(plan.strategy), "promotion": text_or_none(plan.promotion)}
     notes = list(plan.notes)
     if not row.is_to_do:
-        return {**told, "outcome": "unchanged", "notes": notes}
+        return {**told, "outcome": str(Outcome.UNCHANGED), "notes": notes}
     if check_mode:
-        return {**told, "outcome": "planned", "changed": True, "notes": notes}
+        return {**told, "outcome": str(Outcome.PLANNED), "changed": True, "notes": notes}
     return {
         **told,
         "outcome": NOT_BEGUN,

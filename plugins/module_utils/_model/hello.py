@@ -12,15 +12,14 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from typing import Union
 
+from . import strategy as former_strategy
 from .address import Address
 from .replies import HELLO_CHANNEL, Event, PeerEntry
 from .snapshot import SentinelView, Snapshot
-
-PROGRAM = "program"
-SENTINEL = "sentinel"
 
 FIRST_ORDER_MS = 104
 """How long after the beginning of its failover a Sentinel orders the promotion, at the earliest: on the third tick, and ticks are at least
@@ -49,11 +48,13 @@ class Route:
     old_epoch: int
     candidate: Address
 
-    def news(self, master_name: str, epoch: int) -> tuple[str, str, str]:
+    def new_master_hello(self, master_name: str, epoch: int) -> tuple[str, str, str]:
         """The command that tells the receiver that the candidate is the master since this epoch."""
         return self._hello(epoch, master_name, self.candidate, epoch)
 
-    def epoch_alone(self, master_name: str, epoch: int) -> tuple[str, str, str]:
+    news = new_master_hello  # Former name.
+
+    def epoch_hello(self, master_name: str, epoch: int) -> tuple[str, str, str]:
         """The command that tells the receiver that this epoch is taken, and nothing else that is new to it.
 
         Any failover that the receiver begins afterwards gets a higher epoch. Sentinels that name two masters in one epoch never agree by themselves.
@@ -69,7 +70,18 @@ class Route:
         return ("PUBLISH", HELLO_CHANNEL, ",".join(map(str, words)))
 
 
-def route(snapshot: Snapshot, view: SentinelView, candidate: Address, leader: Address | None = None) -> Route | str:
+@dataclass(frozen=True)
+class NoRoute:
+    """No hello can be published to a Sentinel. ``message`` says why."""
+
+    message: str
+
+
+Routes = Mapping[Address, Union[Route, NoRoute]]
+"""The route to each of some Sentinels."""
+
+
+def route(snapshot: Snapshot, view: SentinelView, candidate: Address, leader: Address | None = None) -> Route | NoRoute:
     """How a Sentinel can be told of a new master, or why it cannot.
 
     Args:
@@ -80,78 +92,26 @@ def route(snapshot: Snapshot, view: SentinelView, candidate: Address, leader: Ad
             the leader is not known yet, that holds for every Sentinel.
     """
     if view.hello_refused:
-        return f"Sentinel {view.address} refuses PUBLISH to {HELLO_CHANNEL}: {view.hello_refused}"
+        return NoRoute(f"Sentinel {view.address} refuses PUBLISH to {HELLO_CHANNEL}: {view.hello_refused}")
     entry = view.replica(snapshot.aliases(candidate))
     if view.current is None or view.master is None or not (entry or snapshot.same(view.current, candidate)):
-        return f"Sentinel {view.address} does not list {candidate}"
+        return NoRoute(f"Sentinel {view.address} does not list {candidate}")
     peers = [peer for peer in view.peers if peer.run_id and peer.run_id != view.run_id]
     if not peers:
-        return f"Sentinel {view.address} knows no other Sentinel, in whose name it could be told"
+        return NoRoute(f"Sentinel {view.address} knows no other Sentinel, in whose name it could be told")
     speakers = [peer for peer in peers if not peer.down] or peers
     if leader is not None and leader != view.address:
         speakers = [peer for peer in peers if snapshot.same(peer.address, leader)]
         if not speakers:
-            return f"Sentinel {view.address} does not list Sentinel {leader}"
+            return NoRoute(f"Sentinel {view.address} does not list Sentinel {leader}")
     return Route(
         view.address, speakers[0], view.current, view.master.config_epoch, entry.address if entry else view.current
     )
 
 
-def routes(snapshot: Snapshot, candidate: Address, leader: Address | None = None) -> dict[Address, Route | str]:
+def routes(snapshot: Snapshot, candidate: Address, leader: Address | None = None) -> Routes:
     """How each Sentinel that answers can be told, or why it cannot."""
     return {view.address: route(snapshot, view, candidate, leader) for view in snapshot.informed_sentinels}
-
-
-@dataclass(frozen=True)
-class Promoter:
-    """Who promotes, why, and which Sentinels may lead, the best first."""
-
-    by: str
-    reason: str
-    leaders: tuple[Address, ...]
-
-
-def choose_promoter(
-    snapshot: Snapshot, candidate: Address, leaders: Sequence[Address], wish: str, deaf: Collection[Address] = ()
-) -> Promoter:
-    """Decide whether the program promotes and carries the news, or Sentinel promotes in its own time.
-
-    Args:
-        snapshot: What all Sentinels and nodes say.
-        candidate: The replica to promote.
-        leaders: The Sentinels that could lead, in the order in which they were given.
-        wish: ``auto``, ``program`` or ``sentinel``.
-        deaf: Sentinels that send us no events. The epoch of their failover could not be read.
-
-    Returns:
-        Who promotes. If the wish is ``program`` and the program cannot do it, this is ``sentinel`` with the reason, which the caller refuses.
-    """
-    # The first Sentinel leads last: redis-py asks it for SENTINEL MASTERS, where a leader shows the old address until its failover is over.
-    by_sentinel = (*leaders[1:], *leaders[:1]) if leaders[:1] == [snapshot.sentinels[0].address] else tuple(leaders)
-    if wish == SENTINEL:
-        return Promoter(SENTINEL, "promotion: sentinel was asked for", by_sentinel)
-    scripted = [v.address for v in snapshot.informed_sentinels if v.master and v.master.client_reconfig_script]
-    if scripted and wish != PROGRAM:
-        reason = (
-            f"Sentinel {scripted[0]} has a client-reconfig-script, which is called as leader only if Sentinel promotes"
-        )
-        return Promoter(SENTINEL, reason, by_sentinel)
-    closed = ""
-    for leader in leaders:
-        closed = _closed(snapshot, candidate, leader, deaf)
-        if not closed:
-            first = [leader, *(other for other in leaders if other != leader)]
-            fit = tuple(other for other in first if not _closed(snapshot, candidate, other, deaf))
-            return Promoter(PROGRAM, f"Sentinel {leader} and the others can be told", fit)
-    return Promoter(SENTINEL, closed or "no Sentinel is fit to lead", by_sentinel)
-
-
-def _closed(snapshot: Snapshot, candidate: Address, leader: Address, deaf: Collection[Address]) -> str:
-    """Why the news could not be carried if this Sentinel led; empty if it could. Every Sentinel that answers has to hear the news."""
-    if leader in deaf:
-        return f"Sentinel {leader} sends us no events, which tell the epoch of its failover"
-    ways = routes(snapshot, candidate, leader)
-    return next((way for way in ways.values() if isinstance(way, str)), "")
 
 
 def epoch_of(events: Sequence[Event], master_name: str) -> int | None:
@@ -167,3 +127,9 @@ def epoch_of(events: Sequence[Event], master_name: str) -> int | None:
         if event.channel == "+try-failover" and event.master_name == master_name and before.channel == "+new-epoch":
             return int(before.payload) if before.payload.isdigit() else None
     return None
+
+
+# Former names, until their users have the new ones.
+PROGRAM = former_strategy.PromotedBy.MODULE.value
+SENTINEL = former_strategy.PromotedBy.SENTINEL.value
+Promoter = former_strategy.Promoter

@@ -1,15 +1,16 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The steps of a run, and the kinds of entries that its timeline can have: one table each.
+"""The steps of a run, in one table. The plan, the documentation, the report and the surveys take their words for a step from it.
 
-The plan, the documentation, the report and the surveys take their words for a step from these tables. Pure. This module is
-private to the collection redis_ha.sentinel.
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
 from dataclasses import dataclass
+
+from . import entry_kinds as former_entry_kinds
 
 
 @dataclass(frozen=True)
@@ -158,64 +159,34 @@ STEPS: tuple[Step, ...] = (
 )
 """Every step, in the order in which a run can come to them."""
 
-STEP_BEGINS = "step_begins"
-REPAIRED = "repaired"
-PRIORITY_RAISED = "priority_raised"
-PRIORITY_RESTORED = "priority_restored"
-FENCE_RAISED = "fence_raised"
-FENCE_LIFTED = "fence_lifted"
-LATE_WRITES = "late_writes"
-DEMOTED = "demoted"
-DEMOTION_IN_DOUBT = "demotion_in_doubt"
-ROLLED_BACK = "rolled_back"
-TRIGGERED = "triggered"
-TRIGGER_REFUSED = "trigger_refused"
-TRIGGER_IN_DOUBT = "trigger_in_doubt"
-TRIGGER_NOT_REACHED = "trigger_not_reached"
-CONCURRENT_FAILOVER_SEEN = "rival_seen"
-PROMOTED = "promoted"
-ANNOUNCED = "announced"
-ANNOUNCE_FAILED = "announce_failed"
-STRAY_DEMOTED = "stray_demoted"
-AGREED = "agreed"
-FOLLOWING = "following"
-DISCONNECTED = "disconnected"
-SETTLED = "settled"
-NOT_SETTLED = "not_settled"
-MOVED_ON = "moved_on"
-GOES_ON = "goes_on"
-EVENTS_LOST = "events_lost"
-WAITING = "waiting"
 
-ENTRY_KINDS: dict[str, str] = {
-    STEP_BEGINS: "a step of the run begins",
-    REPAIRED: "what an interrupted run left on the subject was put back",
-    PRIORITY_RAISED: "the replica-priority of the subject was raised, so that Sentinel does not choose it",
-    PRIORITY_RESTORED: "the replica-priority of the subject was put back",
-    FENCE_RAISED: "the subject acknowledges no more writes",
-    FENCE_LIFTED: "the subject takes writes again; nothing was moved",
-    LATE_WRITES: "the subject had acknowledged more than a candidate has",
-    DEMOTED: "the subject became a replica of the candidate",
-    DEMOTION_IN_DOUBT: "the connection to the subject was lost at its demotion",
-    ROLLED_BACK: "the subject was made the master again",
-    TRIGGERED: "the subject, a Sentinel, leads the failover",
-    TRIGGER_REFUSED: "the subject, a Sentinel, refused to fail over",
-    TRIGGER_IN_DOUBT: "it is not known whether the subject, a Sentinel, has taken the order",
-    TRIGGER_NOT_REACHED: "the subject, a Sentinel, never received the order",
-    CONCURRENT_FAILOVER_SEEN: "the subject, a Sentinel, has begun a failover of its own or names another master",
-    PROMOTED: "the subject became a master",
-    ANNOUNCED: "the subject, a Sentinel, was told and names the new master",
-    ANNOUNCE_FAILED: "the subject, a Sentinel, was told and does not name the new master",
-    STRAY_DEMOTED: "the subject, a master that nobody names, was made a replica",
-    AGREED: "every Sentinel names the subject",
-    FOLLOWING: "the subject was told to follow the new master",
-    DISCONNECTED: "the connections of clients to the subject were closed",
-    SETTLED: "everybody follows the subject",
-    NOT_SETTLED: "the time is over and something is left to do",
-    MOVED_ON: "Sentinel has failed over to the subject by itself",
-    GOES_ON: "the subject became the master, but another node was asked for: the run moves the master on",
-    EVENTS_LOST: "the subject, a Sentinel, sends no events any more",
-    WAITING: "the run has waited for more than two seconds; the detail says for what",
-}
-"""Kind of a timeline entry of the program -> what it means. An entry for an event of a Sentinel has the event's channel as its kind, for example
-``+switch-master``."""
+# Former names, until their users have the new ones.
+STEP_BEGINS = former_entry_kinds.EntryKind.STEP_BEGINS.value
+REPAIRED = former_entry_kinds.EntryKind.REPAIRED.value
+PRIORITY_RAISED = former_entry_kinds.EntryKind.PRIORITY_RAISED.value
+PRIORITY_RESTORED = former_entry_kinds.EntryKind.PRIORITY_RESTORED.value
+FENCE_RAISED = former_entry_kinds.EntryKind.FENCE_RAISED.value
+FENCE_LIFTED = former_entry_kinds.EntryKind.FENCE_LIFTED.value
+LATE_WRITES = former_entry_kinds.EntryKind.LATE_WRITES.value
+DEMOTED = former_entry_kinds.EntryKind.DEMOTED.value
+DEMOTION_IN_DOUBT = former_entry_kinds.EntryKind.DEMOTION_IN_DOUBT.value
+ROLLED_BACK = former_entry_kinds.EntryKind.ROLLED_BACK.value
+TRIGGERED = former_entry_kinds.EntryKind.TRIGGERED.value
+TRIGGER_REFUSED = former_entry_kinds.EntryKind.TRIGGER_REFUSED.value
+TRIGGER_IN_DOUBT = former_entry_kinds.EntryKind.TRIGGER_IN_DOUBT.value
+TRIGGER_NOT_REACHED = former_entry_kinds.EntryKind.TRIGGER_NOT_REACHED.value
+CONCURRENT_FAILOVER_SEEN = former_entry_kinds.EntryKind.CONCURRENT_FAILOVER_SEEN.value
+PROMOTED = former_entry_kinds.EntryKind.PROMOTED.value
+ANNOUNCED = former_entry_kinds.EntryKind.ANNOUNCED.value
+ANNOUNCE_FAILED = former_entry_kinds.EntryKind.ANNOUNCE_FAILED.value
+STRAY_DEMOTED = former_entry_kinds.EntryKind.STRAY_DEMOTED.value
+AGREED = former_entry_kinds.EntryKind.AGREED.value
+FOLLOWING = former_entry_kinds.EntryKind.FOLLOWING.value
+DISCONNECTED = former_entry_kinds.EntryKind.DISCONNECTED.value
+SETTLED = former_entry_kinds.EntryKind.SETTLED.value
+NOT_SETTLED = former_entry_kinds.EntryKind.NOT_SETTLED.value
+MOVED_ON = former_entry_kinds.EntryKind.MOVED_ON.value
+GOES_ON = former_entry_kinds.EntryKind.GOES_ON.value
+EVENTS_LOST = former_entry_kinds.EntryKind.EVENTS_LOST.value
+WAITING = former_entry_kinds.EntryKind.WAITING.value
+ENTRY_KINDS = former_entry_kinds.ENTRY_KINDS

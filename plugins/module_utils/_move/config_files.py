@@ -32,7 +32,7 @@ def rewrite(run: Run, client: Client) -> None:
         return
     record, address = run.record, client.address
     try:
-        client.ask("CONFIG", "REWRITE")
+        client.query("CONFIG", "REWRITE")
     except ReplyError as error:
         if "without a config file" not in error.message:
             why = f"CONFIG REWRITE failed ({error.message}); after a restart it has its old settings and role"

@@ -13,14 +13,16 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field
 from typing import Callable
 
+from .._client.clock import Clock
 from .._client.pool import ConnectionPool
-from .._client.timeline import Clock, Timeline
+from .._client.timeline import Timeline
 from .._model.address import Address
+from .._model.entry_kinds import EntryKind
 from .._model.errors import failure
 from .._model.replies import Event
 from .._model.request import Request
 from .._model.snapshot import Snapshot
-from .._model.steps import WAITING, Step
+from .._model.steps import Step
 from .result import Record
 from .stranded import Stranded
 
@@ -167,7 +169,7 @@ class Wait:
         kept = waited_s >= self._keep_after_s
         if kept:
             self._keep_after_s = 2 * waited_s
-        self._run.timeline.add(WAITING, detail=what(), kept=kept)
+        self._run.timeline.add(EntryKind.WAITING, detail=what(), kept=kept)
 
 
 def each(states: Mapping[Address, str], kind: str = "") -> str:

@@ -15,7 +15,7 @@ from collections.abc import Sequence
 from .._checks.commands import may
 from .._client.connection import Client
 from .._model.address import Address
-from .._model.errors import LinkError, ReplyError
+from .._model.errors import ServerError
 from .._model.refusals import parse_refusals
 from .._model.replies import ClientRow, parse_client_list
 from .context import LOCK_NAME, Run, Wait
@@ -50,7 +50,7 @@ def _expect_back(run: Run, client: Client, rows: Sequence[ClientRow]) -> None:
     known = run.snapshot.node(client.address)
     try:
         refusals, _is_master = read_refusals(client)
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         run.note(f"it is not known whether clients have stayed at {client.address}: {error.message}")
         return
     wait_s = time_to_wait_s(rows, refusals, parse_refusals(known.info if known else {}))
@@ -62,7 +62,7 @@ def watch_old_master(run: Run, old_master: Address) -> None:
     if run.stranded is None and may(run.snapshot.node(old_master), ("CLIENT ID", "CLIENT LIST", "CLIENT KILL")):
         client = run.pool.node(old_master)
         # The run reports a node that does not answer.
-        with contextlib.suppress(LinkError, ReplyError):
+        with contextlib.suppress(ServerError):
             _expect_back(run, client, _others(client, ANSWER_S)[1])
 
 
@@ -109,7 +109,7 @@ def _let_the_new_ones_go(run: Run, client: Client) -> list[ClientRow]:
 
 def _others(client: Client, timeout_s: float) -> tuple[int, list[ClientRow]]:
     """The id of this connection, and all other connections of the node."""
-    own, listing = client.ask_many([("CLIENT", "ID"), ("CLIENT", "LIST")], timeout_s=timeout_s)
+    own, listing = client.query_many([("CLIENT", "ID"), ("CLIENT", "LIST")], timeout_s=timeout_s)
     return own, [row for row in parse_client_list(listing) if row.id != own]
 
 

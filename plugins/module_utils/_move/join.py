@@ -13,7 +13,7 @@ from dataclasses import replace
 from .._model.address import Address
 from .._model.errors import RefusedError, failure
 from .._model.steps import JOIN
-from .._plan.plan import FINISH, Plan
+from .._plan.plan import Action, Plan
 from .._plan.recovery import is_fence
 from .context import Run, Wait
 from .faults.crash import spare_last_copy
@@ -96,7 +96,7 @@ def _finish_failed_failover(run: Run, plan: Plan) -> None:
         left = prepare(run, listen=True)
     except RefusedError as refused:
         raise failure("promotion_in_doubt", f"{no_master}; it cannot be finished: {refused.message}") from refused
-    if left.action != FINISH:
+    if left.action != Action.FINISH:
         run.record.new_master = None
         raise failure("promotion_in_doubt", no_master)
     lock(run, left)

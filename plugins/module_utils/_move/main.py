@@ -16,15 +16,17 @@ from functools import partial
 from typing import Any, Callable
 
 from .._model.address import Address
-from .._model.errors import FailoverError, LinkError, RefusedError, ReplyError, failure
-from .._model.hello import PROGRAM, SENTINEL
+from .._model.entry_kinds import EntryKind
+from .._model.errors import FailoverError, RefusedError, ServerError, failure
 from .._model.identity import other_names
-from .._model.request import COORDINATED, FENCED, way_back
+from .._model.outcome import Outcome
+from .._model.request import way_back
 from .._model.snapshot import Snapshot, runs_older_version
-from .._model.steps import DISCOVER, GOES_ON
+from .._model.steps import DISCOVER
 from .._model.steps import FINISH as FINISH_STEP
+from .._model.strategy import PromotedBy, Strategy
 from .._plan.decide import decide
-from .._plan.plan import FINISH, JOIN, MOVE, NOTHING, REPAIR, Plan
+from .._plan.plan import Action, Plan
 from .._plan.recovery import begun_by_a_run
 from .context import Run, Wait
 from .faults.concurrent_failover import decided_look
@@ -69,13 +71,13 @@ def _result_of_move(run: Run, planned: Callable[[], Plan], check_mode: bool = Fa
     try:
         plan = planned()
         if check_mode:
-            would_change = plan.action != NOTHING or bool(plan.repairs)
-            return _result(run, "planned" if would_change else "unchanged", would_change)
+            would_change = plan.action != Action.NOTHING or bool(plan.repairs)
+            return _result(run, Outcome.PLANNED if would_change else Outcome.UNCHANGED, would_change)
         _carry_out(run, plan)
         return _outcome(run)
     except FailoverError as error:
         return _failed(run, error)
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         return _failed(run, failure("contact_lost_halfway" if _halfway(run) else "contact_lost", str(error)))
     except Exception as error:  # noqa: BLE001 - a fault must not hide what became of the deployment, nor of the other masters of a drain
         return _failed(run, failure("program_failed_halfway" if _halfway(run) else "program_failed", _fault(error)))
@@ -97,18 +99,18 @@ def _fault(error: Exception) -> str:
 
 def _carry_out(run: Run, plan: Plan) -> None:
     node = run.snapshot.node(plan.old_master)
-    if (plan.action != NOTHING or plan.repairs) and node is not None and node.reachable:
+    if (plan.action != Action.NOTHING or plan.repairs) and node is not None and node.reachable:
         lock(run, plan)
     # A failover with a timeout that an interrupted run has lowered would soon be given up.
     repair(run, [it for it in plan.repairs if it.on_sentinel])
     plan = replace(plan, repairs=tuple(it for it in plan.repairs if not it.on_sentinel))
-    if plan.action == JOIN:
+    if plan.action == Action.JOIN:
         join(run, plan)
         return
-    if plan.action != FINISH:
+    if plan.action != Action.FINISH:
         # If an interrupted run is finished, the priorities that it raised must stay until Sentinel has chosen.
         repair(run, plan.repairs)
-    if plan.action in (NOTHING, REPAIR):
+    if plan.action in (Action.NOTHING, Action.REPAIR):
         run.record.new_master = plan.old_master
         complete_role_changes(run)
         return
@@ -127,8 +129,8 @@ def _outcome(run: Run) -> dict[str, Any]:
         where = f"the master is {record.new_master}{misplaced}{left}"
         return _failed(run, failure("master_elsewhere" if misplaced else "left_to_do", where))
     if record.moved:
-        return _result(run, "switched", True)
-    return _result(run, "unchanged", bool(record.repaired))
+        return _result(run, Outcome.SWITCHED, True)
+    return _result(run, Outcome.UNCHANGED, bool(record.repaired))
 
 
 def _why_misplaced(run: Run) -> str:
@@ -167,15 +169,17 @@ def _is_to_go_on(run: Run, ended: Mapping[str, Any]) -> bool:
         return False
     if _target_is_avoided(run) or other_names(run.snapshot):
         return False
-    if record.plan.action == JOIN:
+    if record.plan.action == Action.JOIN:
         return begun_by_a_run(run.snapshot)
-    return record.plan.action in (MOVE, FINISH) and record.plan.strategy == FENCED
+    return record.plan.action in (Action.MOVE, Action.FINISH) and record.plan.strategy == Strategy.FENCED
 
 
 def _go_on(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
     """Move the master on to where the caller wants it. Return one result for both moves."""
     here, request = run.record.new_master, run.request
-    run.timeline.add(GOES_ON, here, f"{here} became the master, but another node was asked for: the master is moved on")
+    run.timeline.add(
+        EntryKind.GOES_ON, here, f"{here} became the master, but another node was asked for: the master is moved on"
+    )
     further = replace(
         run,
         request=replace(
@@ -184,8 +188,8 @@ def _go_on(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
             # With a target, ``avoid`` is dropped: otherwise a master that is on none of these hosts would stay where it is.
             avoid=() if request.target else request.avoid,
             # If the master dies now, Sentinel fails over by itself. This run must not do it in a way that may lose writes.
-            strategy=FENCED,
-            promotion=SENTINEL if _was_too_slow(run.record) else request.promotion,
+            strategy=Strategy.FENCED,
+            promotion=PromotedBy.SENTINEL if _was_too_slow(run.record) else request.promotion,
         ),
         snapshot=Snapshot("", (), ()),
         record=Record(asked=run.record.asked),
@@ -215,7 +219,11 @@ def _was_too_slow(record: Record) -> bool:
     This host would probably be too slow for the next move, too. Sentinel is slower, but it promotes the target for certain: the priorities of all
     other replicas are raised first.
     """
-    return record.plan is not None and record.plan.promotion == PROGRAM and record.promotion == SENTINEL
+    return (
+        record.plan is not None
+        and record.plan.promotion == PromotedBy.MODULE
+        and record.promotion == PromotedBy.SENTINEL
+    )
 
 
 def _decided_anew(run: Run) -> Plan:
@@ -243,7 +251,7 @@ def _objection(run: Run) -> FailoverError | None:
         plan = decide(snapshot, run.request, run.deaf or ())
     except RefusedError as refused:
         return refused
-    if plan.action != MOVE:
+    if plan.action != Action.MOVE:
         return failure("master_changed", f"{snapshot.master_address} is not to be moved ({plan.action})")
     run.shared = replace(run.shared, snapshot=snapshot)
     return None
@@ -267,7 +275,7 @@ def _way_back(run: Run, new_master: Address | None) -> str | None:
     return way_back(run.request, run.pool.options.sentinels, old_master, new_master)
 
 
-def _result(run: Run, outcome: str, changed: bool) -> dict[str, Any]:
+def _result(run: Run, outcome: Outcome, changed: bool) -> dict[str, Any]:
     timeline = _end(run)
     return result_of(run.record, timeline, outcome, changed)
 
@@ -288,11 +296,11 @@ def move(run: Run, plan: Plan) -> None:
     Raises:
         FailoverError: It did not end well; the error says how it ended.
     """
-    if plan.action == FINISH:
+    if plan.action == Action.FINISH:
         finish(run, plan)
-    elif plan.strategy == FENCED:
+    elif plan.strategy == Strategy.FENCED:
         fenced(run, plan)
-    elif plan.strategy == COORDINATED:
+    elif plan.strategy == Strategy.COORDINATED:
         coordinated(run, plan)
     else:
         plain(run, plan)

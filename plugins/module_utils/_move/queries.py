@@ -16,7 +16,7 @@ from typing import Any
 from .._client.connection import Value
 from .._client.pool import Message
 from .._model.address import Address
-from .._model.errors import FailoverError, LinkError, ReplyError, failure
+from .._model.errors import FailoverError, LinkError, ServerError, failure
 from .._model.hello import POLL_FRESH_MS
 from .._model.replies import (
     MasterEntry,
@@ -42,16 +42,16 @@ def replication(run: Run, address: Address, timeout_s: float | None = None) -> R
     """``INFO replication`` of a node.
 
     Raises:
-        LinkError, ReplyError: The node cannot be asked.
+        ServerError: The node cannot be asked.
     """
-    return parse_replication(parse_info(run.pool.node(address).ask("INFO", "replication", timeout_s=timeout_s)))
+    return parse_replication(parse_info(run.pool.node(address).query("INFO", "replication", timeout_s=timeout_s)))
 
 
 def role(run: Run, address: Address, default: str | None = None) -> str | None:
     """The role that a node reports: ``master`` or ``replica``. ``default`` if the node cannot be asked."""
     try:
-        return parse_role(run.pool.node(address).ask("ROLE", timeout_s=FAST_ANSWER_S)).role
-    except (LinkError, ReplyError):
+        return parse_role(run.pool.node(address).query("ROLE", timeout_s=FAST_ANSWER_S)).role
+    except ServerError:
         return default
 
 
@@ -59,8 +59,8 @@ def has_restarted(run: Run, address: Address) -> bool | None:
     """Whether a node is another process than when it caught up, or than when the run began. Such a node may have lost data. ``None`` if that is not known."""
     known = run.run_id_of(address)
     try:
-        info = parse_info(run.pool.node(address).ask("INFO", "server", timeout_s=FAST_ANSWER_S))
-    except (LinkError, ReplyError):
+        info = parse_info(run.pool.node(address).query("INFO", "server", timeout_s=FAST_ANSWER_S))
+    except ServerError:
         return None
     return info.get("run_id") != known if known else None
 
@@ -70,7 +70,7 @@ def replicas_shown(run: Run, sentinels: Collection[Address]) -> dict[Address, tu
     answers = run.pool.gather(
         sentinels,
         lambda address: parse_replica_entries(
-            run.pool.sentinel(address).ask("SENTINEL", "REPLICAS", run.request.master_name)
+            run.pool.sentinel(address).query("SENTINEL", "REPLICAS", run.request.master_name)
         ),
     )
     return {address: entries for address, entries in answers.items() if isinstance(entries, tuple)}
@@ -80,9 +80,9 @@ def named_master(run: Run, sentinel: Address) -> Address | None:
     """The master that a Sentinel names to clients.
 
     Raises:
-        LinkError, ReplyError: The Sentinel cannot be asked.
+        ServerError: The Sentinel cannot be asked.
     """
-    return parse_named(run.pool.sentinel(sentinel).ask(*_named_question(run), timeout_s=SENTINEL_ANSWER_S))
+    return parse_named(run.pool.sentinel(sentinel).query(*_named_question(run), timeout_s=SENTINEL_ANSWER_S))
 
 
 def _named_question(run: Run) -> tuple[str, str, str]:
@@ -170,7 +170,7 @@ def polls(run: Run, sentinels: Iterable[Address], tilt: bool = False) -> dict[Ad
 
 def look_and_ask(
     run: Run, to_sentinels: Mapping[Address, Message[SentinelSaid]], to_nodes: Mapping[Address, Message[Value]]
-) -> tuple[Look, dict[Address, Value | LinkError | ReplyError]]:
+) -> tuple[Look, dict[Address, Value | ServerError]]:
     """Look at Sentinels, and ask nodes in the same round trip. The nodes are asked last, so that a replica has the most time to catch up."""
     sent_at_s = run.clock.now_s()
     messages: dict[Address, Message[Any]] = {**to_sentinels, **to_nodes}
@@ -249,9 +249,7 @@ def wait_applied(
     return behind
 
 
-def applied(
-    run: Run, addresses: Sequence[Address], timeout_s: float
-) -> dict[Address, Replication | LinkError | ReplyError]:
+def applied(run: Run, addresses: Sequence[Address], timeout_s: float) -> dict[Address, Replication | ServerError]:
     """``INFO replication`` of several nodes, which are asked side by side."""
 
     def parse(replies: Sequence[Any]) -> Replication:
@@ -261,9 +259,9 @@ def applied(
     return run.pool.exchange({it: Message(run.pool.node(it), question, parse, timeout_s) for it in addresses})
 
 
-def why_behind(answer: Replication | LinkError | ReplyError, wanted: Position) -> str:
+def why_behind(answer: Replication | ServerError, wanted: Position) -> str:
     """Why a node has not applied a position. Empty if it has."""
-    if isinstance(answer, (LinkError, ReplyError)):
+    if isinstance(answer, ServerError):
         return answer.message
     if answer.has_applied(wanted):
         return ""
@@ -277,7 +275,7 @@ def names_everywhere(run: Run, master: Address, sentinels: Sequence[Address]) ->
     answers = run.pool.gather(sentinels, lambda address: named_master(run, address))
     found = {}
     for address, answer in answers.items():
-        if isinstance(answer, (LinkError, ReplyError)):
+        if isinstance(answer, ServerError):
             found[address] = answer.message
         elif not run.same_now(answer, master):
             found[address] = f"it names {answer}"

@@ -15,7 +15,10 @@ from typing import Any
 from .._model.address import Address
 from .._model.errors import FailoverError
 from .._model.former_keys import agree_ms, with_former_steps, with_what
-from .._plan.plan import FINISH, JOIN, Plan
+from .._model.outcome import Outcome
+from .._model.strategy import PromotedBy, Strategy
+from .._model.text_enum import text_or_none
+from .._plan.plan import Action, Plan
 
 NAME_WHAT_IS_LEFT = ("left_to_do", "master_elsewhere")
 """Errors whose message names everything that is left to do. With any other error, the notes name it."""
@@ -23,7 +26,6 @@ UNWRITABLE_REMEDY = (
     "Let these nodes write to their configuration files and folders, and send them CONFIG REWRITE. If the files are read-only on purpose or managed"
     " elsewhere, put the new roles there, and set rewrite_config to false."
 )
-OUTCOMES = ("switched", "unchanged", "planned", "refused", "aborted", "incomplete", "unknown")
 
 
 @dataclass(frozen=True)
@@ -72,8 +74,8 @@ class Record:
     started_at: str | None = None
     fenced_at: str | None = None
     ended_at: str | None = None
-    strategy: str = ""
-    promotion: str | None = None
+    strategy: Strategy | None = None
+    promotion: PromotedBy | None = None
     promotion_reason: str = ""
     old_master: Address | None = None
     new_master: Address | None = None
@@ -159,20 +161,20 @@ def second_master(other: Address) -> str:
     return f"{other} was made a master too: writes that it took before it became a replica again may be lost"
 
 
-def result_of(record: Record, timeline: list[dict[str, Any]], outcome: str, changed: bool) -> dict[str, Any]:
+def result_of(record: Record, timeline: list[dict[str, Any]], outcome: Outcome, changed: bool) -> dict[str, Any]:
     """The result of a run, with every key that the documentation calls always returned."""
     old_master = str(record.old_master) if record.old_master else None
     new_master = str(record.new_master) if record.new_master else None
     lossless, lossless_reason = record.proof
     return {
         "changed": changed,
-        "outcome": outcome,
+        "outcome": str(outcome),
         "phase": record.step,
         "error": None,
         "understood": record.understood,
         "request": record.asked,
-        "strategy": record.strategy or None,
-        "promotion": record.promotion,
+        "strategy": text_or_none(record.strategy),
+        "promotion": text_or_none(record.promotion),
         "promotion_reason": record.promotion_reason or None,
         "old_master": record.old_master.as_result() if record.old_master else None,
         "new_master": record.new_master.as_result() if record.new_master else None,
@@ -195,21 +197,27 @@ def result_of(record: Record, timeline: list[dict[str, Any]], outcome: str, chan
         "remedy": None,
         "diff": {
             "before": {"master": old_master},
-            "after": {"master": new_master if record.moved or outcome == "planned" else old_master},
+            "after": {"master": new_master if record.moved or outcome == Outcome.PLANNED else old_master},
         },
     }
 
 
 def failed_result(record: Record, timeline: list[dict[str, Any]], error: FailoverError) -> dict[str, Any]:
     """The result of a run that ended with an error."""
-    outcome = "aborted" if error.outcome == "refused" and record.fenced_at_s is not None else error.outcome
-    changed = record.moved or outcome in ("incomplete", "unknown") or bool(record.repaired) or record.altered
+    outcome = (
+        Outcome.ABORTED
+        if error.outcome == Outcome.REFUSED and record.fenced_at_s is not None
+        else Outcome(error.outcome)
+    )
+    changed = (
+        record.moved or outcome in (Outcome.INCOMPLETE, Outcome.UNKNOWN) or bool(record.repaired) or record.altered
+    )
     if error.code not in NAME_WHAT_IS_LEFT:
         record.notes += record.left
-    if outcome in ("refused", "aborted") and not record.moved and record.plan is not None:
+    if outcome in (Outcome.REFUSED, Outcome.ABORTED) and not record.moved and record.plan is not None:
         # Until here it was the planned master. The plan still names that one.
-        is_master = outcome == "aborted" or (
-            record.plan.action not in (FINISH, JOIN) and error.code != "master_changed"
+        is_master = outcome == Outcome.ABORTED or (
+            record.plan.action not in (Action.FINISH, Action.JOIN) and error.code != "master_changed"
         )
         record.new_master = record.old_master if is_master else None
     error = _with_causes(record, error)
@@ -263,7 +271,7 @@ def result_of_both_moves(first: Mapping[str, Any], second: Mapping[str, Any]) ->
     }
     both["write_gap_ms"], told = _gap_of_both(first, second)
     notes = [*first["notes"], *second["notes"], *told]
-    if second["outcome"] in ("refused", "aborted"):
+    if second["outcome"] in (Outcome.REFUSED, Outcome.ABORTED):
         notes.append(f"the master was not moved on: {_why_not(second)}")
         return {**first, **both, "notes": list(dict.fromkeys(notes))}
     kept = ("understood", "request", "plan", "old_master", "server_versions", "started_at")
@@ -289,9 +297,9 @@ def _why_not(second: Mapping[str, Any]) -> str:
 def _gap_of_both(first: Mapping[str, Any], second: Mapping[str, Any]) -> tuple[float | None, list[str]]:
     """Return the longer of two write stops, or ``None`` if one of them is not known, and a note if there were two."""
     stops_ms = [first["write_gap_ms"]]
-    if second["outcome"] == "aborted":
+    if second["outcome"] == Outcome.ABORTED:
         stops_ms.append(second["seen"].get("stood_ms"))
-    elif second["outcome"] != "refused":
+    elif second["outcome"] != Outcome.REFUSED:
         stops_ms.append(second["write_gap_ms"])
     if len(stops_ms) < 2:
         return stops_ms[0], []
@@ -324,4 +332,4 @@ def tried_again(first: Mapping[str, Any], second: Mapping[str, Any]) -> dict[str
 
 def nothing_done() -> dict[str, Any]:
     """The result of a run whose options could not be used."""
-    return result_of(Record(step="options"), [], "refused", changed=False)
+    return result_of(Record(step="options"), [], Outcome.REFUSED, changed=False)

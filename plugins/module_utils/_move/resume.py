@@ -13,12 +13,13 @@ from dataclasses import replace
 
 from .._checks.eligibility import assess_replicas
 from .._model.address import Address
-from .._model.errors import FailoverError, LinkError, ReplyError, failure
-from .._model.hello import PROGRAM, routes
+from .._model.errors import FailoverError, ServerError, failure
+from .._model.hello import routes
 from .._model.identity import has_copied
 from .._model.replies import Position, Replication, parse_info
 from .._model.steps import ANNOUNCE, PROMOTE
 from .._model.steps import FINISH as FINISH_STEP
+from .._model.strategy import PromotedBy
 from .._plan.plan import Plan
 from .context import Run, Wait, each
 from .faults.rollback import roll_back
@@ -49,7 +50,7 @@ def _finished(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
         return promotion or without_a_leader(run, plan, plan.leaders[:1], demotion)
     if plan.epoch is not None:
         return _spread(run, plan, plan.epoch)
-    if demotion.candidate_is_master and plan.promotion == PROGRAM:
+    if demotion.candidate_is_master and plan.promotion == PromotedBy.MODULE:
         told = by_news(run, plan, demotion)
         if told is not None:
             return told
@@ -70,7 +71,7 @@ def _spread(run: Run, plan: Plan, epoch: int) -> Promotion:
         }
         told = tell_all(run, ways, epoch, plan.replica_to_promote)
         named = tuple(address for address in run.sentinels if address not in ways)
-        return Promotion(plan.replica_to_promote, PROGRAM, aware, epoch, (*named, *told))
+        return Promotion(plan.replica_to_promote, PromotedBy.MODULE, aware, epoch, (*named, *told))
 
 
 def _current(run: Run, sentinel: Address) -> Address | None:
@@ -94,7 +95,7 @@ def _demotion_found(run: Run, plan: Plan) -> Demotion:
         if not found.is_master and not found.has_applied(final.position):
             wait_applied(run, (candidate,), final.position, run.clock.now_s() + LATE_BYTES_WAIT_S)
             found = replication(run, candidate)
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         raise failure("node_unreachable", str(error)) from error
     if _has_everything(found, final):
         return _demotion_in_step(run, plan, seen, final, found)
@@ -129,8 +130,8 @@ def _why_end_is_unknown(run: Run, plan: Plan, old_master: Replication) -> str:
     if has_copied(old_master):
         return f"its backlog suggests that it has copied {plan.replica_to_promote} since, or restarted"
     try:
-        calls = parse_info(run.pool.node(plan.old_master).ask("INFO", "commandstats"))
-    except (LinkError, ReplyError) as error:
+        calls = parse_info(run.pool.node(plan.old_master).query("INFO", "commandstats"))
+    except ServerError as error:
         return error.message
     # A node that was started as a replica serves the other replicas, too. Only the count of commands shows that nobody has demoted it.
     was_demoted = any(f"cmdstat_{command}" in calls for command in ("replicaof", "slaveof", "failover"))
@@ -160,7 +161,7 @@ def _preferred_and_behind(run: Run, plan: Plan, candidate: Replication, final: P
 
     The interrupted run had seen to it that Sentinel chooses the candidate. A replica that was away then may have come back since.
     """
-    if plan.promotion == PROGRAM or candidate.is_master:
+    if plan.promotion == PromotedBy.MODULE or candidate.is_master:
         return None
     electable = [it.address for it in assess_replicas(run.snapshot, run.request.max_lag_bytes) if it.electable]
     others = [address for address in plan.others if any(run.snapshot.same(address, it) for it in electable)]

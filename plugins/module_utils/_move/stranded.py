@@ -12,10 +12,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Callable
 
+from .._client.clock import Clock
 from .._client.connection import Client
-from .._client.timeline import Clock
 from .._model.address import Address
-from .._model.errors import LinkError, ReplyError
+from .._model.errors import ServerError
 from .._model.refusals import (
     MAY_WRITE,
     REFUSAL_QUESTIONS,
@@ -47,9 +47,9 @@ def read_refusals(client: Client) -> tuple[Refusals, bool]:
     """What a node has refused since its start, and whether it is a master.
 
     Raises:
-        LinkError, ReplyError: The node cannot be asked.
+        ServerError: The node cannot be asked.
     """
-    info = parse_info("\n".join(client.ask_many([*REFUSAL_QUESTIONS, ("INFO", "replication")], timeout_s=ANSWER_S)))
+    info = parse_info("\n".join(client.query_many([*REFUSAL_QUESTIONS, ("INFO", "replication")], timeout_s=ANSWER_S)))
     return parse_refusals(info), info.get("role") == "master"
 
 
@@ -115,7 +115,7 @@ class Stranded:
         self._poll_at_s = now_s + (POLL_S if now_s - self._began_s < SLOW_POLL_AFTER_S else SLOW_POLL_S)
         try:
             self._poll(client)
-        except (LinkError, ReplyError):
+        except ServerError:
             # The run reports a node that does not answer. It refuses nobody meanwhile.
             self._is_refusing = False
         self._has_ended = self._is_master or now_s >= self._latest_s
@@ -138,7 +138,7 @@ class Stranded:
             self._unexplained = 0
         rows = [] if new.writes == 0 else self._refused(client, new)
         if rows:
-            client.ask_many([("CLIENT", "KILL", "ID", row.id) for row in rows], ANSWER_S, keep_errors=True)
+            client.query_many([("CLIENT", "KILL", "ID", row.id) for row in rows], ANSWER_S, keep_errors=True)
             self.closed += len(rows)
             self._last = rows
         if rows or self._unexplained:
@@ -147,7 +147,7 @@ class Stranded:
         self._is_refusing = bool(self.closed) and self._polled_at_s < self._quiet_at_s
 
     def _refused(self, client: Client, new: Refusals) -> list[ClientRow]:
-        own, listing = client.ask_many([("CLIENT", "ID"), ("CLIENT", "LIST")], timeout_s=ANSWER_S)
+        own, listing = client.query_many([("CLIENT", "ID"), ("CLIENT", "LIST")], timeout_s=ANSWER_S)
         rows = [row for row in parse_client_list(listing) if row.id != own]
         found = writers(rows, new.commands)
         # A client that connects for each request is refused once for each connection, and needs no help.

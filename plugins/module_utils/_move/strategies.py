@@ -13,8 +13,8 @@ from contextlib import contextmanager
 
 from .._model.address import Address
 from .._model.errors import failure
-from .._model.hello import PROGRAM
-from .._plan.plan import FINISH, Plan
+from .._model.strategy import PromotedBy
+from .._plan.plan import Action, Plan
 from .._plan.recovery import COORDINATED_MS
 from .context import Run
 from .faults.crash import spare_last_copy
@@ -58,7 +58,7 @@ def fenced(run: Run, plan: Plan) -> None:
 @contextmanager
 def _write_stop(run: Run, plan: Plan) -> Iterator[None]:
     """Let one run at a time stop writes. If Sentinel promotes, its timers set the pace, so runs need not wait for each other."""
-    if plan.promotion != PROGRAM:
+    if plan.promotion != PromotedBy.MODULE:
         yield
         return
     with run.shared.write_stop():
@@ -73,13 +73,13 @@ def _teach_ahead(run: Run, plan: Plan, leader: Address, seen: Look) -> Taught | 
 
     Their failovers raise the epoch of the leader all the time, so a guess would soon be too low.
     """
-    return teach_ahead(run, plan, leader, seen) if plan.promotion == PROGRAM and run.shared.is_alone else None
+    return teach_ahead(run, plan, leader, seen) if plan.promotion == PromotedBy.MODULE and run.shared.is_alone else None
 
 
 def promote(
     run: Run, plan: Plan, leaders: Sequence[Address], demotion: Demotion, taught: Taught | None = None
 ) -> Promotion:
-    if plan.promotion == PROGRAM:
+    if plan.promotion == PromotedBy.MODULE:
         return by_program(run, plan, leaders, demotion, taught)
     return by_sentinel(run, plan, leaders, demotion.seen, demotion)
 
@@ -92,11 +92,11 @@ def establish(run: Run, promotion: Promotion, demotion: Demotion | None) -> Prom
 def complete(
     run: Run, plan: Plan, promotion: Promotion, demotion: Demotion | None, raised: Raised | None = None
 ) -> None:
-    if demotion is not None and (promotion.by != PROGRAM or plan.action == FINISH):
+    if demotion is not None and (promotion.by != PromotedBy.MODULE or plan.action == Action.FINISH):
         spare_last_copy(run, plan, promotion.master, demotion.final)
     lock_new_master(run, promotion.master)
     deadline_s = run.clock.now_s() + run.request.timeout_s
-    if promotion.by == PROGRAM or demotion is not None:
+    if promotion.by == PromotedBy.MODULE or demotion is not None:
         costly = follow(run, plan, promotion)
         disconnect_clients(run, plan, promotion.master)
         follow_in_turn(run, plan, costly, promotion.master, deadline_s)

@@ -17,10 +17,11 @@ from .._checks.result import Check, critical, refuse
 from .._checks.sentinels import check_master_known, check_sentinel_ids, check_sentinels_reachable
 from .._model.address import Address
 from .._model.errors import failure
-from .._model.request import PLAIN, Request
+from .._model.request import Request
 from .._model.snapshot import Snapshot
+from .._model.strategy import Strategy
 from .candidate import choose_move
-from .plan import NOTHING, REPAIR, Plan, Repair
+from .plan import Action, Plan, Repair
 from .recovery import find_repairs, is_fence, plan_to_finish_move, plan_to_finish_telling, plan_to_join
 from .strategies import is_down, plan_move
 
@@ -62,7 +63,7 @@ def _decide(snapshot: Snapshot, request: Request, deaf: Collection[Address]) -> 
         _require_master_role(snapshot, old_master)
         return replace(stays, notes=(*stays.notes, *_doubts(snapshot, old_master)))
     _require_time(request)
-    lossy = request.strategy == PLAIN or is_down(snapshot)
+    lossy = request.strategy == Strategy.PLAIN or is_down(snapshot)
     if not lossy:
         # The further checks judge what a move would lead to. They would only hide these reasons.
         _require_master_role(snapshot, old_master)
@@ -123,13 +124,13 @@ def _plan_to_stay(
         RefusedError: The master is not the one that the caller expects, or no server is on a host to leave.
     """
     if request.target is not None and snapshot.same(request.target, old_master):
-        return Plan(NOTHING, old_master, repairs=repairs, notes=(*notes, f"{old_master} is the master already"))
+        return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, f"{old_master} is the master already"))
     if request.expected_master is not None and not snapshot.same(request.expected_master, old_master):
         raise refuse([expected_mismatch(f"the master is {old_master}", request.expected_master)])
     _require_known_hosts(snapshot, request)
     if request.avoid and not snapshot.on_host(old_master, request.avoid):
         note = f"the master {old_master} is on none of the hosts to leave"
-        return Plan(NOTHING, old_master, repairs=repairs, notes=(*notes, note))
+        return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, note))
     fenced_master = any(snapshot.same(repair.address, old_master) and is_fence(repair) for repair in repairs)
     unasked = request.target is None and not request.avoid and request.expected_master is None
     on_nodes = [repair for repair in repairs if not repair.on_sentinel]
@@ -138,7 +139,7 @@ def _plan_to_stay(
             f"an interrupted run left its settings, and may have moved the master already. This run only puts the settings back: the master stays "
             f"{old_master}. To move it, run again, or set expected_master."
         )
-        return Plan(REPAIR, old_master, repairs=repairs, notes=(*notes, note))
+        return Plan(Action.REPAIR, old_master, repairs=repairs, notes=(*notes, note))
     return None
 
 

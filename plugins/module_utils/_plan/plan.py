@@ -13,17 +13,12 @@ from typing import Any
 
 from .._checks.markers import OVERRIDE_PRIORITY
 from .._model.address import Address
-from .._model.hello import PROGRAM
-from .._model.request import COORDINATED, FENCED
 from .._model.snapshot import NodeView
+from .._model.strategy import PromotedBy, Strategy
+from .._model.text_enum import TextEnum, text_or_none
+from . import fence as former_fence
+from .fence import FenceKind
 
-MOVE = "move"
-FINISH = "finish"
-JOIN = "join"
-REPAIR = "repair"
-NOTHING = "nothing"
-PAUSE_FENCE = "pause"
-MIN_REPLICAS_FENCE = "min_replicas"
 SENTINEL_WRITE_STOP_MS = 1_400
 """How long writes may stand still if Sentinel promotes. It looks at the promoted replica only once a second, and needs some ticks."""
 SENTINEL_HEALS_MS = 30_000
@@ -32,6 +27,16 @@ Sentinel calls that master down (``sentinel.c``)."""
 LEAST_HEALING_DOWN_AFTER_MS = 4_000
 """Before Redis 7.0, a master that is demoted drops its replicas. Sentinel promotes no replica whose link went down more than ten times down-after before
 it called the master down (``sentinelSelectSlave``). With a down-after below this value, that may be true of every replica."""
+
+
+class Action(TextEnum):
+    """What a plan does. ``FINISH`` resumes an interrupted move, ``JOIN`` waits for a failover in progress, ``REPAIR`` only restores settings."""
+
+    MOVE = "move"
+    FINISH = "finish"
+    JOIN = "join"
+    REPAIR = "repair"
+    NOTHING = "nothing"
 
 
 @dataclass(frozen=True)
@@ -69,23 +74,22 @@ class Plan:
     """What a run is to do.
 
     Attributes:
-        action: ``move``, ``finish`` (what an interrupted run began), ``join`` (a failover that is in progress), ``repair``
-            (settings that an interrupted run left, nothing else), or ``nothing``.
-        strategy: ``fenced``, ``coordinated`` or ``plain``; empty if nothing is moved.
+        action: What the run does.
+        strategy: How the master is moved; ``None`` if nothing is moved.
         old_master: The master now.
         new_master: The replica to promote.
-        siblings: The other replicas that Sentinel could choose. They have to catch up, too.
+        other_candidates: The other replicas that Sentinel could choose. They have to catch up, too.
         others: All other replicas that should follow the new master afterwards.
         lagging: Further replicas that Sentinel could choose, but that are too far behind to be waited for.
-        steering: Replicas whose priority is raised.
+        priority_overrides: Replicas whose priority is raised.
         priorities: The ``replica-priority`` of each replica that Sentinel could choose.
         any_candidate: Whether Sentinel may choose any of the candidates. Each of them has every write.
         leaders: Sentinels that could lead, the best first.
-        promotion: Who promotes: ``program`` or ``sentinel``; empty if no replica is promoted.
+        promotion: Who promotes; ``None`` if no replica is promoted.
         promotion_reason: Why the program or Sentinel promotes.
         promoted: Whether an interrupted run has already made the new master a master.
         epoch: The epoch in which some Sentinels already name the new master of an interrupted run.
-        fence: ``pause`` or ``min_replicas``; empty without a fence.
+        fence: How writes are stopped; ``None`` without a fence.
         lease_ms: How long a pause lasts if it is not renewed.
         fence_budget_ms: How long the fence may stand before it is given up.
         heals_ms: When Sentinel promotes a replica by itself if nobody goes on after the demotion. ``None`` if it may never do so.
@@ -95,22 +99,22 @@ class Plan:
         rewrites: Whether the nodes are told to rewrite their configuration files.
     """
 
-    action: str
+    action: Action
     old_master: Address
-    strategy: str = ""
+    strategy: Strategy | None = None
     new_master: Address | None = None
-    siblings: tuple[Address, ...] = ()
+    other_candidates: tuple[Address, ...] = ()
     others: tuple[Address, ...] = ()
     lagging: tuple[Address, ...] = ()
-    steering: tuple[PriorityOverride, ...] = ()
+    priority_overrides: tuple[PriorityOverride, ...] = ()
     priorities: tuple[tuple[Address, int], ...] = ()
     any_candidate: bool = False
     leaders: tuple[Address, ...] = ()
-    promotion: str = ""
+    promotion: PromotedBy | None = None
     promotion_reason: str = ""
     promoted: bool = False
     epoch: int | None = None
-    fence: str = ""
+    fence: FenceKind | None = None
     lease_ms: int = 0
     fence_budget_ms: int = 0
     down_after_ms: int = 0
@@ -121,6 +125,9 @@ class Plan:
     master_reachable: bool = True
     known_losses: tuple[tuple[Address, str], ...] = ()
     rewrites: bool = True
+
+    siblings = property(lambda self: self.other_candidates)  # Former name.
+    steering = property(lambda self: self.priority_overrides)  # Former name.
 
     def known_loss(self, new_master: Address | None) -> str:
         """Why this node is known to have lacked data before it was promoted; empty if it is not."""
@@ -147,30 +154,32 @@ class Plan:
     def as_result(self) -> dict[str, Any]:
         """The plan as the result carries it."""
         result: dict[str, Any] = {
-            "action": self.action,
-            "strategy": self.strategy,
+            "action": str(self.action),
+            "strategy": str(self.strategy or ""),
             "old_master": self.old_master.as_result(),
             "new_master": self.new_master.as_result() if self.new_master else None,
-            "siblings": [str(address) for address in self.siblings],
+            "siblings": [str(address) for address in self.other_candidates],
             "lagging": [str(address) for address in self.lagging],
             "leaders": [str(address) for address in self.leaders],
-            "promotion": self.promotion or None,
+            "promotion": text_or_none(self.promotion),
             "promotion_reason": self.promotion_reason or None,
-            "steering": {str(steer.address): {"from": steer.priority, "to": steer.raised} for steer in self.steering},
+            "steering": {
+                str(steer.address): {"from": steer.priority, "to": steer.raised} for steer in self.priority_overrides
+            },
             "repairs": [str(repair) for repair in self.repairs],
             "notes": list(self.notes),
             "steps": steps(self),
         }
-        if self.action == MOVE:
+        if self.action == Action.MOVE:
             result.update(
-                fence=self.fence,
+                fence=str(self.fence or ""),
                 lease_ms=self.lease_ms,
                 expected_write_stop_ms=self.write_stop_ms,
                 worst_case_write_stop_ms=self.fence_budget_ms + SENTINEL_WRITE_STOP_MS
-                if self.strategy == FENCED
+                if self.strategy == Strategy.FENCED
                 else None,
                 # A fence by settings does not end by itself.
-                write_stop_if_killed_ms=self.heals_ms if self.fence == PAUSE_FENCE else None,
+                write_stop_if_killed_ms=self.heals_ms if self.fence == FenceKind.PAUSE else None,
             )
         return result
 
@@ -185,26 +194,30 @@ def heals_after_ms(old_master: NodeView, down_after_ms: int) -> int | None:
 def steps(plan: Plan) -> list[str]:
     """What a run would do, one line for each step."""
     put_back = [str(repair) for repair in plan.repairs]
-    if plan.action == JOIN:
+    if plan.action == Action.JOIN:
         return [
             "wait until the failover that is in progress has ended",
             "check that every replica follows the new master",
             *put_back,
         ]
-    if plan.action in (NOTHING, REPAIR) or plan.new_master is None:
+    if plan.action in (Action.NOTHING, Action.REPAIR) or plan.new_master is None:
         return put_back
-    raised = [f"raise replica-priority on {it.address} from {it.priority} to {it.raised}" for it in plan.steering]
-    lowered = ["put the priorities back"] if plan.steering else []
-    before = _steps_of_the_fence(plan, raised) if plan.strategy == FENCED and plan.action == MOVE else raised
+    raised = [
+        f"raise replica-priority on {it.address} from {it.priority} to {it.raised}" for it in plan.priority_overrides
+    ]
+    lowered = ["put the priorities back"] if plan.priority_overrides else []
+    before = (
+        _steps_of_the_fence(plan, raised) if plan.strategy == Strategy.FENCED and plan.action == Action.MOVE else raised
+    )
     return [*put_back, *before, *_steps_of_the_promotion(plan), *lowered]
 
 
 def _steps_of_the_fence(plan: Plan, raised: list[str]) -> list[str]:
-    if plan.fence == PAUSE_FENCE:
+    if plan.fence == FenceKind.PAUSE:
         fence = f"pause writes on {plan.old_master}, {plan.lease_ms} ms at a time"
     else:
         fence = f"refuse writes on {plan.old_master} by min-replicas-to-write"
-    waited = ", ".join(str(address) for address in (plan.new_master, *plan.siblings))
+    waited = ", ".join(str(address) for address in (plan.new_master, *plan.other_candidates))
     return [
         f"see {waited} reach the master's offset while writes go on",
         *raised,
@@ -215,7 +228,7 @@ def _steps_of_the_fence(plan: Plan, raised: list[str]) -> list[str]:
 
 
 def _steps_of_the_promotion(plan: Plan) -> list[str]:
-    if plan.promoted and plan.promotion == PROGRAM:
+    if plan.promoted and plan.promotion == PromotedBy.MODULE:
         return [
             f"tell the Sentinels that {plan.new_master} is the master, and see every one name it",
             *_steps_after(plan),
@@ -223,11 +236,11 @@ def _steps_of_the_promotion(plan: Plan) -> list[str]:
     if plan.epoch is not None:
         # A Sentinel names the replica already, so no failover is needed.
         return [f"make {plan.new_master} the master, and tell the Sentinels", *_steps_after(plan)]
-    coordinated = plan.strategy == COORDINATED
+    coordinated = plan.strategy == Strategy.COORDINATED
     word = " COORDINATED" if coordinated else ""
     found = ["lower failover-timeout on the leading Sentinel for the time of the failover"] if coordinated else []
     found.append(f"send SENTINEL FAILOVER{word} to one of {', '.join(map(str, plan.leaders))}")
-    if plan.promotion == PROGRAM:
+    if plan.promotion == PromotedBy.MODULE:
         found.append(f"make {plan.new_master} the master, and tell the Sentinels")
     found.append(f"see {plan.new_master} become the master, and every Sentinel name it")
     return [*found, *_steps_after(plan)]
@@ -237,4 +250,14 @@ def _steps_after(plan: Plan) -> list[str]:
     demoted = f"rewrite the configuration of {plan.old_master} and close its clients' connections"
     if not plan.rewrites:
         demoted = f"close the connections of the clients of {plan.old_master}"
-    return [*([demoted] if plan.strategy == FENCED else []), f"see every replica follow {plan.new_master}"]
+    return [*([demoted] if plan.strategy == Strategy.FENCED else []), f"see every replica follow {plan.new_master}"]
+
+
+# Former names, until their users have the new ones.
+MOVE = Action.MOVE
+FINISH = Action.FINISH
+JOIN = Action.JOIN
+REPAIR = Action.REPAIR
+NOTHING = Action.NOTHING
+PAUSE_FENCE = former_fence.FenceKind.PAUSE
+MIN_REPLICAS_FENCE = former_fence.FenceKind.MIN_REPLICAS

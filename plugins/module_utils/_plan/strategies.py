@@ -25,20 +25,12 @@ from .._checks.min_replicas import check_writes_after
 from .._checks.replicas import check_hidden_replicas
 from .._checks.result import Check, critical, refuse
 from .._model.address import Address
-from .._model.hello import PROGRAM, SENTINEL
-from .._model.request import AUTO, COORDINATED, FENCED, PLAIN
+from .._model.request import AUTO
 from .._model.snapshot import NodeView, SentinelView, Snapshot
+from .._model.strategy import PromotedBy, Strategy
 from .candidate import Move
-from .plan import (
-    MIN_REPLICAS_FENCE,
-    MOVE,
-    PAUSE_FENCE,
-    SENTINEL_WRITE_STOP_MS,
-    Plan,
-    PriorityOverride,
-    Repair,
-    heals_after_ms,
-)
+from .fence import fence_budget_ms, fence_kind, lease_ms
+from .plan import SENTINEL_WRITE_STOP_MS, Action, Plan, PriorityOverride, Repair, heals_after_ms
 
 OUT_OF_OUR_REACH = (
     "node_unreachable",
@@ -49,9 +41,6 @@ OUT_OF_OUR_REACH = (
     "command_unavailable",
 )
 """Codes of obstacles that keep only this program from fencing. The servers can still hand over by themselves."""
-
-
-LONGEST_LEASE_MS = 2_000
 PROGRAM_WRITE_STOP_MS = 20
 """The gap between durable writes if the program promotes and carries the news (docs/benchmarks.md)."""
 COORDINATED_WRITE_STOP_MS = 2_000
@@ -74,17 +63,17 @@ def plan_move(move: Move, repairs: tuple[Repair, ...]) -> Plan:
         RefusedError: No permitted strategy is possible; the error names every reason.
     """
     strategy = move.request.strategy
-    asked = strategy if strategy != AUTO else _automatic(move)
+    asked = Strategy(strategy) if strategy != AUTO else _automatic(move)
     blockers = fenced_blockers(move)
-    if asked == FENCED and blockers:
+    if asked == Strategy.FENCED and blockers:
         raise refuse(blockers)
-    if asked != FENCED:
+    if asked != Strategy.FENCED:
         _require_way_without_fence(move, asked, blockers)
     plan = WAYS[asked](move, blockers)
     return replace(plan, repairs=repairs, notes=(*move.notes, *plan.notes), known_losses=move.known_losses)
 
 
-def _automatic(move: Move) -> str:
+def _automatic(move: Move) -> Strategy:
     """Choose the strategy for ``auto``. While the master may be up, no strategy is chosen that could lose a write.
 
     Raises:
@@ -92,14 +81,14 @@ def _automatic(move: Move) -> str:
     """
     blockers = fenced_blockers(move)
     if not blockers:
-        return FENCED
+        return Strategy.FENCED
     if any(check.name not in OUT_OF_OUR_REACH for check in blockers):
         # These obstacles hinder everybody who demotes this master, so no other strategy helps.
         raise refuse(blockers)
     if is_down(move.snapshot):
-        return PLAIN
+        return Strategy.PLAIN
     if any(view.coordinated for view in move.leaders):
-        return COORDINATED
+        return Strategy.COORDINATED
     raise refuse(
         [
             *blockers,
@@ -113,13 +102,13 @@ def _automatic(move: Move) -> str:
     )
 
 
-def _require_way_without_fence(move: Move, asked: str, blockers: list[Check]) -> None:
+def _require_way_without_fence(move: Move, asked: Strategy, blockers: list[Check]) -> None:
     """Check what the strategies without a fence require.
 
     Raises:
         RefusedError: The servers could not hand over, or Sentinel could not be made to choose the replica that the caller wants.
     """
-    if asked != PLAIN and any(check.name not in OUT_OF_OUR_REACH for check in blockers):
+    if asked != Strategy.PLAIN and any(check.name not in OUT_OF_OUR_REACH for check in blockers):
         raise refuse(blockers)
     unsteerable = _unsteerable(move)
     if unsteerable and move.chosen_by_caller:
@@ -147,7 +136,7 @@ def _unsteerable(move: Move) -> list[Address]:
 
 def any_candidate_will_do(move: Move) -> bool:
     """Whether Sentinel may choose any replica that has every write. It may if the program promotes, or if no particular replica is wanted."""
-    return move.promoter.by == PROGRAM or not move.wanted
+    return move.promoter.by == PromotedBy.MODULE or not move.wanted
 
 
 def fenced_steering(move: Move) -> tuple[PriorityOverride, ...]:
@@ -201,7 +190,7 @@ def _candidate_blockers(move: Move, master: NodeView | None, candidate: NodeView
         return unasked
     node = _known(candidate)
     checks = _follow_checks(master, node) + check_connections(node, "the replica to promote")
-    if move.promoter.by == PROGRAM:
+    if move.promoter.by == PromotedBy.MODULE:
         checks += command_checks(node, NEW_MASTER_COMMANDS, "the replica to promote")
     if node.compatible_version < MINIMUM_SERVER:
         checks.append(Check("server_too_old", "critical", f"{node.address} runs a version before 6.0", "Upgrade it."))
@@ -230,22 +219,22 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         if not it.in_step
     )
     return Plan(
-        MOVE,
+        Action.MOVE,
         move.old_master,
-        strategy=FENCED,
+        strategy=Strategy.FENCED,
         new_master=target.address,
-        siblings=tuple(it.address for it in move.waited),
+        other_candidates=tuple(it.address for it in move.waited),
         others=move.others,
         lagging=move.lagging,
-        steering=fenced_steering(move),
+        priority_overrides=fenced_steering(move),
         priorities=((target.address, target.priority), *((it.address, it.priority) for it in move.electable)),
         any_candidate=any_candidate_will_do(move),
         leaders=promoter.leaders,
         promotion=promoter.by,
         promotion_reason=promoter.reason,
-        fence=PAUSE_FENCE if node.may_be_paused else MIN_REPLICAS_FENCE,
-        lease_ms=min(LONGEST_LEASE_MS, snapshot.down_after_ms // 4),
-        fence_budget_ms=min(int(move.request.catch_up_timeout_s * 1000), snapshot.down_after_ms // 2),
+        fence=fence_kind(node),
+        lease_ms=lease_ms(snapshot.down_after_ms),
+        fence_budget_ms=fence_budget_ms(move.request.catch_up_timeout_s, snapshot.down_after_ms),
         down_after_ms=snapshot.down_after_ms,
         heals_ms=heals_after_ms(node, snapshot.down_after_ms),
         write_stop_ms=_write_stop_ms(snapshot, target.address, promoter.by),
@@ -259,9 +248,9 @@ def _fence_notes(master: NodeView) -> list[str]:
     return [f"writes on {master.address} are refused, not paused: it has run VADD, with which a pause can crash it"]
 
 
-def _write_stop_ms(snapshot: Snapshot, candidate: Address, promotion: str) -> int:
+def _write_stop_ms(snapshot: Snapshot, candidate: Address, promotion: PromotedBy) -> int:
     """How long writes are expected to stand still."""
-    if promotion == SENTINEL:
+    if promotion == PromotedBy.SENTINEL:
         return SENTINEL_WRITE_STOP_MS
     node = snapshot.node(candidate)
     demands = node is not None and (node.number("min-replicas-to-write") or 0) > 0
@@ -272,20 +261,20 @@ def _write_stop_ms(snapshot: Snapshot, candidate: Address, promotion: str) -> in
 # ---- by Sentinel itself ------------------------------------------------------------------------------------------------
 
 
-def _by_sentinel(move: Move, strategy: str, leaders: list[SentinelView], blockers: list[Check]) -> Plan:
+def _by_sentinel(move: Move, strategy: Strategy, leaders: list[SentinelView], blockers: list[Check]) -> Plan:
     """The part of the plan that both strategies without a fence share."""
     steerable = move.wanted and not _unsteerable(move)
     node = move.snapshot.node(move.old_master)
     return Plan(
-        MOVE,
+        Action.MOVE,
         move.old_master,
         strategy=strategy,
         new_master=move.target.address,
         others=move.others,
         lagging=move.lagging,
-        steering=move.steering if steerable else (),
+        priority_overrides=move.steering if steerable else (),
         leaders=_last_asked_first(move.snapshot, leaders),
-        promotion=SENTINEL,
+        promotion=PromotedBy.SENTINEL,
         promotion_reason="this is Sentinel's own way",
         down_after_ms=move.snapshot.down_after_ms,
         master_reachable=node is not None and node.reachable,
@@ -307,7 +296,7 @@ def _coordinated(move: Move, blockers: list[Check]) -> Plan:
                 )
             ]
         )
-    return replace(_by_sentinel(move, COORDINATED, capable, blockers), write_stop_ms=COORDINATED_WRITE_STOP_MS)
+    return replace(_by_sentinel(move, Strategy.COORDINATED, capable, blockers), write_stop_ms=COORDINATED_WRITE_STOP_MS)
 
 
 def _plain(move: Move, blockers: list[Check]) -> Plan:
@@ -317,7 +306,7 @@ def _plain(move: Move, blockers: list[Check]) -> Plan:
         if is_down(move.snapshot)
         else "writes that the old master acknowledges meanwhile are lost"
     )
-    plan = _by_sentinel(move, PLAIN, list(move.leaders), blockers)
+    plan = _by_sentinel(move, Strategy.PLAIN, list(move.leaders), blockers)
     return replace(plan, write_stop_ms=PLAIN_WRITE_STOP_MS, notes=(*plan.notes, loss))
 
 
@@ -375,5 +364,9 @@ def _instead_of_losing(snapshot: Snapshot) -> str:
     )
 
 
-WAYS: dict[str, Callable[[Move, list[Check]], Plan]] = {FENCED: _fenced, COORDINATED: _coordinated, PLAIN: _plain}
+WAYS: dict[Strategy, Callable[[Move, list[Check]], Plan]] = {
+    Strategy.FENCED: _fenced,
+    Strategy.COORDINATED: _coordinated,
+    Strategy.PLAIN: _plain,
+}
 """Strategy -> the function that makes its plan from the move and from the obstacles to a fence."""

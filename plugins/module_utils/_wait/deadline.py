@@ -11,15 +11,22 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-SETTLED = "settled"
-WAIT = "wait"
-STALLED = "stalled"
-TIMED_OUT = "timed_out"
-
-_WHY = {STALLED: "nothing has changed for too long", TIMED_OUT: "the time is over"}
+from .._model.text_enum import TextEnum
 
 
-class Patience:
+class Verdict(TextEnum):
+    """Whether a wait is over, and why."""
+
+    SETTLED = "settled"
+    WAIT = "wait"
+    STALLED = "stalled"
+    TIMED_OUT = "timed_out"
+
+
+_WHY: dict[str, str] = {Verdict.STALLED: "nothing has changed for too long", Verdict.TIMED_OUT: "the time is over"}
+
+
+class Deadline:
     """Decides after each look whether to wait on.
 
     Args:
@@ -32,19 +39,19 @@ class Patience:
         self._stall_timeout_s = stall_timeout_s
         self._began_s: float | None = None
         self._moved_s = 0.0
-        self._mark = ""
+        self._progress_token = ""
 
-    def verdict(self, now_s: float, result: Mapping[str, Any]) -> str:
+    def verdict(self, now_s: float, result: Mapping[str, Any]) -> Verdict:
         """Take the result of one look, with ``mark`` and ``settled``, and return ``settled``, ``wait``, ``stalled`` or ``timed_out``."""
         if self._began_s is None:
             self._began_s = self._moved_s = now_s
-        if result["mark"] != self._mark:
-            self._mark, self._moved_s = result["mark"], now_s
+        if result["mark"] != self._progress_token:
+            self._progress_token, self._moved_s = result["mark"], now_s
         if result["settled"]:
-            return SETTLED
+            return Verdict.SETTLED
         if self.waited_s(now_s) >= self._timeout_s:
-            return TIMED_OUT
-        return STALLED if now_s - self._moved_s >= self._stall_timeout_s else WAIT
+            return Verdict.TIMED_OUT
+        return Verdict.STALLED if now_s - self._moved_s >= self._stall_timeout_s else Verdict.WAIT
 
     def waited_s(self, now_s: float) -> float:
         """Seconds since the first look."""
@@ -70,3 +77,10 @@ def in_vain(
         "error": errors[verdict],
         "remedy": remedy,
     }
+
+
+# Former names, until their users have the new ones.
+SETTLED = Verdict.SETTLED
+WAIT = Verdict.WAIT
+STALLED = Verdict.STALLED
+TIMED_OUT = Verdict.TIMED_OUT

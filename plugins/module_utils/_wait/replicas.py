@@ -18,7 +18,7 @@ from .._model.address import Address
 from .._model.identity import own_nodes
 from .._model.replies import Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot
-from .deadline import STALLED, TIMED_OUT, Patience, in_vain
+from .deadline import Deadline, Verdict, in_vain
 
 IN_SYNC = "in_sync"
 CATCHING_UP = "catching_up"
@@ -35,7 +35,7 @@ AGREED = "agreed"
 NAMES_ANOTHER = "names_another"
 FAILOVER_IN_PROGRESS = "failover_in_progress"
 
-ERRORS = {STALLED: "replicas_stalled", TIMED_OUT: "replicas_timeout"}
+ERRORS: dict[str, str] = {Verdict.STALLED: "replicas_stalled", Verdict.TIMED_OUT: "replicas_timeout"}
 
 _WAITS_FOR_SNAPSHOT = {"wait_bgsave"}
 """The states that a master shows for a replica while it is still saving the data for it."""
@@ -316,7 +316,7 @@ def _amount(numbers: Mapping[str, int]) -> str:
     return f"{received:,} of {total:,} bytes ({min(100, 100 * received // total)} %)"
 
 
-class Watch(Patience):
+class ReplicasWait(Deadline):
     """Decides after each look whether to wait on, and what to tell a person.
 
     Args:
@@ -330,13 +330,15 @@ class Watch(Patience):
         self._report_interval_s = report_interval_s
         self._told: dict[str, tuple[str, float]] = {}
 
-    def look(self, now_s: float, result: Mapping[str, Any]) -> tuple[str, list[str]]:
+    def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[Verdict, list[str]]:
         """Take the result of one look, as ``wait_for_replicas`` returns it.
 
         Returns:
             ``settled``, ``wait``, ``stalled`` or ``timed_out``; and the lines to show.
         """
         return self.verdict(now_s, result), self._lines(now_s, result)
+
+    look = assess  # Former name.
 
     def _lines(self, now_s: float, result: Mapping[str, Any]) -> list[str]:
         rows = [
@@ -374,3 +376,7 @@ def nobody_knows(result: Mapping[str, Any]) -> dict[str, Any]:
         "error": "master_unknown",
         "remedy": row["remedy"],
     }
+
+
+# Former names, until their users have the new ones.
+Watch = ReplicasWait

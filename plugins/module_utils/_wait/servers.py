@@ -19,9 +19,9 @@ from .._model.address import Address
 from .._model.errors import LinkError
 from .._model.replies import ReplicaEntry, Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot, lag_bytes
-from .deadline import STALLED, TIMED_OUT, Patience, in_vain
+from .deadline import Deadline, Verdict, in_vain
 
-ERRORS = {STALLED: "servers_stalled", TIMED_OUT: "servers_timeout"}
+ERRORS: dict[str, str] = {Verdict.STALLED: "servers_stalled", Verdict.TIMED_OUT: "servers_timeout"}
 
 SHOWN = 3
 """How many of the missing things one line shows."""
@@ -166,7 +166,7 @@ def _among(snapshot: Snapshot, address: Address, others: Iterable[Address]) -> b
     return any(snapshot.same(address, other) for other in others)
 
 
-def mark(snapshots: Mapping[str, Snapshot], rows: Iterable[Missing]) -> str:
+def progress_token(snapshots: Mapping[str, Snapshot], rows: Iterable[Missing]) -> str:
     """A text that changes whenever something moves."""
     received = [
         node.replication.sync_read_bytes
@@ -180,7 +180,7 @@ def mark(snapshots: Mapping[str, Snapshot], rows: Iterable[Missing]) -> str:
 # ---- how long it is worth waiting, and what is told meanwhile ------------------------------------------------------------
 
 
-class Watch(Patience):
+class ServersWait(Deadline):
     """Decides after each look whether to wait on, and what to tell a person.
 
     Args:
@@ -194,13 +194,15 @@ class Watch(Patience):
         self._report_interval_s = report_interval_s
         self._told: tuple[str, float] = ("", 0.0)
 
-    def look(self, now_s: float, result: Mapping[str, Any]) -> tuple[str, list[str]]:
+    def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[Verdict, list[str]]:
         """Take the result of one look, as ``wait_for_servers`` returns it.
 
         Returns:
             ``settled``, ``wait``, ``stalled`` or ``timed_out``; and the line to show, if there is one.
         """
         return self.verdict(now_s, result), self._lines(now_s, result)
+
+    look = assess  # Former name.
 
     def _lines(self, now_s: float, result: Mapping[str, Any]) -> list[str]:
         text = short(result["missing"]) if result["missing"] else "everything is back"
@@ -234,3 +236,8 @@ def gave_up(verdict: str, result: Mapping[str, Any], waited_s: float) -> dict[st
     """The further fields of a result if the wait was given up."""
     missing_rows = causes_first(result["missing"])
     return in_vain(verdict, ERRORS, short(missing_rows), (row["remedy"] for row in missing_rows), waited_s)
+
+
+# Former names, until their users have the new ones.
+Watch = ServersWait
+mark = progress_token

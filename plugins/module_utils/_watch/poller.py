@@ -14,7 +14,7 @@ from typing import Any, Callable
 
 from .._client.pool import ConnectionPool
 from .._model.address import Address
-from .._model.errors import LinkError, ReplyError
+from .._model.errors import LinkError, ServerError
 from .._model.replies import Event, parse_info, parse_replication
 from .._model.snapshot import Snapshot
 from .timing import SILENT_S, LastAnswer, NodeState, Watched, replicas_to_wait_for
@@ -34,7 +34,7 @@ class Poller:
     """
 
     def __init__(self, pool: ConnectionPool, snapshot: Snapshot, old_master: Address) -> None:
-        self._fleet = pool
+        self._pool = pool
         self._snapshot = snapshot
         self._old = old_master
         self._began_s = time.monotonic()
@@ -47,7 +47,7 @@ class Poller:
         self._heard_s: dict[Address, float] = {}
         self._spelled = {pool.endpoint(node.address): node.address for node in snapshot.nodes}
         self._events: list[tuple[Address, float, Event]] = []
-        self.deaf: dict[Address, str] = {}
+        self.unsubscribed: dict[Address, str] = {}
         nodes = [node.address for node in snapshot.nodes if node.reachable]
         self._sentinels = [view.address for view in snapshot.informed_sentinels]
         looks: list[tuple[Callable[[Address], None], Address]] = [(self._look_at_node, address) for address in nodes]
@@ -59,9 +59,9 @@ class Poller:
     def __enter__(self) -> Poller:
         for address in self._sentinels:
             try:
-                self._fleet.listen(address, self._on_event)
+                self._pool.listen(address, self._on_event)
             except LinkError as error:
-                self.deaf[address] = str(error)
+                self.unsubscribed[address] = str(error)
         for thread in self._threads:
             thread.start()
         return self
@@ -71,7 +71,7 @@ class Poller:
         for thread in self._threads:
             thread.join()
 
-    def seen(self) -> Watched:
+    def watched(self) -> Watched:
         """Everything that was seen so far."""
         with self._lock:
             current = {address: rows[-1] for address, rows in self._states.items()}
@@ -92,6 +92,9 @@ class Poller:
                 asked=frozenset(address for address, rows in self._named.items() if rows[-1][1] is not None),
             )
 
+    seen = watched  # Former name.
+    deaf = property(lambda self: self.unsubscribed)  # Former name.
+
     def _on_event(self, sentinel: Address, at_s: float, event: Event) -> None:
         with self._lock:
             self._events.append((sentinel, at_s, event))
@@ -102,8 +105,8 @@ class Poller:
 
     def _look_at_node(self, address: Address) -> None:
         try:
-            reply: Any = self._fleet.node(address).ask("INFO", "replication", timeout_s=ANSWER_WITHIN_S)
-        except (LinkError, ReplyError):
+            reply: Any = self._pool.node(address).query("INFO", "replication", timeout_s=ANSWER_WITHIN_S)
+        except ServerError:
             silent_s = self._silent_since_s(address)
             if silent_s is not None:
                 self._note_node(address, NodeState(silent_s, answers=False))
@@ -126,7 +129,7 @@ class Poller:
 
     def _known(self, master: Address | None) -> Address | None:
         """The address as the snapshot spells it. A node may know its master by another name."""
-        return None if master is None else self._spelled.get(self._fleet.endpoint(master), master)
+        return None if master is None else self._spelled.get(self._pool.endpoint(master), master)
 
     def _note_node(self, address: Address, state: NodeState) -> None:
         with self._lock:
@@ -136,10 +139,10 @@ class Poller:
 
     def _look_at_sentinel(self, address: Address) -> None:
         try:
-            reply: Any = self._fleet.sentinel(address).ask(
+            reply: Any = self._pool.sentinel(address).query(
                 "SENTINEL", "GET-MASTER-ADDR-BY-NAME", self._snapshot.master_name, timeout_s=ANSWER_WITHIN_S
             )
-        except (LinkError, ReplyError):
+        except ServerError:
             silent_s = self._silent_since_s(address)
             if silent_s is not None:
                 self._note_name(address, silent_s, None)

@@ -14,12 +14,7 @@ from typing import Any
 
 from .._model.address import Address
 from .._model.replies import Event
-
-WAIT = "wait"
-DONE = "done"
-NOT_STOPPED = "not_stopped"
-CAME_BACK = "came_back"
-TIMED_OUT = "timed_out"
+from .._model.text_enum import TextEnum
 
 SILENT_S = 1.0
 """How long a master must be silent before it counts as stopped, in seconds. A machine under load pauses for less."""
@@ -44,6 +39,16 @@ TOLD = frozenset(
     }
 )
 """Events that the story of a failover tells."""
+
+
+class WatchState(TextEnum):
+    """Whether a watch is over, and how it ended."""
+
+    WAIT = "wait"
+    DONE = "done"
+    NOT_STOPPED = "not_stopped"
+    CAME_BACK = "came_back"
+    TIMED_OUT = "timed_out"
 
 
 @dataclass(frozen=True)
@@ -109,7 +114,7 @@ def new_master(seen: Watched) -> Address | None:
     return names.pop() if len(names) == 1 and seen.old_master not in names else None
 
 
-def verdict(seen: Watched, now_s: float, stop_timeout_s: float, timeout_s: float) -> str:
+def verdict(seen: Watched, now_s: float, stop_timeout_s: float, timeout_s: float) -> WatchState:
     """Decide whether the watch is over, and how it ended.
 
     Args:
@@ -120,12 +125,12 @@ def verdict(seen: Watched, now_s: float, stop_timeout_s: float, timeout_s: float
     """
     at_s = stopped_s(seen)
     if at_s is None:
-        return NOT_STOPPED if now_s - seen.began_s > stop_timeout_s else WAIT
+        return WatchState.NOT_STOPPED if now_s - seen.began_s > stop_timeout_s else WatchState.WAIT
     if "followed" in figures_ms(seen, at_s):
-        return DONE
+        return WatchState.DONE
     if seen.states[seen.old_master][-1].answers and new_master(seen) is None:
-        return CAME_BACK
-    return TIMED_OUT if now_s - at_s > timeout_s else WAIT
+        return WatchState.CAME_BACK
+    return WatchState.TIMED_OUT if now_s - at_s > timeout_s else WatchState.WAIT
 
 
 def figures_ms(seen: Watched, since_s: float) -> dict[str, float]:
@@ -228,3 +233,11 @@ def _told(state: NodeState) -> str:
 def replicas_to_wait_for(nodes: Iterable[tuple[Address, bool]], old_master: Address) -> frozenset[Address]:
     """The nodes that are to follow the new master: all that answered before, except the old master."""
     return frozenset(address for address, answered in nodes if answered and address != old_master)
+
+
+# Former names, until their users have the new ones.
+WAIT = WatchState.WAIT
+DONE = WatchState.DONE
+NOT_STOPPED = WatchState.NOT_STOPPED
+CAME_BACK = WatchState.CAME_BACK
+TIMED_OUT = WatchState.TIMED_OUT

@@ -36,7 +36,7 @@ def hello(world: World, about: Address, config_epoch: int, *, by: Address = L1, 
 
 def tell(world: World, receiver: Address, text: str) -> Any:
     """Send a hello with PUBLISH, as the program does."""
-    return FakePool(world).sentinel(receiver).ask("PUBLISH", CHANNEL, text)
+    return FakePool(world).sentinel(receiver).query("PUBLISH", CHANNEL, text)
 
 
 def listen(world: World, *sentinels: Address) -> list[tuple[str, str]]:
@@ -118,7 +118,7 @@ def test_the_epoch_can_be_taught() -> None:
     world = World(1)
     heard = listen(world, L0)
     tell(world, L0, hello(world, OM, 1, current_epoch=40))
-    FakePool(world).sentinel(L0).ask("SENTINEL", "FAILOVER", NAME)
+    FakePool(world).sentinel(L0).query("SENTINEL", "FAILOVER", NAME)
     assert heard[:3] == [
         ("+new-epoch", "40"),
         ("+new-epoch", "41"),
@@ -162,7 +162,7 @@ def test_the_epoch_of_a_failover_is_published_before_its_answer_and_right_before
     sentinel = world.sentinels[L0]
     heard = listen(world, L0)
     sentinel.begin_other("other")
-    FakePool(world).sentinel(L0).ask("SENTINEL", "FAILOVER", NAME)
+    FakePool(world).sentinel(L0).query("SENTINEL", "FAILOVER", NAME)
     sentinel.begin_other("other")
     assert [payload for channel, payload in heard if channel == "+new-epoch"] == ["2", "3", "4"]
     position = heard.index(("+try-failover", f"master {NAME} {OM.host} {OM.port}"))

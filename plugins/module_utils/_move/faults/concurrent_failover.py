@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from ..._checks.commands import is_asked
 from ..._model.address import Address
-from ..._model.errors import FailoverError, LinkError, ReplyError, failure
+from ..._model.errors import FailoverError, ReplyError, ServerError, failure
 from ..config_files import rewrite
 from ..context import Run, Wait
 from ..disconnect import close_connections
@@ -73,8 +73,8 @@ def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
         )
         return True
     try:
-        run.pool.node(master).order("REPLICAOF", other.host, other.port)
-    except (LinkError, ReplyError) as error:
+        run.pool.node(master).execute_once("REPLICAOF", other.host, other.port)
+    except ServerError as error:
         # Perhaps only the answer is lost.
         if role(run, master) != "replica":
             run.note(f"{master} was a second master, and could not be told to follow {other} ({error.message})")
@@ -101,7 +101,7 @@ def _retire(run: Run, demoted: Address) -> None:
         rewrite(run, client)
         _wait_until_not_named(run, demoted)
         close_connections(run, client)
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         run.left(
             f"{demoted}: send CONFIG REWRITE, CLIENT KILL TYPE normal and CLIENT KILL TYPE pubsub ({error.message})"
         )

@@ -12,9 +12,10 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from ..._checks.commands import is_asked
-from ..._client.connection import Client, is_refused
+from ..._client.connection import Client
+from ..._client.error_translation import is_refused
 from ..._model.address import Address
-from ..._model.errors import LinkError, RefusedError, ReplyError, failure
+from ..._model.errors import LinkError, RefusedError, ReplyError, ServerError, failure
 from ..._model.replies import Position, Replication
 from ..._plan.plan import Plan
 from ..._plan.recovery import GIVES_UP_MS
@@ -109,8 +110,8 @@ def _keep_data(run: Run, old_master: Address) -> None:
         try:
             now = replication(run, old_master, FAST_ANSWER_S)
             if not now.is_master and not run.same_now(now.master, old_master):
-                run.pool.node(old_master).order("REPLICAOF", old_master.host, old_master.port)
-        except (LinkError, ReplyError) as error:
+                run.pool.node(old_master).execute_once("REPLICAOF", old_master.host, old_master.port)
+        except ServerError as error:
             why = error.message
         else:
             return
@@ -176,8 +177,8 @@ def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None
     if role(run, replica) == "master" and has_restarted(run, replica):
         run.record.loss = f"{replica} has restarted and was a master for a moment: what it took then is lost"
         try:
-            run.pool.node(replica).order("REPLICAOF", old_master.host, old_master.port)
-        except (LinkError, ReplyError) as error:
+            run.pool.node(replica).execute_once("REPLICAOF", old_master.host, old_master.port)
+        except ServerError as error:
             run.note(f"{replica} could not be told to follow {old_master}: {error.message}")
 
 
@@ -215,7 +216,7 @@ def is_gone(run: Run, plan: Plan) -> bool:
 def refuses_connection(client: Client) -> bool:
     """Whether the host of a server answers that no process listens at its address."""
     try:
-        client.ask("ROLE", timeout_s=FAST_ANSWER_S)
+        client.query("ROLE", timeout_s=FAST_ANSWER_S)
     except LinkError as error:
         return is_refused(error)
     except ReplyError:

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from ..._model.address import Address
-from ..._model.errors import LinkError, ReplyError, failure
+from ..._model.errors import LinkError, ServerError, failure
 from ..context import Run
 
 
@@ -29,8 +29,8 @@ def lowered_failover_timeout(run: Run, sentinel: Address, usual_ms: int, wanted_
         yield
         return
     try:
-        run.pool.sentinel(sentinel).order(*_setting(run, wanted_ms))
-    except (LinkError, ReplyError) as error:
+        run.pool.sentinel(sentinel).execute_once(*_setting(run, wanted_ms))
+    except ServerError as error:
         if isinstance(error, LinkError) and error.sent:
             _put_back(run, sentinel, usual_ms)
         raise failure("sentinel_not_permitted", f"failover-timeout cannot be set: {error}") from error
@@ -43,8 +43,8 @@ def lowered_failover_timeout(run: Run, sentinel: Address, usual_ms: int, wanted_
 def _put_back(run: Run, sentinel: Address, milliseconds: int) -> None:
     """Put failover-timeout back, however the run ends. If that fails, the result says so."""
     try:
-        run.pool.sentinel(sentinel).ask(*_setting(run, milliseconds))
-    except (LinkError, ReplyError) as error:
+        run.pool.sentinel(sentinel).query(*_setting(run, milliseconds))
+    except ServerError as error:
         run.record.altered = True
         run.left(f"set failover-timeout {milliseconds} on Sentinel {sentinel}: {error}")
 

@@ -8,9 +8,9 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ..._model.errors import FailoverError, LinkError, ReplyError, failure
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import FailoverError, LinkError, ServerError, failure
 from ..._model.replies import Position, Replication
-from ..._model.steps import ROLLED_BACK
 from ..._plan.plan import Plan
 from ..config_files import save_role
 from ..context import Run
@@ -45,9 +45,9 @@ def roll_back(run: Run, plan: Plan, seen: Look, at_risk: Position | None = None)
     """
     try:
         seen = _order_twice_at_most(run, plan, seen, at_risk)
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         raise _failed(run, plan, error, at_risk) from error
-    run.timeline.add(ROLLED_BACK, plan.old_master, f"{plan.old_master} is the master again")
+    run.timeline.add(EntryKind.ROLLED_BACK, plan.old_master, f"{plan.old_master} is the master again")
     may_be_replaced = not is_young(run, seen)
     # The demotion has saved the role of a replica.
     save_role(run, plan.old_master)
@@ -73,11 +73,11 @@ def _order(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> Look:
     """Tell the old master to be a master, unless a Sentinel has failed over. Return the last look at the Sentinels."""
     client = run.pool.node(plan.old_master)
     # The node may have closed the connection. A question reconnects, an order does not.
-    client.ask("ROLE")
+    client.query("ROLE")
     if not _is_good_enough(run, plan, seen, at_risk):
         seen = decided_look(run, plan.old_master)
         _require_no_rival(run, plan, seen, at_risk)
-    client.order("REPLICAOF", "NO", "ONE")
+    client.execute_once("REPLICAOF", "NO", "ONE")
     return seen
 
 
@@ -88,7 +88,7 @@ def writes_lost(run: Run, plan: Plan, why: str) -> FailoverError:
     return failure("writes_lost", run.record.loss)
 
 
-def _failed(run: Run, plan: Plan, error: LinkError | ReplyError, at_risk: Position | None) -> FailoverError:
+def _failed(run: Run, plan: Plan, error: ServerError, at_risk: Position | None) -> FailoverError:
     message = f"{plan.old_master} could not be made a master again: {error.message}"
     if "is loading" in error.message:
         message = run.record.loss = f"{message}; its data are being replaced, and writes that only it had are lost"
@@ -114,7 +114,7 @@ def _require_no_rival(run: Run, plan: Plan, seen: Look, at_risk: Position | None
     message = f"{sentinels_in_words(found)}; {plan.old_master} stays a replica"
     if at_risk is not None:
         other = successor(run, plan.old_master, seen)
-        chosen = (other,) if other is not None else (plan.replica_to_promote, *plan.siblings)
+        chosen = (other,) if other is not None else (plan.replica_to_promote, *plan.other_candidates)
         answers = applied(run, chosen, FAST_ANSWER_S)
         lacking = [str(node) for node, it in answers.items() if not (isinstance(it, Replication) and it.holds(at_risk))]
         if lacking:
@@ -129,7 +129,7 @@ def _why_not_kept(run: Run, plan: Plan, at_risk: Position | None) -> str:
     try:
         if replication(run, plan.old_master).continues(at_risk):
             return ""
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         return f"it does not say whether it has kept its last writes ({error.message})"
     return (
         f"it no longer has all that it had at offset {at_risk}: it has copied {plan.replica_to_promote}, or restarted"

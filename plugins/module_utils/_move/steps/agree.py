@@ -14,11 +14,12 @@ from dataclasses import replace
 
 from ..._checks.eligibility import skipped_writes
 from ..._model.address import Address
+from ..._model.entry_kinds import EntryKind
 from ..._model.errors import FailoverError, failure
-from ..._model.hello import SENTINEL
 from ..._model.replies import MasterEntry, Replication
 from ..._model.snapshot import runs_older_version
-from ..._model.steps import AGREE, AGREED, MOVED_ON
+from ..._model.steps import AGREE
+from ..._model.strategy import PromotedBy
 from ..context import Run, Wait, each
 from ..faults.concurrent_failover import HELLO_WAIT_S, demote_if_replaced
 from ..faults.crash import has_ended
@@ -61,13 +62,17 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
         )
     elif skipped := skipped_writes(run.snapshot.node(promotion.master)):
         record.deny_lossless(f"{promotion.master} may lack writes: as a replica {skipped}")
-    elif promotion.by == SENTINEL and (source := _restarted_source(run, promotion.master, demotion)):
+    elif promotion.by == PromotedBy.SENTINEL and (source := _restarted_source(run, promotion.master, demotion)):
         record.deny_lossless(f"{promotion.master} may have copied what {source} had after a restart")
     elif any(run.same_now(promotion.master, holder) for holder in demotion.holders):
         record.lossless = True
         record.lossless_reason = demotion.proof
     else:
-        chosen = f"Sentinel chose {promotion.master}, which" if promotion.by == SENTINEL else str(promotion.master)
+        chosen = (
+            f"Sentinel chose {promotion.master}, which"
+            if promotion.by == PromotedBy.SENTINEL
+            else str(promotion.master)
+        )
         record.deny_lossless(f"{chosen} was not seen to have everything that the old master acknowledged")
     record.beside = promotion.beside
 
@@ -101,7 +106,7 @@ def agree(run: Run, promotion: Promotion) -> Promotion:
                 said = names_everywhere(run, kept, run.sentinels)
     if not said:
         run.record.agreed_at_s = run.clock.now_s()
-        run.timeline.add(AGREED, promotion.master, f"every Sentinel names {promotion.master}")
+        run.timeline.add(EntryKind.AGREED, promotion.master, f"every Sentinel names {promotion.master}")
     for address, text in said.items():
         run.note(f"Sentinel {address} did not name {promotion.master} in time: {text}")
     return promotion
@@ -111,8 +116,8 @@ def _with_master(run: Run, promotion: Promotion, kept: Address) -> Promotion:
     """The promotion with ``kept`` as its master. The record changes, too, if that is another node."""
     if run.same_now(kept, promotion.master):
         return promotion
-    run.record.new_master, run.record.promotion = kept, SENTINEL
-    return replace(promotion, master=kept, by=SENTINEL)
+    run.record.new_master, run.record.promotion = kept, PromotedBy.SENTINEL
+    return replace(promotion, master=kept, by=PromotedBy.SENTINEL)
 
 
 def _wait_agreed(run: Run, promotion: Promotion, behind: Sequence[Address]) -> dict[Address, str]:
@@ -215,7 +220,7 @@ def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -
     )
     run.left(wrong or f"the master is {now_master} by now")
     run.record.new_master = now_master
-    run.timeline.add(MOVED_ON, now_master, f"Sentinel has failed over to {now_master} (epoch {epoch})")
+    run.timeline.add(EntryKind.MOVED_ON, now_master, f"Sentinel has failed over to {now_master} (epoch {epoch})")
     moved = f"the master was moved to {master}, and Sentinel has failed over from there to {now_master} (epoch {epoch})"
     return failure("moved_on", f"{moved}; {wrong}" if wrong else moved, master=master)
 

@@ -14,8 +14,10 @@ from typing import Any
 
 from ..._client.pool import Message
 from ..._model.address import Address
-from ..._model.hello import POLL_FRESH_MS, PROGRAM, Route, routes
-from ..._model.steps import ANNOUNCE, ANNOUNCE_FAILED, ANNOUNCED, CONCURRENT_FAILOVER_SEEN, RESERVE_EPOCH
+from ..._model.entry_kinds import EntryKind
+from ..._model.hello import POLL_FRESH_MS, NoRoute, Route, Routes, routes
+from ..._model.steps import ANNOUNCE, RESERVE_EPOCH
+from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..context import Run
 from ..queries import (
@@ -56,7 +58,7 @@ class Promotion:
 
     Attributes:
         master: Its address.
-        by: Who promoted it: ``program`` or ``sentinel``.
+        by: Who promoted it.
         leader: The Sentinel that led the failover. ``None`` if no Sentinel did.
         epoch: The configuration epoch of the news that the program carried.
         named_by: The Sentinels that were seen to name the new master.
@@ -65,7 +67,7 @@ class Promotion:
     """
 
     master: Address
-    by: str
+    by: PromotedBy
     leader: Address | None
     epoch: int | None = None
     named_by: tuple[Address, ...] = ()
@@ -93,25 +95,25 @@ def teach_ahead(run: Run, plan: Plan, leader: Address, seen: Look) -> Taught | N
         return Taught(leader, epoch) if teach_all(run, ways, epoch) else None
 
 
-def teach_all(run: Run, ways: Mapping[Address, Route | str], epoch: int) -> bool:
+def teach_all(run: Run, ways: Routes, epoch: int) -> bool:
     """Tell Sentinels, side by side, that an epoch is taken. Return whether every one has read it."""
     return not reserve_epoch(run, ways, epoch).silent
 
 
-def reserve_epoch(run: Run, ways: Mapping[Address, Route | str], epoch: int) -> Look:
+def reserve_epoch(run: Run, ways: Routes, epoch: int) -> Look:
     """Tell Sentinels that an epoch is taken, and poll them in the same write. A Sentinel that may not have read it counts as silent.
 
     The poll shows every failover that began before. One that begins later gets a higher epoch.
     """
     messages = {
-        address: _hello(run, address, way.epoch_alone(run.request.master_name, epoch), SENTINEL_ANSWER_S)
+        address: _hello(run, address, way.epoch_hello(run.request.master_name, epoch), SENTINEL_ANSWER_S)
         for address, way in ways.items()
         if isinstance(way, Route)
     }
     seen, _nodes = look_and_ask(run, messages, {})
-    silent = {**{address: way for address, way in ways.items() if isinstance(way, str)}, **seen.silent}
+    silent = {**{address: way.message for address, way in ways.items() if isinstance(way, NoRoute)}, **seen.silent}
     for address, why in silent.items():
-        run.timeline.add(ANNOUNCE_FAILED, address, why)
+        run.timeline.add(EntryKind.ANNOUNCE_FAILED, address, why)
     return Look(seen.sent_at_s, seen.said, silent)
 
 
@@ -146,10 +148,10 @@ def by_news(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
         if role(run, candidate) != "master" or poll_objections(run, plan, None, epoch, look(run)):
             return None
         told = tell_all(run, ways, epoch, candidate)
-        return Promotion(candidate, PROGRAM, None, epoch, told) if told else None
+        return Promotion(candidate, PromotedBy.MODULE, None, epoch, told) if told else None
 
 
-def other_sentinels(ways: Mapping[Address, Route | str], leader: Address) -> dict[Address, Route | str]:
+def other_sentinels(ways: Routes, leader: Address) -> Routes:
     """The routes to all Sentinels but the leader."""
     return {address: way for address, way in ways.items() if address != leader}
 
@@ -178,7 +180,7 @@ def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, se
     """What in a look forbids telling any Sentinel of the new master. Empty if nothing does."""
     found = rivals(run, seen, plan.old_master, leader)
     for address, text in found.items():
-        run.timeline.add(CONCURRENT_FAILOVER_SEEN, address, text)
+        run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, address, text)
     words = [f"Sentinel {address} {text}" for address, text in found.items()]
     words += [f"Sentinel {address} does not answer" for address in seen.silent]
     if epoch <= max((said.entry.config_epoch for said in seen.said.values()), default=0):
@@ -186,7 +188,7 @@ def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, se
     return "; ".join(words)
 
 
-def tell_all(run: Run, ways: Mapping[Address, Route | str], epoch: int, master: Address) -> tuple[Address, ...]:
+def tell_all(run: Run, ways: Routes, epoch: int, master: Address) -> tuple[Address, ...]:
     """Tell Sentinels, side by side, that a node is the master since an epoch. Return the Sentinels that name it now.
 
     The other Sentinels hear it from these within two seconds.
@@ -194,29 +196,31 @@ def tell_all(run: Run, ways: Mapping[Address, Route | str], epoch: int, master: 
     return accepted_by(run, ways, run.pool.exchange(hellos(run, ways, epoch)), epoch, master)
 
 
-def hellos(run: Run, ways: Mapping[Address, Route | str], epoch: int) -> dict[Address, Message[SentinelSaid]]:
+def hellos(run: Run, ways: Routes, epoch: int) -> dict[Address, Message[SentinelSaid]]:
     """The messages that tell Sentinels of a new master."""
     return {
-        address: _hello(run, address, way.news(run.request.master_name, epoch), TRIGGER_ANSWER_S)
+        address: _hello(run, address, way.new_master_hello(run.request.master_name, epoch), TRIGGER_ANSWER_S)
         for address, way in ways.items()
         if isinstance(way, Route)
     }
 
 
 def accepted_by(
-    run: Run, ways: Mapping[Address, Route | str], answers: Mapping[Address, Any], epoch: int, master: Address
+    run: Run, ways: Routes, answers: Mapping[Address, Any], epoch: int, master: Address
 ) -> tuple[Address, ...]:
     """Record the answers to :func:`hellos`. Return the Sentinels that name the new master and lead no failover."""
     accepted = []
     for sentinel, way in ways.items():
         said = answers.get(sentinel, way)
         if not isinstance(said, SentinelSaid):
-            run.timeline.add(ANNOUNCE_FAILED, sentinel, said if isinstance(said, str) else said.message)
+            run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, said.message)
         elif run.same_now(said.named, master) and not said.entry.failover_in_progress:
-            run.timeline.add(ANNOUNCED, sentinel, f"Sentinel {sentinel} names {said.named} since epoch {epoch}")
+            run.timeline.add(
+                EntryKind.ANNOUNCED, sentinel, f"Sentinel {sentinel} names {said.named} since epoch {epoch}"
+            )
             accepted.append(sentinel)
         else:
-            run.timeline.add(ANNOUNCE_FAILED, sentinel, f"it read the hello and names {said.named}")
+            run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, f"it read the hello and names {said.named}")
     return tuple(accepted)
 
 

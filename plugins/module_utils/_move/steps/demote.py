@@ -15,12 +15,14 @@ from typing import Any, Union
 from ..._checks.sentinels import sentinels_wanted
 from ..._client.pool import Message
 from ..._model.address import Address
-from ..._model.errors import AbortedError, FailoverError, LinkError, ReplyError, failure
-from ..._model.hello import PROGRAM
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import AbortedError, FailoverError, LinkError, ReplyError, ServerError, failure
 from ..._model.identity import has_copied
 from ..._model.replies import Position, Replication, parse_info, parse_replication
-from ..._model.steps import CATCH_UP, DEMOTE, DEMOTED, DEMOTION_IN_DOUBT, FENCE, FENCE_LIFTED, FENCE_RAISED, LATE_WRITES
-from ..._plan.plan import MIN_REPLICAS_FENCE, Plan
+from ..._model.steps import CATCH_UP, DEMOTE, FENCE
+from ..._model.strategy import PromotedBy
+from ..._plan.fence import FenceKind
+from ..._plan.plan import Plan
 from ..config_files import rewrite
 from ..context import Run, Wait, each
 from ..faults.concurrent_failover import give_way, give_way_to_rival, successor
@@ -51,7 +53,7 @@ DOUBT_POLL_S = 0.05
 ATTEMPTS = 3
 """How often the fence is raised at most, if writes come after it."""
 
-Answers = Mapping[Address, Union[Replication, LinkError, ReplyError]]
+Answers = Mapping[Address, Union[Replication, ServerError]]
 
 
 @dataclass(frozen=True)
@@ -96,7 +98,7 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         demotion = _demote(run, plan, fence, _catch_up(run, plan, fence))
     except FailoverError as error:
         fence.lift_if_up()
-        if plan.fence == MIN_REPLICAS_FENCE and error.code != "fence_left":
+        if plan.fence == FenceKind.MIN_REPLICAS and error.code != "fence_left":
             _take_fence_out_of_file(run, plan)
         if isinstance(error, AbortedError) or error.code == "demotion_in_doubt":
             _give_way_after_a_stall(run, plan, began_s)
@@ -116,7 +118,7 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
             "fence_lapsed",
             f"the pause of writes on {plan.old_master} (lease {plan.lease_ms} ms) ran out before the demotion, in the last of {ATTEMPTS} attempts",
         )
-    scripts = " (before Redis 6.2.6 scripts write on behind the fence)" if plan.fence == MIN_REPLICAS_FENCE else ""
+    scripts = " (before Redis 6.2.6 scripts write on behind the fence)" if plan.fence == FenceKind.MIN_REPLICAS else ""
     raise failure(
         "late_writes",
         f"in the last of {ATTEMPTS} attempts, {plan.old_master} had acknowledged writes that its replicas had not received{scripts}; "
@@ -142,16 +144,16 @@ def _give_way_after_a_stall(run: Run, plan: Plan, began_s: float) -> None:
 
 def _raise(run: Run, plan: Plan, fence: Fence) -> None:
     with run.step(FENCE):
-        if plan.promotion == PROGRAM:
+        if plan.promotion == PromotedBy.MODULE:
             run.pool.hold_events()
         try:
             fence.raise_up()
-        except (LinkError, ReplyError) as error:
+        except ServerError as error:
             raise failure("fence_failed", f"writes could not be stopped: {error}") from error
         run.record.fenced_at_s = fence.raised_at_s
         run.record.fenced_at = run.timeline.utc_at(fence.raised_at_s)
         run.timeline.add(
-            FENCE_RAISED,
+            EntryKind.FENCE_RAISED,
             fence.address,
             f"{fence.address} acknowledges no more writes; its offset is {fence.position}",
             at_s=fence.raised_at_s,
@@ -169,7 +171,7 @@ def _catch_up(run: Run, plan: Plan, fence: Fence) -> Look:
                 return seen
             try:
                 behind = wait_applied(run, tuple(late), fence.position, deadline_s, fence.renew_if_due)
-            except (LinkError, ReplyError) as error:
+            except ServerError as error:
                 raise failure("fence_lost", f"the fence could not be renewed: {error}") from error
             if behind:
                 reasons = {address: late[address] if why == NOT_ASKED else why for address, why in behind.items()}
@@ -189,7 +191,7 @@ def _poll_and_ask_candidates(run: Run, plan: Plan, fence: Fence) -> tuple[Look, 
         commands: list[tuple[object, ...]] = [("INFO", "server"), ("INFO", "replication")]
         return Message(run.pool.node(address), commands, parse, min(FAST_ANSWER_S, plan.fence_budget_ms / 2000))
 
-    questions = {address: question(address) for address in (plan.replica_to_promote, *plan.siblings)}
+    questions = {address: question(address) for address in (plan.replica_to_promote, *plan.other_candidates)}
     seen, answers = look_and_ask(run, polls(run, run.sentinels), questions)
     return seen, {address: why for address, it in answers.items() if (why := why_behind(it, fence.position))}
 
@@ -214,7 +216,7 @@ def _lift(run: Run, fence: Fence) -> int:
     goes_on_at_s = fence.lift_if_up()
     stood_ms = round((goes_on_at_s - fence.raised_at_s) * 1000)
     text = f"{fence.address} takes writes again after {stood_ms} ms"
-    run.timeline.add(FENCE_LIFTED, fence.address, text, at_s=goes_on_at_s)
+    run.timeline.add(EntryKind.FENCE_LIFTED, fence.address, text, at_s=goes_on_at_s)
     return stood_ms
 
 
@@ -234,7 +236,9 @@ def _demote(run: Run, plan: Plan, fence: Fence, seen: Look) -> Demotion | None:
         behind = _behind(run, plan, fence, final, answers)
         # Behind a fence that stood, what came after the fence's position is no write. A candidate that no longer answers does not show that it has more.
         if behind and not (fence.held and _all_have_applied(run, plan, behind, fence.position)):
-            run.timeline.add(LATE_WRITES, plan.old_master, f"{plan.old_master} ended at {final}; {each(behind)}")
+            run.timeline.add(
+                EntryKind.LATE_WRITES, plan.old_master, f"{plan.old_master} ended at {final}; {each(behind)}"
+            )
             roll_back(run, plan, seen, fence.position if fence.held else final)
             _record_stop(run, round((run.clock.now_s() - fence.raised_at_s) * 1000, 1), "the attempt was rolled back")
             return None
@@ -253,11 +257,11 @@ def _demote(run: Run, plan: Plan, fence: Fence, seen: Look) -> Demotion | None:
                 f"{plan.old_master} ended at offset {final} by itself (expired keys or a ping) and may resynchronise in full"
             )
         run.timeline.add(
-            DEMOTED,
+            EntryKind.DEMOTED,
             plan.old_master,
             f"{plan.old_master} is a replica of {plan.replica_to_promote}; final offset {final}",
         )
-        return Demotion(final, (plan.replica_to_promote, *plan.siblings), proof, seen)
+        return Demotion(final, (plan.replica_to_promote, *plan.other_candidates), proof, seen)
 
 
 def _record_stop(run: Run, stood_ms: float, until: str) -> None:
@@ -283,8 +287,8 @@ def _behind(run: Run, plan: Plan, fence: Fence, final: Position, answers: Answer
     enough, which the replica to promote gave during the demotion.
     """
     if final != fence.position or not answers:
-        siblings = () if final == fence.position else plan.siblings
-        answers = applied(run, (plan.replica_to_promote, *siblings), FAST_ANSWER_S)
+        other_candidates = () if final == fence.position else plan.other_candidates
+        answers = applied(run, (plan.replica_to_promote, *other_candidates), FAST_ANSWER_S)
     late = {address: why for address, it in answers.items() if (why := why_behind(it, final))}
     followed = answers[plan.replica_to_promote]
     if fence.has_ended_early(final) or (isinstance(followed, Replication) and followed.replid != final.replid):
@@ -310,16 +314,18 @@ def _require_calm(run: Run, plan: Plan, fence: Fence, seen: Look) -> None:
 
 def _demote_once(run: Run, plan: Plan, fence: Fence, seen: Look) -> tuple[Position, Answers]:
     """Demote. Return the last position of the old master, and what the replica to promote said in the same round trip."""
-    answers: dict[Address, Replication | LinkError | ReplyError] = {}
+    answers: dict[Address, Replication | ServerError] = {}
 
     def ask_replica() -> None:
         answers.update(applied(run, (plan.replica_to_promote,), FAST_ANSWER_S))
 
     try:
-        if plan.fence == MIN_REPLICAS_FENCE:
+        if plan.fence == FenceKind.MIN_REPLICAS:
             # Pings and expired keys still move the offset. Demoted ahead of the candidate, the old master would have to resynchronise in full.
             reached = replication(run, plan.old_master).position
-            wait_applied(run, (plan.replica_to_promote, *plan.siblings), reached, run.clock.now_s() + LATE_BYTES_WAIT_S)
+            wait_applied(
+                run, (plan.replica_to_promote, *plan.other_candidates), reached, run.clock.now_s() + LATE_BYTES_WAIT_S
+            )
         return fence.demote(plan.replica_to_promote, run.request.rewrite_config, ask_replica), answers
     except ReplyError as error:
         if fence.demoted:
@@ -342,7 +348,7 @@ def _position_after_doubt(run: Run, plan: Plan, fence: Fence, seen: Look, doubt:
         AbortedError: It was lost, and can no longer arrive.
         UnknownOutcomeError: It is not known what became of it.
     """
-    run.timeline.add(DEMOTION_IN_DOUBT, plan.old_master, str(doubt))
+    run.timeline.add(EntryKind.DEMOTION_IN_DOUBT, plan.old_master, str(doubt))
     held_up = not fence.stands
     found = _look_after_doubt(run, plan, fence, doubt)
     if found.is_master:
@@ -375,7 +381,7 @@ def _look_after_doubt(run: Run, plan: Plan, fence: Fence, doubt: LinkError) -> R
         try:
             fence.revoke()
             return replication(run, plan.old_master, timeout_s=0.5)
-        except (LinkError, ReplyError) as error:
+        except ServerError as error:
             if run.clock.now_s() >= deadline_s:
                 raise _in_doubt(
                     plan,

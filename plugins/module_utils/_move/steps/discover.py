@@ -16,18 +16,20 @@ from ..._checks.result import refuse
 from ..._client.logins import coordination_refused, try_logins
 from ..._client.snapshot_one import take_snapshot
 from ..._model.address import Address
+from ..._model.entry_kinds import EntryKind
 from ..._model.errors import LinkError, RefusedError, failure
-from ..._model.hello import POLL_FRESH_MS, PROGRAM, SENTINEL
+from ..._model.hello import POLL_FRESH_MS
 from ..._model.replies import Replication
-from ..._model.request import AUTO, COORDINATED, PLAIN, understood
+from ..._model.request import AUTO, understood
 from ..._model.snapshot import Snapshot
-from ..._model.steps import DISCOVER, EVENTS_LOST, PLAN
+from ..._model.steps import DISCOVER, PLAN
+from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.decide import decide
-from ..._plan.plan import MOVE, PAUSE_FENCE, Plan
+from ..._plan.fence import SURE_PART_OF_LEASE, FenceKind
+from ..._plan.plan import Action, Plan
 from ..._plan.recovery import hello_under_way
 from ..context import Run, Wait
 from ..queries import FAST_ANSWER_S, SENTINEL_ANSWER_S, applied, look
-from .fence import SURE_PART_OF_LEASE
 
 HAS_MS = 120.0
 """How long the promotion by this program may take (see :func:`_is_near`). About then the leader orders the promotion of another replica."""
@@ -60,11 +62,11 @@ def prepare(run: Run, listen: bool) -> Plan:
             run.deaf = _listen(run)
     with run.step(PLAN):
         plan = decide(run.snapshot, request, run.deaf or ())
-        if plan.action == MOVE and plan.promotion == PROGRAM and request.promotion == AUTO:
+        if plan.action == Action.MOVE and plan.promotion == PromotedBy.MODULE and request.promotion == AUTO:
             plan = _by_sentinel_if_far(run, plan)
-        if plan.action == MOVE and plan.strategy != PLAIN:
+        if plan.action == Action.MOVE and plan.strategy != Strategy.PLAIN:
             check_logins(run, plan)
-        if plan.action == MOVE and plan.fence == PAUSE_FENCE:
+        if plan.action == Action.MOVE and plan.fence == FenceKind.PAUSE:
             _refuse_if_too_far(run, plan, run.clock.now_s() - began_s)
     record_plan(run, plan)
     return plan
@@ -73,7 +75,7 @@ def prepare(run: Run, listen: bool) -> Plan:
 def record_plan(run: Run, plan: Plan) -> None:
     record = run.record
     record.plan, record.strategy = plan, plan.strategy
-    record.promotion, record.promotion_reason = plan.promotion or None, plan.promotion_reason
+    record.promotion, record.promotion_reason = plan.promotion, plan.promotion_reason
     record.old_master, record.new_master = plan.old_master, plan.new_master
     for note in plan.notes:
         run.note(note)
@@ -85,7 +87,7 @@ def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
         return plan
     why = f"this host is far away: it could not promote and tell the leader within {HAS_MS:g} ms"
     try:
-        other = decide(run.snapshot, replace(run.request, promotion=SENTINEL), run.deaf or ())
+        other = decide(run.snapshot, replace(run.request, promotion=PromotedBy.SENTINEL), run.deaf or ())
     except RefusedError as refused:
         run.note(f"{why}. It tries all the same, because Sentinel cannot be made to choose: {refused.message}")
         return plan
@@ -143,7 +145,7 @@ def _refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
 def _round_trips_s(run: Run, plan: Plan) -> list[float] | None:
     """How long the master, the candidates and the Sentinels need to answer. ``None`` if one of them does not."""
     trips_s = []
-    for nodes in ((plan.old_master,), (plan.replica_to_promote, *plan.siblings)):
+    for nodes in ((plan.old_master,), (plan.replica_to_promote, *plan.other_candidates)):
         began_s = run.clock.now_s()
         if not all(isinstance(it, Replication) for it in applied(run, nodes, SENTINEL_ANSWER_S).values()):
             return None
@@ -183,16 +185,16 @@ def _listen(run: Run) -> tuple[Address, ...]:
             listen(address, run.timeline.add_event)
         except LinkError as error:
             deaf.append(address)
-            run.timeline.add(EVENTS_LOST, address, error.message)
+            run.timeline.add(EntryKind.EVENTS_LOST, address, error.message)
             run.note(f"{error}; the run goes on without its events")
     return tuple(deaf)
 
 
 def check_logins(run: Run, plan: Plan) -> None:
-    logins = try_logins(run.pool, (plan.old_master, *plan.siblings), [plan.replica_to_promote])
+    logins = try_logins(run.pool, (plan.old_master, *plan.other_candidates), [plan.replica_to_promote])
     if failed := failed_logins(run.snapshot, logins):
         raise refuse(failed)
-    if plan.strategy == COORDINATED:
+    if plan.strategy == Strategy.COORDINATED:
         refused = coordination_refused(run.pool, run.snapshot, (plan.old_master, plan.replica_to_promote))
         if refused:
             raise refuse(

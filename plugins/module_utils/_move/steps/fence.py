@@ -13,17 +13,16 @@ from abc import ABC, abstractmethod
 from typing import Callable
 
 from ..._checks.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
+from ..._client.clock import Clock
 from ..._client.connection import Client, Reply, raise_first_error
-from ..._client.timeline import Clock
 from ..._model.address import Address
-from ..._model.errors import LinkError, ReplyError, failure
+from ..._model.errors import LinkError, ReplyError, ServerError, failure
 from ..._model.replies import Position, Replication, parse_info, parse_replication
-from ..._plan.plan import PAUSE_FENCE, Plan
+from ..._plan.fence import SURE_PART_OF_LEASE, FenceKind, longest_pause_ms
+from ..._plan.plan import Plan
 
 FENCE_SETTINGS = ("min-replicas-to-write", "min-replicas-max-lag")
 CHANGES = ("rdb_changes_since_last_save", "rdb_last_save_time")
-SURE_PART_OF_LEASE = 0.9
-"""The part of a lease in which a demotion may be sent. The rest is for a message that is slower than the one that paused."""
 PING_BYTES = 14
 """What the ping of a master adds to its offset. Every write is longer."""
 LIFT_AGAIN_FOR_S = 3.0
@@ -71,10 +70,10 @@ class Fence(ABC):
         """Stop writes, and read the position at that instant.
 
         Raises:
-            LinkError, ReplyError: Writes could not be stopped. If a pause has begun all the same, it ends with its lease.
+            ServerError: Writes could not be stopped. If a pause has begun all the same, it ends with its lease.
         """
         # A node that has no room for a further connection is demoted over the first one.
-        with contextlib.suppress(LinkError, ReplyError):
+        with contextlib.suppress(ServerError):
             self._spare_id = self._spare.open_transaction()
         self._up = True
         info = self._stop_writes()
@@ -94,7 +93,7 @@ class Fence(ABC):
             The last position that this node reached as a master.
 
         Raises:
-            LinkError, ReplyError: The demotion has failed, or is in doubt.
+            ServerError: The demotion has failed, or is in doubt.
             LapsedError: The lease is over. The node is still a master.
         """
         client, connection_id = self._spare, self._spare_id
@@ -116,10 +115,10 @@ class Fence(ABC):
         """Make sure that a transaction that got no answer does not run later: the node closes the connection on which it may still arrive.
 
         Raises:
-            LinkError, ReplyError: It may still run.
+            ServerError: It may still run.
         """
         if self._unanswered_id is not None:
-            self._client.ask("CLIENT", "KILL", "ID", self._unanswered_id, timeout_s=REVOKE_ANSWER_S)
+            self._client.query("CLIENT", "KILL", "ID", self._unanswered_id, timeout_s=REVOKE_ANSWER_S)
             self._unanswered_id = None
 
     def close(self) -> None:
@@ -130,7 +129,7 @@ class Fence(ABC):
         """Let writes go on.
 
         Raises:
-            LinkError, ReplyError: The fence could not be lifted.
+            ServerError: The fence could not be lifted.
         """
         self._let_writes_go()
         self._up = False
@@ -147,7 +146,7 @@ class Fence(ABC):
         if self._up:
             try:
                 self.lift()
-            except (LinkError, ReplyError) as error:
+            except ServerError as error:
                 return self._not_lifted(error)
         return self._clock.now_s()
 
@@ -206,7 +205,7 @@ class Fence(ABC):
         """Let writes go on."""
 
     @abstractmethod
-    def _not_lifted(self, error: LinkError | ReplyError) -> float:
+    def _not_lifted(self, error: ServerError) -> float:
         """Handle the error that kept the fence from being lifted. Return when writes go on all the same, in monotonic seconds."""
 
 
@@ -230,10 +229,10 @@ class PauseFence(Fence):
         """Prolong the lease when a third of it has passed. A second CLIENT PAUSE can prolong a pause, but never shorten it."""
         now_s = self._clock.now_s()
         left_s = self.raised_at_s + self._plan.fence_budget_ms / 1000 - now_s
-        # A pause also holds up Sentinel's own connection. If it lasted longer than down-after-milliseconds, Sentinel would call this node down.
-        lease_ms = min(self._plan.lease_ms, int((self.raised_at_s - now_s) * 1000) + self._plan.down_after_ms // 2)
+        allowed_ms = int((self.raised_at_s - now_s) * 1000) + longest_pause_ms(self._plan.down_after_ms)
+        lease_ms = min(self._plan.lease_ms, allowed_ms)
         if self.stands and now_s - self._renewed_at_s > self._plan.lease_ms / 3000 and left_s > 0 and lease_ms > 0:
-            self._client.order(*_pause(lease_ms), timeout_s=self._plan.lease_ms / 2000)
+            self._client.execute_once(*_pause(lease_ms), timeout_s=self._plan.lease_ms / 2000)
             if self.stands:
                 self._stands_until_s = max(self._stands_until_s, now_s + SURE_PART_OF_LEASE * lease_ms / 1000)
             self._renewed_at_s = now_s
@@ -261,9 +260,9 @@ class PauseFence(Fence):
         return _master_position(self.address, results[0])
 
     def _let_writes_go(self) -> None:
-        self._client.ask("CLIENT", "UNPAUSE")
+        self._client.query("CLIENT", "UNPAUSE")
 
-    def _not_lifted(self, error: LinkError | ReplyError) -> float:
+    def _not_lifted(self, error: ServerError) -> float:
         """Try nothing else: the pause ends with its lease."""
         self._up = False
         return self._ends_at_s
@@ -292,7 +291,7 @@ class SettingsFence(Fence):
         """Do nothing: the settings stand until they are put back."""
 
     def _stop_writes(self) -> str:
-        count, lag = (int(self._client.ask("CONFIG", "GET", name)[1]) for name in FENCE_SETTINGS)
+        count, lag = (int(self._client.query("CONFIG", "GET", name)[1]) for name in FENCE_SETTINGS)
         self._settings = tuple(zip(FENCE_SETTINGS, (count, lag)))
         fence: list[tuple[object, ...]] = [
             ("CONFIG", "SET", "min-replicas-max-lag", FENCE_MAX_LAG + lag),
@@ -316,7 +315,7 @@ class SettingsFence(Fence):
 
     def _changes_and_info(self) -> tuple[tuple[str, ...], str]:
         """The count of changes, with the time of the save since which it counts, and ``INFO replication``, which is read after the count."""
-        persistence, info = self._client.ask_many([("INFO", "persistence"), ("INFO", "replication")])
+        persistence, info = self._client.query_many([("INFO", "persistence"), ("INFO", "replication")])
         fields = parse_info(persistence)
         return tuple(fields.get(name, "") for name in CHANGES), str(info)
 
@@ -326,14 +325,14 @@ class SettingsFence(Fence):
             self.revoke()
             self._client.transact(*_restored(self._settings))
 
-    def _not_lifted(self, error: LinkError | ReplyError) -> float:
+    def _not_lifted(self, error: ServerError) -> float:
         """Try again for some seconds: these settings do not end by themselves. To put them back twice does no harm."""
         deadline_s = self._clock.now_s() + LIFT_AGAIN_FOR_S
         while self._clock.now_s() < deadline_s:
             try:
                 self.lift()
                 return self._clock.now_s()
-            except (LinkError, ReplyError) as again:
+            except ServerError as again:
                 error = again
             self._clock.sleep(LIFT_POLL_S)
         # The error says that writes are refused. If a later call lifted the fence, the result would be wrong.
@@ -346,7 +345,7 @@ class SettingsFence(Fence):
 
 def fence_of(client: Client, spare: Client, plan: Plan, clock: Clock) -> Fence:
     """The kind of fence that the plan names. It is not raised yet."""
-    return (PauseFence if plan.fence == PAUSE_FENCE else SettingsFence)(client, spare, plan, clock)
+    return (PauseFence if plan.fence == FenceKind.PAUSE else SettingsFence)(client, spare, plan, clock)
 
 
 def _pause(milliseconds: int) -> tuple[object, ...]:

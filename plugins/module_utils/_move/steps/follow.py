@@ -13,11 +13,12 @@ from collections.abc import Mapping, Sequence
 
 from ..._checks.commands import is_asked
 from ..._model.address import Address
-from ..._model.errors import LinkError, ReplyError
-from ..._model.hello import PROGRAM
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import ServerError
 from ..._model.identity import NO_REPLID, own_nodes
 from ..._model.replies import Replication, parse_info, parse_replication
-from ..._model.steps import DISCONNECT, DISCONNECTED, FOLLOW, FOLLOWING, STRAY_DEMOTED
+from ..._model.steps import DISCONNECT, FOLLOW
+from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..config_files import save_role
 from ..context import Run, Wait, each
@@ -47,12 +48,12 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
     """
     with run.step(FOLLOW):
         ask_if_writable(run, promotion.master)
-        if promotion.by == PROGRAM or promotion.for_leader:
+        if promotion.by == PromotedBy.MODULE or promotion.for_leader:
             # If Sentinel promotes, its transaction also writes the file.
             save_role(run, promotion.master)
         rest = [
             address
-            for address in dict.fromkeys((plan.replica_to_promote, *plan.siblings, *plan.lagging, *plan.others))
+            for address in dict.fromkeys((plan.replica_to_promote, *plan.other_candidates, *plan.lagging, *plan.others))
             if not run.same_now(address, promotion.master) and not run.same_now(address, plan.old_master)
         ]
         before = run.pool.gather(rest, lambda address: replication(run, address, timeout_s=FAST_ANSWER_S))
@@ -152,7 +153,7 @@ def let_follow_anew(run: Run, plan: Plan, address: Address, master: Address) -> 
     """Ask a node what it is now, and make it follow ``master``. Return whether it was told to."""
     try:
         now = replication(run, address, timeout_s=FAST_ANSWER_S)
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         run.note(f"{address} could not be told to follow {master} ({error.message}); Sentinel does it")
         return False
     if left_alone := _left_alone(run, plan, master, {address: now}):
@@ -166,7 +167,7 @@ def _by_cost(run: Run, master: Address, known: Mapping[Address, Replication]) ->
     """The nodes that surely can resynchronise partially, and those that may need a full synchronisation."""
     try:
         new = replication(run, master, timeout_s=FAST_ANSWER_S)
-    except (LinkError, ReplyError):
+    except ServerError:
         return list(known), []
     quick = [address for address, it in known.items() if _resynchronises_partially(it, new)]
     return quick, [address for address in known if address not in quick]
@@ -181,19 +182,19 @@ def _resynchronises_partially(replica: Replication, master: Replication) -> bool
 
 def _let_follow(run: Run, address: Address, before: Replication, master: Address) -> None:
     if not before.is_master and run.same_now(before.master, master):
-        run.timeline.add(FOLLOWING, address, f"{address} follows {master} already")
+        run.timeline.add(EntryKind.FOLLOWING, address, f"{address} follows {master} already")
         return
     client = run.pool.node(address)
     try:
         if before.is_master:
             _demote_stray(run, address, master)
         else:
-            client.order("REPLICAOF", master.host, master.port)
-    except (LinkError, ReplyError) as error:
+            client.execute_once("REPLICAOF", master.host, master.port)
+    except ServerError as error:
         run.note(f"{address} could not be told to follow {master} ({error.message}); Sentinel does it")
         return
     save_role(run, address)
-    run.timeline.add(FOLLOWING, address, f"{address} was told to follow {master}")
+    run.timeline.add(EntryKind.FOLLOWING, address, f"{address} was told to follow {master}")
 
 
 def _demote_stray(run: Run, address: Address, master: Address) -> None:
@@ -208,7 +209,9 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
     written_bytes = own.offset - own.second_offset + 1
     if run.same_now(address, run.record.beside):
         run.record.beside = None
-    run.timeline.add(STRAY_DEMOTED, address, f"{address} was a master too, and had gone on for {written_bytes} bytes")
+    run.timeline.add(
+        EntryKind.STRAY_DEMOTED, address, f"{address} was a master too, and had gone on for {written_bytes} bytes"
+    )
     run.note(f"{address} was a master for a moment, too, and may resynchronise in full")
     if run.same_now(address, run.record.old_master) and (written_bytes <= 0 or own.second_offset < 0):
         # A master without replicas does not count its writes, so its offset proves nothing after a restart.
@@ -228,7 +231,7 @@ def _wait_linked(run: Run, address: Address, master: Address, deadline_s: float)
     while run.clock.now_s() < deadline_s:
         try:
             answer = replication(run, address, timeout_s=1.0)
-        except (LinkError, ReplyError):
+        except ServerError:
             return
         if answer.link_up or not run.same_now(answer.master, master) or role(run, master) == "replica":
             return
@@ -268,8 +271,8 @@ def disconnect_clients(run: Run, plan: Plan, master: Address) -> None:
             save_role(run, old_master)
             _ask_again_if_refusing(run, master)
             close_connections(run, run.pool.node(old_master))
-            run.timeline.add(DISCONNECTED, old_master, f"the connections of {old_master} were closed")
-        except (LinkError, ReplyError) as error:
+            run.timeline.add(EntryKind.DISCONNECTED, old_master, f"the connections of {old_master} were closed")
+        except ServerError as error:
             run.left(f"{not_closed(old_master)}: {error.message}")
 
 
@@ -285,8 +288,8 @@ def demote_again(run: Run, plan: Plan, master: Address) -> None:
         return
     try:
         close_connections(run, run.pool.node(old_master))
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         run.left(f"the connections of {old_master} could not be closed: {error.message}")
         return
-    run.timeline.add(DISCONNECTED, old_master, f"the connections of {old_master} were closed")
+    run.timeline.add(EntryKind.DISCONNECTED, old_master, f"the connections of {old_master} were closed")
     run.record.left[:] = [it for it in run.record.left if not it.startswith(not_closed(old_master))]

@@ -16,9 +16,9 @@ from dataclasses import dataclass
 
 from ..._checks.commands import is_asked
 from ..._model.address import Address
-from ..._model.errors import FailoverError, LinkError, ReplyError, failure
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import FailoverError, ServerError, failure
 from ..._model.hello import routes
-from ..._model.steps import CONCURRENT_FAILOVER_SEEN, PROMOTED
 from ..config_files import save_role
 from ..context import Run
 from ..queries import FAST_ANSWER_S, Look, has_restarted, names_everywhere, replication, role
@@ -87,7 +87,7 @@ def record_split(run: Run, split: Split) -> None:
     """Record a split. Clients may have asked one of the other Sentinels, and have written to another node."""
     for sentinel, named in split.others.items():
         detail = f"names {named} of epoch {split.epoch}, of which others name {split.master}"
-        run.timeline.add(CONCURRENT_FAILOVER_SEEN, sentinel, detail)
+        run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, sentinel, detail)
     if run.record.demoted_first:
         # Otherwise ``lossless`` is false already, for a reason that costs more writes.
         why = "Sentinels of one epoch named two masters: what clients of the other one wrote may be lost"
@@ -208,10 +208,10 @@ def make_master_again(run: Run, address: Address, why: str = NO_MASTER) -> str:
         Why it could not be made a master. Empty if it is one.
     """
     try:
-        run.pool.node(address).order("REPLICAOF", "NO", "ONE")
-    except (LinkError, ReplyError) as error:
+        run.pool.node(address).execute_once("REPLICAOF", "NO", "ONE")
+    except ServerError as error:
         return f"{why}, and {address} could not be made a master again ({error.message})"
-    run.timeline.add(PROMOTED, address, f"{why}; {address} is a master again")
+    run.timeline.add(EntryKind.PROMOTED, address, f"{why}; {address} is a master again")
     return ""
 
 
@@ -250,7 +250,7 @@ def _no_node_is_master(run: Run, named: Address) -> bool:
     """
     try:
         followed = replication(run, named, FAST_ANSWER_S).master
-    except (LinkError, ReplyError):
+    except ServerError:
         return False
     if followed is None:
         return False

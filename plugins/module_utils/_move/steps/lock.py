@@ -13,10 +13,10 @@ from collections.abc import Sequence
 from ..._checks.commands import is_asked
 from ..._client.connection import Client
 from ..._model.address import Address
-from ..._model.errors import LinkError, ReplyError, failure
+from ..._model.errors import ServerError, failure
 from ..._model.replies import ClientRow, parse_client_list
 from ..._model.steps import LOCK
-from ..._plan.plan import JOIN, Plan
+from ..._plan.plan import Action, Plan
 from ..context import LOCK_NAME, Run
 
 
@@ -31,9 +31,9 @@ def lock(run: Run, plan: Plan) -> None:
         try:
             client.set_name(LOCK_NAME)
             rows = check_lock(run, client)
-        except (LinkError, ReplyError) as error:
+        except ServerError as error:
             raise failure("node_unreachable", str(error)) from error
-        if plan.action != JOIN:
+        if plan.action != Action.JOIN:
             _note_pause(run, plan.old_master, rows)
 
 
@@ -50,8 +50,8 @@ def _note_pause(run: Run, master: Address, rows: Sequence[ClientRow]) -> None:
 
 def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
     # The id is asked each time: after a lost connection the new one has the same name and another id.
-    own = int(client.ask("CLIENT", "ID"))
-    rows = parse_client_list(client.ask("CLIENT", "LIST"))
+    own = int(client.query("CLIENT", "ID"))
+    rows = parse_client_list(client.query("CLIENT", "LIST"))
     others = sorted((row for row in rows if row.name == LOCK_NAME and row.id < own), key=lambda row: row.id)
     if others:
         raise failure(
@@ -69,5 +69,5 @@ def lock_new_master(run: Run, master: Address) -> None:
         return
     try:
         run.pool.lock(master).set_name(LOCK_NAME)
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         run.note(f"a second run is not kept away from {master} ({error.message})")

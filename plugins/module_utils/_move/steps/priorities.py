@@ -14,10 +14,11 @@ from dataclasses import replace
 
 from ..._checks.eligibility import sentinel_reasons
 from ..._model.address import Address
-from ..._model.errors import AbortedError, LinkError, RefusedError, ReplyError, failure
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import AbortedError, LinkError, RefusedError, ReplyError, ServerError, failure
 from ..._model.replies import ReplicaEntry
-from ..._model.request import FENCED
-from ..._model.steps import PRIORITY_RAISED, PRIORITY_RESTORED, STEER
+from ..._model.steps import STEER
+from ..._model.strategy import Strategy
 from ..._plan.plan import Plan, PriorityOverride
 from ..config_files import rewrite
 from ..context import Run, Wait
@@ -69,29 +70,29 @@ class Raised:
         for steer in steering:
             self._raised.append(steer)
             try:
-                self._run.pool.node(steer.address).order("CONFIG", "SET", "replica-priority", steer.raised)
-            except (LinkError, ReplyError) as error:
+                self._run.pool.node(steer.address).execute_once("CONFIG", "SET", "replica-priority", steer.raised)
+            except ServerError as error:
                 if isinstance(error, ReplyError):
                     self._raised.remove(steer)  # The node has refused, so its priority is not raised.
                 raise failure(
                     "steering_failed", f"{steer.address}: its replica-priority could not be raised: {error.message}"
                 ) from error
-            self._run.timeline.add(PRIORITY_RAISED, steer.address, f"replica-priority {steer.raised}")
+            self._run.timeline.add(EntryKind.PRIORITY_RAISED, steer.address, f"replica-priority {steer.raised}")
 
     def lower(self) -> None:
         """Put the priorities back. :meth:`rewrite` writes the files later, when Sentinel has reconfigured the nodes and written them, too."""
         raised, self._raised = self._raised, []
         for steer in raised:
             try:
-                self._run.pool.node(steer.address).ask("CONFIG", "SET", "replica-priority", steer.priority)
-            except (LinkError, ReplyError) as error:
+                self._run.pool.node(steer.address).query("CONFIG", "SET", "replica-priority", steer.priority)
+            except ServerError as error:
                 self._run.record.altered = True
                 self._run.left_or_noted(
                     f"{steer.address}: set replica-priority back to {steer.priority} ({error.message}); the next run does it"
                 )
                 continue
             self._lowered.append(steer.address)
-            self._run.timeline.add(PRIORITY_RESTORED, steer.address, f"replica-priority {steer.priority}")
+            self._run.timeline.add(EntryKind.PRIORITY_RESTORED, steer.address, f"replica-priority {steer.priority}")
 
     def rewrite(self) -> None:
         """Write the configuration files of the nodes whose priorities were put back."""
@@ -123,12 +124,12 @@ def steer(run: Run, plan: Plan, raised: Raised) -> tuple[Plan, tuple[Address, ..
     Raises:
         RefusedError: No such Sentinel was found in time.
     """
-    if not plan.steering and plan.strategy != FENCED:
+    if not plan.priority_overrides and plan.strategy != Strategy.FENCED:
         return plan, plan.leaders
-    if not plan.steering and (fit := _fit_leaders(run, plan)):
+    if not plan.priority_overrides and (fit := _fit_leaders(run, plan)):
         return plan, fit
     with run.step(STEER):
-        raised.raise_all(plan.steering)
+        raised.raise_all(plan.priority_overrides)
         wanted, deadline_s = plan.replica_to_promote, run.clock.now_s() + STEERING_WAIT_S
         wait = Wait(run)
         while True:
@@ -143,7 +144,7 @@ def steer(run: Run, plan: Plan, raised: Raised) -> tuple[Plan, tuple[Address, ..
                 raise failure(
                     "steering_not_shown",
                     f"no Sentinel showed within {STEERING_WAIT_S:g} s that {wanted} is up and preferred to "
-                    + (", ".join(map(str, (*plan.siblings, *plan.lagging))) or "no other"),
+                    + (", ".join(map(str, (*plan.other_candidates, *plan.lagging))) or "no other"),
                 )
             wait.tell(lambda: f"no Sentinel shows yet that {wanted} is up and preferred")
             run.clock.sleep(STEERING_POLL_S)
@@ -165,24 +166,27 @@ def _with_returned(run: Run, plan: Plan, raised: Raised) -> Plan:
     Raises:
         RefusedError: The replica to promote, or the master, is no longer fit.
     """
-    returned = _returned(run, plan) if plan.strategy == FENCED else {}
+    returned = _returned(run, plan) if plan.strategy == Strategy.FENCED else {}
     if not returned:
         return plan
     further = replace(
         plan,
-        siblings=(*plan.siblings, *returned),
+        other_candidates=(*plan.other_candidates, *returned),
         priorities=(*plan.priorities, *returned.items()),
-        steering=(*plan.steering, *(() if plan.any_candidate else (PriorityOverride(*it) for it in returned.items()))),
+        priority_overrides=(
+            *plan.priority_overrides,
+            *(() if plan.any_candidate else (PriorityOverride(*it) for it in returned.items())),
+        ),
     )
     further = replicas_in_sync(run, further)
-    raised.raise_all(further.steering[len(plan.steering) :])
+    raised.raise_all(further.priority_overrides[len(plan.priority_overrides) :])
     return further
 
 
 def _returned(run: Run, plan: Plan) -> dict[Address, int]:
     """The ``replica-priority`` of each replica that is not in the plan, and that a Sentinel could prefer to the replica to promote."""
     snapshot = run.snapshot
-    planned = (plan.replica_to_promote, *plan.siblings, *plan.lagging)
+    planned = (plan.replica_to_promote, *plan.other_candidates, *plan.lagging)
     most = dict(plan.priorities)[plan.replica_to_promote]
     return {
         entry.address: entry.priority
@@ -200,7 +204,7 @@ def chooses_well(run: Run, plan: Plan, sentinel: Address, entries: tuple[Replica
     candidate = next((entry for entry in entries if snapshot.same(entry.address, plan.new_master)), None)
     if candidate is None or candidate.down:
         return False
-    good = (plan.replica_to_promote, *(plan.siblings if plan.any_candidate else ()))
+    good = (plan.replica_to_promote, *(plan.other_candidates if plan.any_candidate else ()))
     return not any(
         entry.priority <= candidate.priority
         and not any(snapshot.same(entry.address, address) for address in good)

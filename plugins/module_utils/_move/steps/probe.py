@@ -12,10 +12,10 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from ..._model.address import Address
-from ..._model.errors import LinkError, RefusedError, ReplyError, failure
-from ..._model.hello import SENTINEL
+from ..._model.errors import RefusedError, ServerError, failure
 from ..._model.replies import Replication
 from ..._model.steps import PROBE
+from ..._model.strategy import PromotedBy
 from ..._plan.decide import decide
 from ..._plan.plan import Plan, PriorityOverride
 from ..context import Run
@@ -48,10 +48,10 @@ def _plan_with_another(run: Run, plan: Plan, refused: RefusedError) -> Plan | No
     if run.request.target is not None and not run.request.is_proposal:
         return None
     behind = refused.seen["behind"]
-    stuck = {it: behind[str(it)] for it in (plan.replica_to_promote, *plan.siblings) if str(it) in behind}
+    stuck = {it: behind[str(it)] for it in (plan.replica_to_promote, *plan.other_candidates) if str(it) in behind}
     snapshot = replace(run.snapshot, stuck={**run.snapshot.stuck, **stuck})
     # Where this host is too far away to promote, it still is.
-    promotion = SENTINEL if plan.promotion == SENTINEL else run.request.promotion
+    promotion = PromotedBy.SENTINEL if plan.promotion == PromotedBy.SENTINEL else run.request.promotion
     request = replace(run.request, target=None, promotion=promotion)
     try:
         other = decide(snapshot, request, run.deaf or ())
@@ -72,11 +72,11 @@ def replicas_in_sync(run: Run, plan: Plan) -> Plan:
         raise failure("master_changed", f"{plan.old_master} is no longer a master")
     wanted = master.position
     deadline_s = run.clock.now_s() + run.request.catch_up_timeout_s
-    behind = wait_applied(run, (plan.replica_to_promote, *plan.siblings), wanted, deadline_s)
+    behind = wait_applied(run, (plan.replica_to_promote, *plan.other_candidates), wanted, deadline_s)
     if plan.replica_to_promote in behind:
         _required_answer(run, plan.replica_to_promote)
         raise failure(
-            "target_lagging",
+            "target_not_catching_up",
             f"{plan.replica_to_promote} did not reach the master's offset {wanted} within "
             f"{run.request.catch_up_timeout_s:g} s ({behind[plan.replica_to_promote]}) while writes went on",
             {
@@ -92,24 +92,24 @@ def replicas_in_sync(run: Run, plan: Plan) -> Plan:
 def _required_answer(run: Run, address: Address) -> Replication:
     try:
         return replication(run, address)
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         raise failure("node_unreachable", str(error)) from error
 
 
 def without(plan: Plan, lagging: Collection[Address]) -> Plan:
     """The plan without these siblings. Nobody waits for them. If Sentinel could choose one of them, its priority will be raised."""
     priorities = dict(plan.priorities)
-    raised = {it.address for it in plan.steering}
+    raised = {it.address for it in plan.priority_overrides}
     more = tuple(
         PriorityOverride(address, priorities[address])
-        for address in plan.siblings
+        for address in plan.other_candidates
         if address in lagging
         and address not in raised
         and 0 < priorities[address] <= priorities[plan.replica_to_promote]
     )
     return replace(
         plan,
-        siblings=tuple(address for address in plan.siblings if address not in lagging),
-        lagging=(*plan.lagging, *(address for address in plan.siblings if address in lagging)),
-        steering=(*plan.steering, *more),
+        other_candidates=tuple(address for address in plan.other_candidates if address not in lagging),
+        lagging=(*plan.lagging, *(address for address in plan.other_candidates if address in lagging)),
+        priority_overrides=(*plan.priority_overrides, *more),
     )

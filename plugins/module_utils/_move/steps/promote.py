@@ -11,16 +11,18 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from ..._client.pool import Message
 from ..._model.address import Address
-from ..._model.errors import LinkError, ReplyError
-from ..._model.hello import FIRST_ORDER_MS, PROGRAM, Route, epoch_of, routes
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import ServerError
+from ..._model.hello import FIRST_ORDER_MS, Routes, epoch_of, routes
 from ..._model.replies import parse_info
-from ..._model.steps import ANNOUNCE, PROMOTE, PROMOTED
+from ..._model.steps import ANNOUNCE, PROMOTE
+from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..context import Run
 from ..queries import FAST_ANSWER_S, SENTINEL_ANSWER_S, Look, look_and_ask, polls
@@ -93,14 +95,14 @@ def _check(run: Run, plan: Plan, leader: Address, checks: _Checks) -> None:
     others = [address for address in run.sentinels if address != leader]
     checks.seen, answers = look_and_ask(run, polls(run, others), {replica: question})
     run_id = answers[replica]
-    if isinstance(run_id, (LinkError, ReplyError)):
+    if isinstance(run_id, ServerError):
         checks.unfit = f"{replica} could not be asked before its promotion"
     else:
         checks.unfit = f"{replica} has restarted" if run_id != run.run_id_of(replica) else ""
 
 
 def _end_failover(
-    run: Run, plan: Plan, led: LedFailover, ways: Mapping[Address, Route | str], checks: _Checks, taught: Taught | None
+    run: Run, plan: Plan, led: LedFailover, ways: Routes, checks: _Checks, taught: Taught | None
 ) -> tuple[LedFailover, str]:
     """Publish the hello to the leader. Return the failover, and why the replica must not be promoted now; an empty text if it may."""
     if not led.ours:
@@ -137,20 +139,18 @@ def _epoch(run: Run, led: LedFailover) -> int | None:
             run.timeline.wait_for_news(left_s)
 
 
-def _promote(
-    run: Run, plan: Plan, leader: Address, epoch: int, ways: Mapping[Address, Route | str]
-) -> Promotion | None:
+def _promote(run: Run, plan: Plan, leader: Address, epoch: int, ways: Routes) -> Promotion | None:
     """Promote the replica, and tell the other Sentinels in the same round trip. ``None`` if the replica has not confirmed it."""
     replica = plan.replica_to_promote
 
     def promoted(_replies: object) -> None:
-        run.timeline.add(PROMOTED, replica, f"{replica} is a master")
+        run.timeline.add(EntryKind.PROMOTED, replica, f"{replica} is a master")
 
     order = Message(run.pool.node(replica), [("REPLICAOF", "NO", "ONE")], promoted, SENTINEL_ANSWER_S, once=True)
     messages: dict[Address, Message[Any]] = {replica: order, **hellos(run, ways, epoch)}
     answers = run.pool.exchange(messages)
     told = accepted_by(run, ways, answers, epoch, replica)
-    if isinstance(failed := answers[replica], (LinkError, ReplyError)):
+    if isinstance(failed := answers[replica], ServerError):
         run.note(f"{replica} did not confirm its promotion: {failed.message}")
         return None
-    return Promotion(replica, PROGRAM, leader, epoch, (leader, *told))
+    return Promotion(replica, PromotedBy.MODULE, leader, epoch, (leader, *told))

@@ -14,10 +14,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ..._model.address import Address
-from ..._model.errors import LinkError, ReplyError, failure
-from ..._model.hello import PROGRAM, SENTINEL, epoch_of, routes
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import ReplyError, ServerError, failure
+from ..._model.hello import NoRoute, epoch_of, routes
 from ..._model.replies import Replication
-from ..._model.steps import PROMOTED
+from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..context import Run, Wait
 from ..faults.crash import has_ended, has_sentinel_ended, keep_data_if_ended
@@ -72,7 +73,7 @@ def end_failover_in_tilt(run: Run, plan: Plan, led: LedFailover, seen: Look) -> 
         return None
     epoch = epoch_of(run.timeline.events_of(led.leader, led.sent_at_s), run.request.master_name)
     ways = routes(run.snapshot, plan.replica_to_promote, led.leader)
-    if epoch is None or any(isinstance(way, str) for way in ways.values()):
+    if epoch is None or any(isinstance(way, NoRoute) for way in ways.values()):
         return None
     if poll_objections(run, plan, led.leader, epoch, reserve_epoch(run, other_sentinels(ways, led.leader), epoch)):
         return None
@@ -133,12 +134,12 @@ def promote_announced(
             return None
         seen = look(run)
         if (later := _later_master(run, plan, seen, epoch)) is not None:
-            return Promotion(later, SENTINEL, leader)
+            return Promotion(later, PromotedBy.SENTINEL, leader)
         master = None if seen.undecided() else _one_master(run, plan, demotion, attempts)
         if master is not None:
             if master != plan.replica_to_promote and not tried:
                 run.named_in_vain = plan.replica_to_promote
-            by = PROGRAM if ordered is None and master == plan.replica_to_promote else SENTINEL
+            by = PromotedBy.MODULE if ordered is None and master == plan.replica_to_promote else PromotedBy.SENTINEL
             return Promotion(master, by, leader, *_name_everywhere(run, plan, master, epoch, seen), for_leader=True)
         wait.tell(lambda: f"a Sentinel names {plan.replica_to_promote}, and no node is seen to be a master")
         run.clock.sleep(POLL_S)
@@ -195,7 +196,7 @@ def _one_master(run: Run, plan: Plan, demotion: Demotion, attempts: _Attempts) -
     if not masters and (_promote(run, attempts) if node in answers else _is_followed(run, plan, demotion, node)):
         masters = [node]
     if masters:
-        run.timeline.add(PROMOTED, masters[0], f"{masters[0]} is a master")
+        run.timeline.add(EntryKind.PROMOTED, masters[0], f"{masters[0]} is a master")
     return masters[0] if masters else None
 
 
@@ -210,8 +211,8 @@ def _promote(run: Run, attempts: _Attempts) -> bool:
         return False
     attempts.may_have_arrived = True
     try:
-        run.pool.node(attempts.node).order("REPLICAOF", "NO", "ONE", timeout_s=SENTINEL_ANSWER_S)
-    except (LinkError, ReplyError) as error:
+        run.pool.node(attempts.node).execute_once("REPLICAOF", "NO", "ONE", timeout_s=SENTINEL_ANSWER_S)
+    except ServerError as error:
         attempts.refusals += isinstance(error, ReplyError)
         run.note(f"{attempts.node} did not confirm its promotion: {error.message}")
         return False

@@ -12,11 +12,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from ..._model.address import Address
-from ..._model.errors import FailoverError, LinkError, ReplyError, failure
-from ..._model.hello import SENTINEL, epoch_of, routes
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import FailoverError, ServerError, failure
+from ..._model.hello import epoch_of, routes
 from ..._model.replies import Replication
-from ..._model.request import FENCED
-from ..._model.steps import AGREE, PROMOTE, PROMOTED
+from ..._model.steps import AGREE, PROMOTE
+from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.plan import Plan
 from ..context import Run, Wait
 from ..faults.crash import (
@@ -81,7 +82,7 @@ def by_sentinel(
         if promotion is not None and _leader_spreads(run, plan, led, promotion, demotion):
             beside = candidate_is_master and not run.same_now(promotion.master, plan.replica_to_promote)
             return replace(promotion, beside=plan.replica_to_promote) if beside else promotion
-        if plan.strategy != FENCED or any(has_ended(run, holder) for holder in holders):
+        if plan.strategy != Strategy.FENCED or any(has_ended(run, holder) for holder in holders):
             # Either the old master is still a master, and nothing is urgent. Or a replica may have lost its data, and Sentinel could choose it.
             break
         led, seen = None, None
@@ -92,7 +93,7 @@ def without_a_leader(run: Run, plan: Plan, told: Sequence[Address], demotion: De
     """No Sentinel promotes. Promote another replica if the old master has lost its data. Otherwise raise the error of :func:`_rolled_back`."""
     run.pool.release_events()
     was_master = demotion is not None and demotion.candidate_is_master
-    dead = plan.strategy == FENCED and (bool(told) or was_master) and is_gone(run, plan)
+    dead = plan.strategy == Strategy.FENCED and (bool(told) or was_master) and is_gone(run, plan)
     if demotion is not None and _has_lost_data(run, plan, demotion):
         return _by_another_holder(run, plan, demotion)
     raise _rolled_back(run, plan, told, was_master and not dead, dead)
@@ -120,8 +121,8 @@ def _by_another_holder(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
             f"{copied}, and no other replica was seen to have the writes before that: all data may be lost"
         )
         raise failure("promotion_in_doubt", run.record.loss)
-    run.pool.node(have[0]).order("REPLICAOF", "NO", "ONE")
-    run.timeline.add(PROMOTED, have[0], f"{have[0]} is a master")
+    run.pool.node(have[0]).execute_once("REPLICAOF", "NO", "ONE")
+    run.timeline.add(EntryKind.PROMOTED, have[0], f"{have[0]} is a master")
     promotion = by_news(run, replace(plan, new_master=have[0]), replace(demotion, candidate_is_master=True))
     if promotion is None:
         raise failure(
@@ -305,8 +306,8 @@ def _promote_for(run: Run, plan: Plan, led: LedFailover, seen: Look, demotion: D
     if role(run, plan.old_master) != "replica" and not refuses_connection(run.pool.node(plan.old_master)):
         return False  # Somebody may have made it a master again.
     try:
-        run.pool.node(chosen).order("REPLICAOF", "NO", "ONE")
-    except (LinkError, ReplyError) as error:
+        run.pool.node(chosen).execute_once("REPLICAOF", "NO", "ONE")
+    except ServerError as error:
         run.note(
             f"Sentinel {led.leader} did not manage to promote {chosen}, and neither did this run ({error.message})"
         )
@@ -318,8 +319,8 @@ def _promote_for(run: Run, plan: Plan, led: LedFailover, seen: Look, demotion: D
 
 
 def _promoted(run: Run, master: Address, led: LedFailover, for_leader: bool) -> Promotion:
-    run.timeline.add(PROMOTED, master, f"{master} is a master")
-    return Promotion(master, SENTINEL, led.leader, for_leader=for_leader)
+    run.timeline.add(EntryKind.PROMOTED, master, f"{master} is a master")
+    return Promotion(master, PromotedBy.SENTINEL, led.leader, for_leader=for_leader)
 
 
 def _winner(run: Run, plan: Plan, seen: Look) -> Address | None:
@@ -379,11 +380,11 @@ def _rolled_back(
         promoted = [f"{plan.replica_to_promote} was a master"]
     if may_act or promoted:
         said = [f"Sentinel {address} {text}" for address, text in may_act.items()]
-        replica = plan.strategy == FENCED and role(run, plan.old_master) == "replica"
+        replica = plan.strategy == Strategy.FENCED and role(run, plan.old_master) == "replica"
         stays = f"; {plan.old_master} stays a replica" if replica else ""
         return failure("promotion_in_doubt", "; ".join([*said, *promoted]) + stays)
     detail = "; ".join(note for note in run.record.notes if "Sentinel" in note) or "no Sentinel could be reached"
-    if plan.strategy != FENCED:
+    if plan.strategy != Strategy.FENCED:
         return failure("trigger_refused", detail)
     roll_back(run, plan, seen)
     if dead:

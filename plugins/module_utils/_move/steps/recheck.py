@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from ..._checks.sentinels import sentinels_wanted
 from ..._model.address import Address
-from ..._model.errors import LinkError, ReplyError, failure
+from ..._model.errors import ServerError, failure
 from ..._model.replies import parse_role
 from ..._model.steps import RECHECK
 from ..._plan.plan import Plan
@@ -35,9 +35,9 @@ def recheck(run: Run, plan: Plan, leader: Address) -> Look:
         client = run.pool.node(plan.old_master)
         try:
             check_lock(run, run.pool.lock(plan.old_master))
-            role = parse_role(client.ask("ROLE"))
+            role = parse_role(client.query("ROLE"))
             _ask_candidates(run, plan)
-        except (LinkError, ReplyError) as error:
+        except ServerError as error:
             raise failure("node_unreachable", str(error)) from error
         if not role.is_master:
             raise failure("master_changed", f"{plan.old_master} is no longer a master")
@@ -52,9 +52,9 @@ def recheck(run: Run, plan: Plan, leader: Address) -> Look:
 
 def _ask_candidates(run: Run, plan: Plan) -> None:
     """See that every candidate answers. A silent one would hold up writes for nothing."""
-    answers = applied(run, (plan.replica_to_promote, *plan.siblings), FAST_ANSWER_S)
+    answers = applied(run, (plan.replica_to_promote, *plan.other_candidates), FAST_ANSWER_S)
     for answer in answers.values():
-        if isinstance(answer, (LinkError, ReplyError)):
+        if isinstance(answer, ServerError):
             raise answer
 
 

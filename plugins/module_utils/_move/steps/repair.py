@@ -11,10 +11,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ..._model.address import Address
-from ..._model.errors import LinkError, ReplyError, failure
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import ServerError, failure
 from ..._model.identity import own_nodes
 from ..._model.replies import parse_info, parse_role
-from ..._model.steps import REPAIR, REPAIRED
+from ..._model.steps import REPAIR
 from ..._plan.plan import Repair
 from ..config_files import rewrite, save_other_roles
 from ..context import Run
@@ -41,13 +42,13 @@ def repair(run: Run, repairs: Sequence[Repair]) -> None:
             try:
                 if it.follow is not None:
                     _refuse_if_moved(run, it.address, it.follow)
-                    client.order("REPLICAOF", it.follow.host, it.follow.port)
+                    client.execute_once("REPLICAOF", it.follow.host, it.follow.port)
                 else:
                     client.transact(*(("CONFIG", "SET", name, value) for name, value in it.settings))
                 run.record.repaired.append(str(it))
-                run.timeline.add(REPAIRED, it.address, str(it))
+                run.timeline.add(EntryKind.REPAIRED, it.address, str(it))
                 rewrite(run, client)
-            except (LinkError, ReplyError) as error:
+            except ServerError as error:
                 raise failure(
                     "repair_left" if run.record.moved else "repair_failed", f"{it}: {error.message}"
                 ) from error
@@ -60,7 +61,7 @@ def complete_role_changes(run: Run) -> None:
     since its start.
     """
     nodes = {node.address: node for node in own_nodes(run.snapshot) if node.reachable}
-    calls = run.pool.gather(nodes, lambda address: parse_info(run.pool.node(address).ask("INFO", "commandstats")))
+    calls = run.pool.gather(nodes, lambda address: parse_info(run.pool.node(address).query("INFO", "commandstats")))
     changed = [it for it, info in calls.items() if isinstance(info, dict) and any(map(info.get, ROLE_COMMANDS))]
     if run.request.rewrite_config:
         # Sentinel may have saved a raised priority, which a killed run has put back in memory only.
@@ -86,12 +87,12 @@ def _repair_sentinel(run: Run, repair: Repair) -> None:
     """Put settings of a Sentinel back. If that fails, it is only a note, because no move needs them."""
     try:
         for name, value in repair.settings:
-            run.pool.sentinel(repair.address).order("SENTINEL", "SET", run.request.master_name, name, value)
-    except (LinkError, ReplyError) as error:
+            run.pool.sentinel(repair.address).execute_once("SENTINEL", "SET", run.request.master_name, name, value)
+    except ServerError as error:
         run.note(f"{repair}: {error.message}")
         return
     run.record.repaired.append(str(repair))
-    run.timeline.add(REPAIRED, repair.address, str(repair))
+    run.timeline.add(EntryKind.REPAIRED, repair.address, str(repair))
 
 
 def _refuse_if_moved(run: Run, replica: Address, master: Address) -> None:
@@ -101,9 +102,9 @@ def _refuse_if_moved(run: Run, replica: Address, master: Address) -> None:
 
     Raises:
         RefusedError: The roles have changed.
-        LinkError, ReplyError: One of the two nodes cannot be asked.
+        ServerError: One of the two nodes cannot be asked.
     """
-    roles = {address: parse_role(run.pool.node(address).ask("ROLE")) for address in (replica, master)}
+    roles = {address: parse_role(run.pool.node(address).query("ROLE")) for address in (replica, master)}
     if roles[replica].is_master:
         raise failure("master_changed", f"{replica} has become a master")
     if not roles[master].is_master:

@@ -17,13 +17,13 @@ from dataclasses import dataclass, field
 from ..._checks.commands import is_asked
 from ..._checks.sentinels import unresolved
 from ..._model.address import Address
-from ..._model.errors import FailoverError, LinkError, ReplyError
-from ..._model.hello import PROGRAM, SENTINEL
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import FailoverError, ServerError
 from ..._model.identity import is_name
 from ..._model.replies import MasterEntry, Replication, parse_info
-from ..._model.request import FENCED
-from ..._model.steps import NOT_SETTLED, SETTLE, SETTLED
-from ..._plan.plan import JOIN, Plan
+from ..._model.steps import SETTLE
+from ..._model.strategy import PromotedBy, Strategy
+from ..._plan.plan import Action, Plan
 from ..._plan.strategies import DEAD_AFTER_MS
 from ..config_files import NOT_REWRITTEN, save_other_roles
 from ..context import Run, Wait, each
@@ -143,7 +143,7 @@ def settle(run: Run, plan: Plan, raised: Raised | None = None, deadline_s: float
             if not isinstance(ended, Address):
                 break
             master = ended
-            run.record.new_master, run.record.promotion = master, SENTINEL
+            run.record.new_master, run.record.promotion = master, PromotedBy.SENTINEL
         if raised is not None:
             raised.rewrite()
         if ended is None:
@@ -152,14 +152,16 @@ def settle(run: Run, plan: Plan, raised: Raised | None = None, deadline_s: float
         _notice_restart(run, plan, master, waiting)
         if ended is not None:
             raise ended
-        run.timeline.add(NOT_SETTLED if run.record.left else SETTLED, master, "; ".join(run.record.left))
+        run.timeline.add(
+            EntryKind.NOT_SETTLED if run.record.left else EntryKind.SETTLED, master, "; ".join(run.record.left)
+        )
 
 
 def _save_roles(run: Run, plan: Plan, master: Address, waiting: Waiting) -> None:
     """Save the roles that somebody else has changed: an interrupted run, or a failover that was joined."""
     if not run.request.rewrite_config:
         run.note(NOT_REWRITTEN)
-    elif plan.action == JOIN or run.record.demoted_first:
+    elif plan.action == Action.JOIN or run.record.demoted_first:
         following = [it for it in waiting.wanted if waiting.states.get(it) == ""]
         save_other_roles(run, [*(waiting.masters & {master}), *following])
 
@@ -185,7 +187,7 @@ def _waiting(run: Run, plan: Plan, master: Address) -> Waiting:
             if address and not run.snapshot.same(address, master)
         )
     )
-    asked = tuple(it for it in (master, *wanted) if plan.strategy == FENCED or is_asked(run.snapshot, it))
+    asked = tuple(it for it in (master, *wanted) if plan.strategy == Strategy.FENCED or is_asked(run.snapshot, it))
     return Waiting(
         wanted,
         asked,
@@ -351,9 +353,9 @@ def _tell_unled_replicas(run: Run, plan: Plan, master: Address, waiting: Waiting
 
     No node is told while another failover may still replace the new master.
     """
-    nobody_leads = (plan.action == JOIN or run.record.demoted_first) and not seen.in_progress()
+    nobody_leads = (plan.action == Action.JOIN or run.record.demoted_first) and not seen.in_progress()
     stays_master = is_named(run, seen, master) and waiting.split is None and waiting.demoted is None
-    if stays_master and (run.record.promotion == PROGRAM or nobody_leads):
+    if stays_master and (run.record.promotion == PromotedBy.MODULE or nobody_leads):
         strays = waiting.masters - {master} if run.record.healed else set()
         for address in waiting.behind | strays:
             if waiting.told[address] < MOST_ORDERS:
@@ -384,7 +386,7 @@ def _ask_nodes(run: Run, master: Address, waiting: Waiting) -> None:
     waiting.behind.clear()
     _ask_sentinels_about_nodes(run, master, waiting)
     for address, answer in answers.items():
-        if isinstance(answer, (LinkError, ReplyError)):
+        if isinstance(answer, ServerError):
             waiting.states[address] = f"it cannot be asked: {answer.message}"
             waiting.dead.add(address)
             continue
@@ -398,10 +400,8 @@ def _ask_nodes(run: Run, master: Address, waiting: Waiting) -> None:
             waiting.behind.add(address)
 
 
-def _notice_new_master(
-    run: Run, master: Address, waiting: Waiting, new: Replication | LinkError | ReplyError | None
-) -> None:
-    if not isinstance(new, (LinkError, ReplyError)):
+def _notice_new_master(run: Run, master: Address, waiting: Waiting, new: Replication | ServerError | None) -> None:
+    if not isinstance(new, ServerError):
         waiting.silent_since_s, waiting.heard_of = None, False
     elif waiting.silent_since_s is None:
         waiting.silent_since_s = run.clock.now_s()
@@ -526,9 +526,9 @@ def _full_syncs(run: Run, master: Address) -> int:
 def _report_replicas(run: Run, master: Address, waiting: Waiting, full_before: int) -> None:
     full: int | None = None
     try:
-        info = parse_info(run.pool.node(master).ask("INFO", "stats"))
+        info = parse_info(run.pool.node(master).query("INFO", "stats"))
         full = int(info.get("sync_full", 0)) - full_before
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         run.note(f"it is not known how the replicas resynchronised: {error}")
     for address in waiting.ignored:
         if waiting.states.get(address):

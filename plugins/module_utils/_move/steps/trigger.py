@@ -15,17 +15,11 @@ from typing import Callable
 from ..._client.connection import raise_first_error
 from ..._client.pool import Message
 from ..._model.address import Address
-from ..._model.errors import FailoverError, LinkError, ReplyError, failure
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import FailoverError, LinkError, ReplyError, ServerError, failure
 from ..._model.replies import Replication
-from ..._model.request import COORDINATED
-from ..._model.steps import (
-    CONCURRENT_FAILOVER_SEEN,
-    TRIGGER,
-    TRIGGER_IN_DOUBT,
-    TRIGGER_NOT_REACHED,
-    TRIGGER_REFUSED,
-    TRIGGERED,
-)
+from ..._model.steps import TRIGGER
+from ..._model.strategy import Strategy
 from ..._plan.plan import Plan
 from ..context import Run
 from ..queries import FAST_ANSWER_S, SENTINEL_ANSWER_S, Look, applied, is_young, look, replication, rivals, role
@@ -101,7 +95,7 @@ def require_replica(run: Run, plan: Plan, demotion: Demotion) -> Replication | N
     surely_stands = run.clock.now_s() - demotion.seen.sent_at_s <= STANDS_S
     try:
         now = replication(run, old_master, FAST_ANSWER_S if surely_stands else None)
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         if surely_stands:
             return None
         raise _nobody_told(f"{old_master} does not say whether it is still a replica ({error.message})") from error
@@ -159,7 +153,7 @@ def _tell_to_fail_over(
     demotion: Demotion | None,
     meanwhile: Callable[[Address], None],
 ) -> LedFailover | None:
-    words = ("COORDINATED",) if plan.strategy == COORDINATED else ()
+    words = ("COORDINATED",) if plan.strategy == Strategy.COORDINATED else ()
     with run.step(TRIGGER):
         for leader in leaders:
             seen = _recent_look(run, plan, seen, demotion)
@@ -172,19 +166,21 @@ def _tell_to_fail_over(
                 meanwhile(leader)
                 raise_first_error(receive())
             except ReplyError as error:
-                run.timeline.add(TRIGGER_REFUSED, leader, f"{error.prefix} {error.message}")
+                run.timeline.add(EntryKind.TRIGGER_REFUSED, leader, f"{error.prefix} {error.message}")
                 if error.prefix == "INPROG":
                     return LedFailover(leader, sent_at_s, ours=False)
                 run.note(f"Sentinel {leader} refused the failover: {error.prefix} {error.message}")
                 continue
             except LinkError as error:
-                run.timeline.add(TRIGGER_IN_DOUBT if error.sent else TRIGGER_NOT_REACHED, leader, error.message)
+                run.timeline.add(
+                    EntryKind.TRIGGER_IN_DOUBT if error.sent else EntryKind.TRIGGER_NOT_REACHED, leader, error.message
+                )
                 if error.sent and not _certainly_not_taken(run, plan, leader, connection_id):
                     return LedFailover(leader, sent_at_s, ours=False)
                 seen = None
                 continue
             run.record.leader = leader
-            run.timeline.add(TRIGGERED, leader, f"Sentinel {leader} leads the failover", at_s=sent_at_s)
+            run.timeline.add(EntryKind.TRIGGERED, leader, f"Sentinel {leader} leads the failover", at_s=sent_at_s)
             return LedFailover(leader, sent_at_s)
     return None
 
@@ -193,7 +189,7 @@ def _rival(run: Run, plan: Plan, seen: Look) -> LedFailover | None:
     """A failover that somebody else has begun, or has finished. A second one would lead away from its new master. ``None`` if there is none."""
     found = rivals(run, seen, plan.old_master)
     for address, text in found.items():
-        run.timeline.add(CONCURRENT_FAILOVER_SEEN, address, text)
+        run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, address, text)
     first = next(iter(found), None)
     return None if first is None else LedFailover(first, run.clock.now_s(), ours=False)
 
@@ -203,8 +199,8 @@ def _is_revoked(run: Run, leader: Address, connection_id: int | None) -> bool:
     if connection_id is None:
         return False
     try:
-        run.pool.sentinel(leader).ask("CLIENT", "KILL", "ID", connection_id, timeout_s=SENTINEL_ANSWER_S)
-    except (LinkError, ReplyError):
+        run.pool.sentinel(leader).query("CLIENT", "KILL", "ID", connection_id, timeout_s=SENTINEL_ANSWER_S)
+    except ServerError:
         return False
     return True
 

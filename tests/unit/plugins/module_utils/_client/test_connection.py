@@ -21,15 +21,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client import connection as _connection
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import (
-    Access,
-    Client,
-    ConnectionOptions,
-    Tls,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client import redis_py
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Client
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access, ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import unusable_file
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import Tls, unusable_file
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import (
     AuthError,
@@ -135,19 +131,19 @@ def test_an_answer() -> None:
         serving(b"+PONG\r\n", b"$2\r\nhi\r\n", b":7\r\n", b"*2\r\n$1\r\na\r\n*-1\r\n") as server,
         client(server.address) as it,
     ):
-        assert it.ask("PING") == "PONG"
-        assert it.ask("GET", "k") == "hi"
-        assert it.order("INCR", "k") == 7
-        assert it.ask("X") == ["a", None]
+        assert it.query("PING") == "PONG"
+        assert it.query("GET", "k") == "hi"
+        assert it.execute_once("INCR", "k") == 7
+        assert it.query("X") == ["a", None]
         assert server.connections == 1
         assert server.commands == [["PING"], ["GET", "k"], ["INCR", "k"], ["X"]], "and nothing else, no HELLO, no name"
 
 
 def test_an_order_to_a_server_that_closes_arrives_once() -> None:
     with serving(b"+PONG\r\n", CLOSE, b"+OK\r\n") as server, client(server.address) as it:
-        it.ask("PING")
+        it.query("PING")
         with pytest.raises(LinkError) as caught:
-            it.order("SENTINEL", "FAILOVER", "mymaster")
+            it.execute_once("SENTINEL", "FAILOVER", "mymaster")
         assert caught.value.sent
         assert server.commands.count(["SENTINEL", "FAILOVER", "mymaster"]) == 1
 
@@ -155,17 +151,17 @@ def test_an_order_to_a_server_that_closes_arrives_once() -> None:
 def test_an_order_on_a_new_connection_arrives_once() -> None:
     with serving(CLOSE, b"+OK\r\n") as server, client(server.address) as it:
         with pytest.raises(LinkError) as caught:
-            it.order("SENTINEL", "FAILOVER", "mymaster")
+            it.execute_once("SENTINEL", "FAILOVER", "mymaster")
         assert caught.value.sent
         assert len(server.commands) == 1
 
 
 def test_an_order_that_is_not_answered_arrives_once() -> None:
     with serving(b"+PONG\r\n", HANG, b"+OK\r\n") as server, client(server.address) as it:
-        it.ask("PING")
+        it.query("PING")
         began_s = time.monotonic()
         with pytest.raises(LinkError, match="does not answer in time") as caught:
-            it.order("SENTINEL", "FAILOVER", "mymaster", timeout_s=0.2)
+            it.execute_once("SENTINEL", "FAILOVER", "mymaster", timeout_s=0.2)
         assert 0.2 <= time.monotonic() - began_s < 3.0
         assert caught.value.sent
     assert len(server.commands) == 2
@@ -178,7 +174,7 @@ def test_what_has_not_arrived_of_an_order_never_will() -> None:
         listening.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
         with client(Address(*listening.getsockname())) as it:
             with pytest.raises(LinkError, match="does not answer in time") as caught:
-                it.order(*order, timeout_s=0.2)
+                it.execute_once(*order, timeout_s=0.2)
             assert caught.value.sent
             assert received_by(listening) < 60_000
 
@@ -195,7 +191,7 @@ def received_by(listening: socket.socket) -> int:
 
 def test_a_transaction_arrives_once() -> None:
     with serving(b"+PONG\r\n", b"+OK\r\n", b"+QUEUED\r\n", CLOSE, b"+OK\r\n") as server, client(server.address) as it:
-        it.ask("PING")
+        it.query("PING")
         with pytest.raises(LinkError) as caught:
             it.transact(("REPLICAOF", "h", 1))
         assert caught.value.sent
@@ -204,39 +200,39 @@ def test_a_transaction_arrives_once() -> None:
 
 def test_a_question_is_asked_once_more_where_the_connection_had_been_closed() -> None:
     with serving(b"+PONG\r\n", CLOSE, b"+PONG\r\n") as server, client(server.address) as it:
-        it.ask("PING")
-        assert it.ask("PING") == "PONG"
+        it.query("PING")
+        assert it.query("PING") == "PONG"
         assert len(server.commands) == 3
 
 
 def test_a_question_is_asked_twice_at_most() -> None:
     with serving(b"+PONG\r\n", CLOSE, CLOSE, b"+PONG\r\n") as server, client(server.address) as it:
-        it.ask("PING")
+        it.query("PING")
         with pytest.raises(LinkError):
-            it.ask("PING")
+            it.query("PING")
         assert len(server.commands) == 3
 
 
 def test_a_question_on_a_new_connection_is_asked_once() -> None:
     with serving(CLOSE, b"+PONG\r\n") as server, client(server.address) as it:
         with pytest.raises(LinkError):
-            it.ask("PING")
+            it.query("PING")
         assert len(server.commands) == 1
 
 
 def test_a_question_that_is_not_answered_is_not_repeated() -> None:
     with serving(b"+PONG\r\n", HANG, b"+PONG\r\n") as server, client(server.address) as it:
-        it.ask("PING")
+        it.query("PING")
         with pytest.raises(LinkError, match="in time"):
-            it.ask("PING", timeout_s=0.2)
+            it.query("PING", timeout_s=0.2)
     assert len(server.commands) == 2
 
 
 def test_after_a_lost_answer_the_next_one_is_not_taken_for_it() -> None:
     with serving(HANG, b"+second\r\n") as server, client(server.address) as it:
         with pytest.raises(LinkError):
-            it.ask("FIRST", timeout_s=0.1)
-        assert it.ask("SECOND") == "second"
+            it.query("FIRST", timeout_s=0.1)
+        assert it.query("SECOND") == "second"
         assert server.connections == 2
 
 
@@ -258,7 +254,7 @@ def test_a_question_to_a_frozen_server_ends_in_its_time_whatever_the_connection_
         for _time in range(2):
             began_s = time.monotonic()
             with pytest.raises(LinkError, match="in time"):
-                it.ask("PING", timeout_s=0.2)
+                it.query("PING", timeout_s=0.2)
             assert 0.2 <= time.monotonic() - began_s < 10.0
 
 
@@ -266,7 +262,7 @@ def test_a_question_whose_answer_stops_in_the_middle_ends_in_its_time() -> None:
     with serving(b"$100\r\nonly the beginn") as server, client(server.address, timeout_s=20.0) as it:
         began_s = time.monotonic()
         with pytest.raises(LinkError, match="does not answer in time"):
-            it.ask("INFO", timeout_s=0.2)
+            it.query("INFO", timeout_s=0.2)
         assert time.monotonic() - began_s < 10.0
 
 
@@ -283,9 +279,9 @@ def test_an_order_is_not_sent_after_its_time_and_the_next_command_finds_the_conn
     monkeypatch.setattr(socket, "getaddrinfo", slowly)
     with serving(b"+PONG\r\n") as server, client(server.address) as it:
         with pytest.raises(LinkError, match="no connection in time") as caught:
-            it.order("REPLICAOF", "NO", "ONE", timeout_s=0.2)
+            it.execute_once("REPLICAOF", "NO", "ONE", timeout_s=0.2)
         assert not caught.value.sent
-        assert it.ask("PING") == "PONG"
+        assert it.query("PING") == "PONG"
         assert (server.connections, server.commands) == (1, [["PING"]])
 
 
@@ -300,8 +296,8 @@ def test_a_connection_that_was_made_in_a_hurry_waits_as_long_as_any_other_afterw
         return b"fo\r\n"
 
     with serving(answer=answer) as server, client(server.address, timeout_s=20.0) as it:
-        assert it.ask("PING", timeout_s=1.0) == "PONG"
-        assert it.ask("INFO") == "info"
+        assert it.query("PING", timeout_s=1.0) == "PONG"
+        assert it.query("INFO") == "info"
 
 
 # ---- errors --------------------------------------------------------------------------------------------------------
@@ -311,7 +307,7 @@ def test_nobody_listens() -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         address = Address(*taken.getsockname())
     with client(address) as it, pytest.raises(LinkError, match="refused") as caught:
-        it.order("SENTINEL", "FAILOVER", "mymaster")
+        it.execute_once("SENTINEL", "FAILOVER", "mymaster")
     assert (caught.value.sent, caught.value.code) == (False, "unreachable")
 
 
@@ -320,7 +316,7 @@ def test_a_name_that_leads_nowhere() -> None:
         client(Address("no-such-host.invalid", 1)) as it,
         pytest.raises(LinkError, match="cannot be resolved") as caught,
     ):
-        it.ask("PING")
+        it.query("PING")
     assert not caught.value.sent
 
 
@@ -343,7 +339,7 @@ def test_a_name_that_leads_nowhere() -> None:
 def test_an_error_is_told_with_its_first_word(line: bytes, prefix: str, message: str) -> None:
     with serving(line) as server, client(server.address) as it:
         with pytest.raises(ReplyError) as caught:
-            it.order("X")
+            it.execute_once("X")
         assert caught.value.prefix == prefix
         assert caught.value.message.startswith(message)
         assert caught.value.address == str(server.address)
@@ -354,17 +350,17 @@ def test_a_server_that_loads_its_data_is_left_and_asked_on_a_new_connection() ->
     loading = b"-LOADING Redis is loading the dataset in memory\r\n"
     with serving(loading, loading) as server, client(server.address) as it:
         with pytest.raises(LinkError, match="loading"):
-            it.order("X")
+            it.execute_once("X")
         with pytest.raises(LinkError, match="loading"):
-            it.order("X")
+            it.execute_once("X")
         assert server.connections == 2
 
 
 def test_an_error_leaves_the_connection_in_use() -> None:
     with serving(b"-ERR no\r\n", b"+PONG\r\n") as server, client(server.address) as it:
         with pytest.raises(ReplyError):
-            it.ask("PING")
-        assert it.ask("PING") == "PONG"
+            it.query("PING")
+        assert it.query("PING") == "PONG"
         assert server.connections == 1
 
 
@@ -372,7 +368,7 @@ def test_an_error_leaves_the_connection_in_use() -> None:
 def test_a_server_that_wants_a_password(line: bytes) -> None:
     with serving(line) as server, client(server.address) as it:
         with pytest.raises(AuthError) as caught:
-            it.order("PING")
+            it.execute_once("PING")
         assert (caught.value.code, caught.value.sent) == ("auth", False)
         assert caught.value.message == "it refuses the login: Authentication required"
 
@@ -396,7 +392,7 @@ def test_a_message_and_a_remedy_are_two_sentences(message: str, sentence: str) -
 def test_a_server_that_refuses_the_password(line: bytes) -> None:
     with serving(answer=lambda _words: line) as server, client(server.address, Access("ops", "hidden")) as it:
         with pytest.raises(AuthError) as caught:
-            it.ask("PING")
+            it.query("PING")
         assert "hidden" not in str(caught.value)
         assert server.commands[0] == ["AUTH", "ops", "hidden"]
         assert ["PING"] not in server.commands
@@ -404,7 +400,7 @@ def test_a_server_that_refuses_the_password(line: bytes) -> None:
 
 def test_a_password_without_a_user() -> None:
     with serving(b"+OK\r\n", b"+PONG\r\n") as server, client(server.address, Access(None, "hidden")) as it:
-        assert it.ask("PING") == "PONG"
+        assert it.query("PING") == "PONG"
         assert server.commands[0] == ["AUTH", "hidden"]
 
 
@@ -412,7 +408,7 @@ def test_a_password_without_a_user() -> None:
 def test_tls_to_a_server_that_speaks_none(validate: bool) -> None:
     with serving(b"+PONG\r\n") as server, client(server.address, Access(tls=Tls(validate))) as it:
         with pytest.raises(LinkError) as caught:
-            it.order("PING")
+            it.execute_once("PING")
         assert not caught.value.sent
 
 
@@ -444,7 +440,7 @@ def test_a_certificate_that_does_not_hold(shown: str, trusted: str | None, text:
         thread.start()
         access = Access(tls=Tls(True, str(getattr(certificates, trusted)) if trusted else None))
         with client(Address(*listener.getsockname()), access) as it, pytest.raises(TlsError, match=text) as caught:
-            it.order("PING")
+            it.execute_once("PING")
         thread.join(5)
     assert (caught.value.code, caught.value.sent) == ("tls", False)
     assert refused
@@ -493,19 +489,19 @@ def test_over_tls_a_connection_that_was_closed_is_made_again(certificates: Any) 
     access, read = Access(tls=Tls(True, str(certificates.ca))), threading.Event()
     answers = [b"+PONG\r\n"], [b"+PONG\r\n"]
     with serving_tls(certificates, *answers, read=read) as address, client(address, access) as it:
-        assert it.ask("PING") == "PONG"
+        assert it.query("PING") == "PONG"
         read.set()
         # The next command is sent only after the end of the connection has arrived here.
         wait_until_readable(it)
-        assert it.ask("PING") == "PONG"
+        assert it.query("PING") == "PONG"
 
 
 def test_over_tls_an_order_whose_answer_was_lost_may_have_arrived(certificates: Any) -> None:
     access = Access(tls=Tls(True, str(certificates.ca)))
     with serving_tls(certificates, [b"+PONG\r\n", b""]) as address, client(address, access) as it:
-        assert it.ask("PING") == "PONG"
+        assert it.query("PING") == "PONG"
         with pytest.raises(LinkError) as caught:
-            it.order("REPLICAOF", "h", 1)
+            it.execute_once("REPLICAOF", "h", 1)
     assert (caught.value.code, caught.value.sent) == ("unreachable", True)
 
 
@@ -528,7 +524,7 @@ def test_a_server_that_refuses_our_certificate(
         client(address, access) as it,
         refused as caught,
     ):
-        it.order("PING")
+        it.execute_once("PING")
     assert not caught.value.sent
 
 
@@ -536,14 +532,14 @@ def test_a_server_that_ends_the_handshake_without_a_word_does_not_want_our_certi
     access = Access(tls=Tls(True, str(certificates.ca)))
     with serving_tls(certificates, [b""]) as address, client(address, access) as it:
         with pytest.raises(TlsError) as caught:
-            it.order("PING")
+            it.execute_once("PING")
         assert "it refuses the client certificate, or wants one (it closed the connection)" in caught.value.message
 
 
 def test_over_tls_nobody_who_listens_is_told_as_without(certificates: Any) -> None:
     access = Access(tls=Tls(True, str(certificates.ca)))
     with client(Address("127.0.0.1", 1), access) as it, pytest.raises(LinkError, match="Connection refused") as caught:
-        it.order("PING")
+        it.execute_once("PING")
     assert (type(caught.value), caught.value.sent) == (LinkError, False)
 
 
@@ -552,7 +548,7 @@ def test_a_server_that_closes_at_once_may_want_tls() -> None:
         LinkError, match=r"it closes the connection without an answer .*; if it speaks TLS only, set tls"
     )
     with refused, serving(CLOSE) as server, client(server.address) as it:
-        it.order("PING")
+        it.execute_once("PING")
 
 
 @pytest.mark.parametrize(
@@ -655,13 +651,13 @@ def test_where_exec_is_refused_the_connection_is_given_up() -> None:
     known = {"MULTI": b"+OK\r\n", "DISCARD": b"+OK\r\n", "EXEC": b"-NOPERM no\r\n"}
     with serving(answer=lambda words: known.get(words[0], b"+QUEUED\r\n")) as server, client(server.address) as it:
         assert it.refusals(TRIED).keys() == {"EXEC"}
-        it.ask("PING")
+        it.query("PING")
         assert server.connections == 2, "the first one is still in MULTI"
 
 
 def test_several_questions_keep_their_errors_in_place() -> None:
     with serving(b"+a\r\n", b"-ERR b\r\n", b"+c\r\n") as server, client(server.address) as it:
-        first, second, third = it.ask_many([("A",), ("B",), ("C",)], keep_errors=True)
+        first, second, third = it.query_many([("A",), ("B",), ("C",)], keep_errors=True)
         assert (first, third) == ("a", "c")
         assert isinstance(second, ReplyError)
 
@@ -670,7 +666,7 @@ def test_a_name_is_given_again_to_the_next_connection() -> None:
     script = [b"+OK\r\n", CLOSE, b"+OK\r\n", b"+PONG\r\n"]
     with serving(*script) as server, client(server.address) as it:
         it.set_name("ours")
-        assert it.ask("PING") == "PONG"
+        assert it.query("PING") == "PONG"
         assert server.commands[2] == ["CLIENT", "SETNAME", "ours"]
 
 
@@ -724,7 +720,7 @@ def test_several_are_asked_side_by_side() -> None:
         pool = ConnectionPool(ConnectionOptions((), connect_timeout_s=20.0))
         try:
             answers = pool.gather(
-                [one.address, other.address, third.address], lambda address: pool.node(address).ask("PING")
+                [one.address, other.address, third.address], lambda address: pool.node(address).query("PING")
             )
         finally:
             pool.close()
@@ -774,11 +770,11 @@ def test_a_renamed_command_is_sent_by_its_new_name_to_nodes_alone() -> None:
         )
         try:
             pool.node(server.address).set_name("mine")
-            pool.node(server.address).ask("CONFIG", "GET", "CONFIG")
+            pool.node(server.address).query("CONFIG", "GET", "CONFIG")
             pool.node(server.address).close()
-            pool.node(server.address).order("PING")
+            pool.node(server.address).execute_once("PING")
             pool.node(server.address).close()
-            pool.sentinel(server.address).ask("CONFIG", "GET", "x")
+            pool.sentinel(server.address).query("CONFIG", "GET", "x")
         finally:
             pool.close()
     assert server.commands == [
@@ -795,7 +791,7 @@ def test_a_server_without_a_connection_left_says_so() -> None:
         pool = ConnectionPool(ConnectionOptions(()))
         try:
             with pytest.raises(LinkError) as failure:
-                pool.node(server.address).ask("INFO")
+                pool.node(server.address).query("INFO")
         finally:
             pool.close()
     assert (failure.value.code, failure.value.sent) == ("clients", False)
@@ -865,10 +861,10 @@ def test_connections_to_nodes_can_be_closed_alone() -> None:
         pool = ConnectionPool(ConnectionOptions(()))
         try:
             for _time in range(2):
-                pool.node(node.address).ask("PING")
+                pool.node(node.address).query("PING")
                 pool.node(node.address).close()
-                pool.lock(node.address).ask("PING")
-                pool.sentinel(sentinel.address).ask("PING")
+                pool.lock(node.address).query("PING")
+                pool.sentinel(sentinel.address).query("PING")
                 pool.close_nodes()
         finally:
             pool.close()
@@ -880,7 +876,7 @@ def test_other_clients_of_the_same_deployment_log_in_as_they_are_told() -> None:
         pool = ConnectionPool(ConnectionOptions((), node_access=Access("ops", "ours")))
         replica = pool.with_node_access(Access("repl", "theirs"))
         try:
-            replica.node(server.address).ask("PING")
+            replica.node(server.address).query("PING")
             pool.node(server.address)
         finally:
             replica.close()
@@ -913,8 +909,8 @@ class LaterConnection(OldConnection):
 def test_a_connection_is_told_only_what_its_redis_py_knows(
     kind: Any, names: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(_connection, "Connection", kind)
-    made = _connection.open_connection(Address("10.0.0.1", 6379), Access("ops", "hidden"), 3.0)
+    monkeypatch.setattr(redis_py, "Connection", kind)
+    made = redis_py.open_connection(Address("10.0.0.1", 6379), Access("ops", "hidden"), 3.0)
     told = {name: value for name, value in made.options.items() if name not in OF_EVERY_VERSION}
     assert told == names
     assert (made.options["username"], made.options["socket_timeout"]) == ("ops", 3.0)
@@ -930,11 +926,11 @@ def test_without_redis_py_the_collection_loads_and_knows_why(monkeypatch: pytest
     for name in [name for name in sys.modules if name.partition(".")[0] == "redis"]:
         monkeypatch.delitem(sys.modules, name)
     monkeypatch.setitem(sys.modules, "redis", None)
-    spec = importlib.util.spec_from_file_location(f"{_connection.__name__}_without_redis", str(_connection.__file__))
+    spec = importlib.util.spec_from_file_location(f"{redis_py.__name__}_without_redis", str(redis_py.__file__))
     assert spec is not None
     assert spec.loader is not None
     module = importlib.util.module_from_spec(spec)
-    monkeypatch.setitem(sys.modules, f"{_connection.__name__}_without_redis", module)
+    monkeypatch.setitem(sys.modules, f"{redis_py.__name__}_without_redis", module)
     spec.loader.exec_module(module)
     assert "ModuleNotFoundError" in module.REDIS_IMPORT_ERROR
-    assert _connection.REDIS_IMPORT_ERROR is None
+    assert redis_py.REDIS_IMPORT_ERROR is None

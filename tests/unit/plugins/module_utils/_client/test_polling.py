@@ -8,8 +8,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.polling import polling_loop
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
 
 START_S = 100.0
 

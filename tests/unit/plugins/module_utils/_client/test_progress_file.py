@@ -14,17 +14,18 @@ from functools import partial
 from pathlib import Path
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.progress_file import EntriesFile
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock, Entry, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline, TimelineEntry
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import FENCE_RAISED, STEP_BEGINS, WAITING
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import TELL_EVERY_S, Run, Wait
 from unit.builders import NAME, OM
 from unit.fake_connection import FakeClock, FakePool
 from unit.runs import run
 from unit.world import World
 
-FENCED = Entry(12.5, "program", FENCE_RAISED, "fence", str(OM), "it is up")
+FENCED = TimelineEntry(12.5, "program", EntryKind.FENCE_RAISED, "fence", str(OM), "it is up")
 
 
 @pytest.fixture
@@ -35,7 +36,7 @@ def file(tmp_path: Path) -> Path:
 
 
 def test_each_entry_is_a_line_of_json(file: Path) -> None:
-    begun = Entry(12.0, "program", STEP_BEGINS, "fence", "", "")
+    begun = TimelineEntry(12.0, "program", EntryKind.STEP_BEGINS, "fence", "", "")
     with EntriesFile(str(file)) as entries:
         entries.put(begun)
         entries.put(FENCED)
@@ -97,10 +98,10 @@ class Hand(Clock):
         self._at_s += seconds
 
 
-def waiting_run(clock: Clock | None = None) -> tuple[Run, list[Entry]]:
+def waiting_run(clock: Clock | None = None) -> tuple[Run, list[TimelineEntry]]:
     world = World(1)
     clock = clock or FakeClock(world)
-    told: list[Entry] = []
+    told: list[TimelineEntry] = []
     return Run(FakePool(world), Request(NAME), clock, Timeline(clock, told.append)), told
 
 
@@ -118,7 +119,7 @@ def test_a_long_wait_says_every_two_seconds_what_it_waits_for() -> None:
     for moment in range(100):
         run_.clock.sleep(0.1)
         wait.tell(partial("look {}".format, moment))
-    assert [entry.kind for entry in told] == [WAITING] * len(told)
+    assert [entry.kind for entry in told] == [EntryKind.WAITING] * len(told)
     assert len(told) in (4, 5)
     assert all(1900 <= later.at_ms - entry.at_ms <= 2300 for entry, later in itertools.pairwise(told))
 
@@ -138,7 +139,7 @@ def test_a_run_that_waits_for_a_replica_says_for_which() -> None:
     world = World(3)
     world.nodes[OM].stuck = True
     result = run(world, timeout_s=8.0)
-    said = [entry for entry in result["timeline"] if entry["kind"] == WAITING]
+    said = [entry for entry in result["timeline"] if entry["kind"] == EntryKind.WAITING]
     assert said, result["outcome"]
     assert {entry["step"] for entry in said} == {"settle"}
     assert all(str(OM) in entry["detail"] for entry in said)

@@ -8,10 +8,11 @@ from __future__ import annotations
 import threading
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock, Entry, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline, TimelineEntry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_event
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import FENCE_RAISED, STEP_BEGINS
 from unit.builders import L0, L1, OM
 
 
@@ -32,11 +33,11 @@ def test_it_is_told_in_the_order_of_time() -> None:
     timeline = Timeline(clock)
     timeline.begin("discover")
     clock.moment_s = 100.2504
-    timeline.add(FENCE_RAISED, OM, "up")
+    timeline.add(EntryKind.FENCE_RAISED, OM, "up")
     timeline.add_event(L0, 100.1, parse_event("+try-failover", "master mymaster 10.0.0.1 6379"))
     timeline.begin("fence", at_s=100.05)
     told = {"detail": "master mymaster 10.0.0.1 6379", "subject": str(OM)}
-    step = {"who": "program", "kind": STEP_BEGINS, "subject": "", "detail": ""}
+    step = {"who": "program", "kind": EntryKind.STEP_BEGINS, "subject": "", "detail": ""}
     assert timeline.as_result() == [
         {**step, "at_ms": 0.0, "step": "discover"},
         {**step, "at_ms": 50.0, "step": "fence"},
@@ -44,7 +45,7 @@ def test_it_is_told_in_the_order_of_time() -> None:
         {
             "at_ms": 250.4,
             "who": "program",
-            "kind": FENCE_RAISED,
+            "kind": EntryKind.FENCE_RAISED,
             "step": "discover",
             "subject": str(OM),
             "detail": "up",
@@ -83,11 +84,11 @@ def test_events_by_moment_channel_and_master() -> None:
 
 
 def test_each_entry_is_handed_on() -> None:
-    seen: list[Entry] = []
+    seen: list[TimelineEntry] = []
     timeline = Timeline(StillClock(), seen.append)
-    timeline.add(FENCE_RAISED, OM, "up")
+    timeline.add(EntryKind.FENCE_RAISED, OM, "up")
     timeline.add_event(L0, 100.0, parse_event("+tilt", "#tilt mode entered"))
-    assert [(it.who, it.kind) for it in seen] == [("program", FENCE_RAISED), (f"sentinel {L0}", "+tilt")]
+    assert [(it.who, it.kind) for it in seen] == [("program", EntryKind.FENCE_RAISED), (f"sentinel {L0}", "+tilt")]
 
 
 def test_events_come_from_threads() -> None:

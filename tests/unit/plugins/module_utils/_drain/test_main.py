@@ -14,21 +14,22 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import ConnectionOptions
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshot_one import take_snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.main import EVENTS_LOST, Events, Moves, drain
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.placement import DrainPlan, DrainRequest, Row
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.result import Ended
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import AGREED, DISCONNECTED, FENCE_RAISED
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run, Shared
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import MOVE, Plan
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Action, Plan
 from unit.builders import L0, NAME, OM, R, S
 from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault
@@ -73,7 +74,7 @@ def moves(stop_requested: Callable[[], bool] = lambda: False, **request: Any) ->
 
 
 def rows(count: int) -> list[Row]:
-    return [Row(f"m-{number}", Request(f"m-{number}"), Plan(MOVE, OM)) for number in range(count)]
+    return [Row(f"m-{number}", Request(f"m-{number}"), Plan(Action.MOVE, OM)) for number in range(count)]
 
 
 def test_as_many_at_once_as_may_be() -> None:
@@ -158,10 +159,10 @@ def test_a_move_takes_the_snapshot_that_it_is_handed_and_has_the_write_stop_to_i
     assert result["outcome"] == "switched"
     assert run.snapshot is snapshot
     held = kinds["after"][len(kinds["before"]) :]
-    assert FENCE_RAISED not in kinds["before"]
-    assert FENCE_RAISED in held
-    assert AGREED in held
-    assert DISCONNECTED not in held
+    assert EntryKind.FENCE_RAISED not in kinds["before"]
+    assert EntryKind.FENCE_RAISED in held
+    assert EntryKind.AGREED in held
+    assert EntryKind.DISCONNECTED not in held
 
 
 def test_where_sentinel_promotes_nobody_waits_for_the_write_stop_of_another() -> None:
@@ -273,7 +274,7 @@ def assert_untouched(world: World) -> None:
 def test_the_master_on_the_host_to_leave_is_moved_off_it_and_loses_nothing() -> None:
     world = World()
     plan, results, ended = drained(world, (OM.host,))
-    assert [(row.name, row.action) for row in plan.rows] == [(NAME, MOVE)]
+    assert [(row.name, row.action) for row in plan.rows] == [(NAME, Action.MOVE)]
     assert (results[NAME]["outcome"], results[NAME]["lossless"]) == ("switched", True)
     assert masters(world) == [R]
     assert world.lost() == 0
@@ -305,7 +306,7 @@ def test_where_sentinel_promoted_another_replica_the_master_goes_on_to_the_one_t
 def test_in_check_mode_it_is_said_and_not_done() -> None:
     world = World()
     plan, results, ended = drained(world, (OM.host,), check_mode=True)
-    assert [(row.action, row.plan and row.plan.new_master) for row in plan.rows] == [(MOVE, R)]
+    assert [(row.action, row.plan and row.plan.new_master) for row in plan.rows] == [(Action.MOVE, R)]
     assert (results, ended) == ({}, [])
     assert_untouched(world)
 

@@ -325,9 +325,9 @@ def hidden(node: NodeView) -> Snapshot:
 def test_a_hidden_replica_in_step_is_waited_for_and_never_steered(priority: int) -> None:
     plan = decide(hidden(replica_node(S2, link={"priority": priority})), Request(NAME))
     assert plan.new_master in (R, S)
-    assert S2 in plan.siblings
+    assert S2 in plan.other_candidates
     assert S2 in plan.others
-    assert S2 not in [steering.address for steering in plan.steering]
+    assert S2 not in [steering.address for steering in plan.priority_overrides]
 
 
 @pytest.mark.parametrize(

@@ -9,9 +9,9 @@ from collections.abc import Callable
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import EVENTS_LOST, STRAY_DEMOTED, WAITING
 from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.fake_connection import FakePool
 from unit.faults import Fault
@@ -40,7 +40,7 @@ def test_a_second_master_that_nobody_names_becomes_a_replica_and_what_it_had_tak
     world.faults.append(Fault("run", HELLO, L2, skip=1, action=promoted_by_hand))
     result = run(world)
     assert masters(world) == [R]
-    assert STRAY_DEMOTED in kinds(result)
+    assert EntryKind.STRAY_DEMOTED in kinds(result)
     assert result["lossless"] is (written_bytes == 0)
     assert (f"went on for {written_bytes} bytes" in result["lossless_reason"]) is (written_bytes > 0)
 
@@ -55,7 +55,7 @@ def test_a_second_master_that_had_the_history_of_the_new_master_already_is_no_st
 
     world.faults.append(Fault("run", HELLO, L2, skip=1, action=promoted_late))
     result = run(world)
-    assert STRAY_DEMOTED in kinds(result)
+    assert EntryKind.STRAY_DEMOTED in kinds(result)
     assert masters(world) == [R]
     assert result["timeline"][-1]["at_ms"] < 5000, "Sentinel would need ten seconds"
 
@@ -72,7 +72,11 @@ def test_a_copy_that_does_not_come_in_time_is_named_as_left_to_do() -> None:
     result = run(world, timeout_s=8.0)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
     assert str(S) in result["msg"]
-    assert [entry["detail"] for entry in result["timeline"] if entry["kind"] == WAITING and str(S) in entry["detail"]]
+    assert [
+        entry["detail"]
+        for entry in result["timeline"]
+        if entry["kind"] == EntryKind.WAITING and str(S) in entry["detail"]
+    ]
     assert masters(world) == [R]
     assert world.lost() == 0
 
@@ -108,7 +112,7 @@ def test_a_sentinel_that_sends_no_events_is_named_and_does_not_stop_the_run(
     result = run(world)
     assert (result["outcome"], result["lossless"]) == ("switched", True)
     assert f"{deaf}: it sends no events: NOPERM; the run goes on without its events" in result["notes"]
-    assert EVENTS_LOST in kinds(result)
+    assert EntryKind.EVENTS_LOST in kinds(result)
     assert result["leader"] != str(deaf), "without its events nobody knows the epoch that it takes"
     assert_never_split(world)
 

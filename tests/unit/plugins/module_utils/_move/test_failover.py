@@ -14,11 +14,11 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Entry, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline, TimelineEntry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import UnknownOutcomeError, failure
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import STEP_BEGINS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import LOCK_NAME, Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.resume import _has_everything
@@ -202,8 +202,8 @@ def test_a_replica_that_is_back_since_the_plan_was_made_has_to_catch_up_too(prom
     world = World(1)
     world.nodes[S].alive = False
 
-    def come_back(entry: Entry) -> None:
-        if (entry.kind, entry.step) == (STEP_BEGINS, "probe"):
+    def come_back(entry: TimelineEntry) -> None:
+        if (entry.kind, entry.step) == (EntryKind.STEP_BEGINS, "probe"):
             world.nodes[S].alive = True
 
     clock, pool = FakeClock(world), FakePool(world)
@@ -1709,7 +1709,7 @@ def run_with_a_stuck_leader(world: World, end_tilt: Callable[[FakeSentinel], Non
     clock, pool = FakeClock(world), FakePool(world)
     stuck: list[FakeSentinel] = []
 
-    def stick(entry: Entry) -> None:
+    def stick(entry: TimelineEntry) -> None:
         if entry.kind == "triggered" and not stuck:
             stuck.extend(sentinel for sentinel in world.sentinels.values() if sentinel.in_progress)
             stuck[0].tilt = True

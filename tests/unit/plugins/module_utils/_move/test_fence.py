@@ -7,17 +7,13 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import (
-    LinkError,
     ReplyError,
+    ServerError,
     UnknownOutcomeError,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.fence import Fence, fence_of
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import (
-    MIN_REPLICAS_FENCE,
-    MOVE,
-    PAUSE_FENCE,
-    Plan,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.fence import FenceKind
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Action, Plan
 from unit.builders import OM, R
 from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault
@@ -28,9 +24,15 @@ MODERN = pytest.mark.parametrize("modern", [True, False], ids=["pause", "min_rep
 
 def fenced(modern: bool, lease_ms: int = 300, budget_ms: int = 1000) -> tuple[World, Fence]:
     world = World(1, modern=modern)
-    kind = PAUSE_FENCE if modern else MIN_REPLICAS_FENCE
+    kind = FenceKind.PAUSE if modern else FenceKind.MIN_REPLICAS
     plan = Plan(
-        MOVE, OM, new_master=R, fence=kind, lease_ms=lease_ms, fence_budget_ms=budget_ms, down_after_ms=2 * budget_ms
+        Action.MOVE,
+        OM,
+        new_master=R,
+        fence=kind,
+        lease_ms=lease_ms,
+        fence_budget_ms=budget_ms,
+        down_after_ms=2 * budget_ms,
     )
     pool = FakePool(world)
     return world, fence_of(pool.node(OM), pool.spare(OM), plan, FakeClock(world))
@@ -142,7 +144,7 @@ def test_a_node_that_is_a_replica_cannot_be_fenced(modern: bool) -> None:
 def test_not_raised_it_leaves_nothing(modern: bool, kind: str) -> None:
     world, fence = fenced(modern)
     world.faults.append(Fault(kind, "CLIENT PAUSE" if modern else "CONFIG SET min-replicas-to-write", OM))
-    with pytest.raises((LinkError, ReplyError)):
+    with pytest.raises(ServerError):
         fence.raise_up()
     if kind == "die_before":
         return

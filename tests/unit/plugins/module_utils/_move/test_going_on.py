@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Entry, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline, TimelineEntry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
@@ -181,7 +181,10 @@ def test_a_move_on_that_is_refused_is_told() -> None:
 
 
 def run_told(
-    world: World, on_entry: Callable[[Entry], None], stop_requested: Callable[[], bool] = lambda: False, **request: Any
+    world: World,
+    on_entry: Callable[[TimelineEntry], None],
+    stop_requested: Callable[[], bool] = lambda: False,
+    **request: Any,
 ) -> dict[str, Any]:
     """Run the program, and hand on each entry of its timeline."""
     clock, pool = FakeClock(world), FakePool(world)
@@ -216,7 +219,7 @@ def test_how_long_writes_stood_still_for_a_move_on_that_was_given_up_counts_too(
     world = World(1)
     late(world)
 
-    def stick(entry: Entry) -> None:
+    def stick(entry: TimelineEntry) -> None:
         if entry.kind == "step_begins" and entry.step == "fence" and not world.nodes[OM].is_master:
             world.nodes[R].stuck = True
 
@@ -232,7 +235,7 @@ def test_where_it_is_not_known_how_long_writes_stood_still_no_time_is_told(kind:
     late(world)
     lost = Fault("hang_before", DEMOTE, S) if kind == "unknown" else Fault("refuse", DEMOTE, S, error="ERR no")
 
-    def lose(entry: Entry) -> None:
+    def lose(entry: TimelineEntry) -> None:
         if entry.kind == "goes_on":
             world.faults.append(lost)
         if kind == "unknown" and lost.struck:
@@ -264,7 +267,7 @@ def test_a_master_that_somebody_moved_while_it_was_to_be_moved_on_is_named() -> 
         prefer(world, OM)
         world.start_failover(world.sentinels[L1])
 
-    def wait(entry: Entry) -> None:
+    def wait(entry: TimelineEntry) -> None:
         if entry.kind == "goes_on":
             shown = Fault("refuse", "SENTINEL REPLICAS", L0, times=6, error="ERR No such master with that name")
             world.faults.append(shown)

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Entry, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline, TimelineEntry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
@@ -220,7 +220,7 @@ def test_a_failover_that_begins_before_the_second_move_leaves_one_master(step: s
     clock, pool = FakeClock(world), FakePool(world)
     moves_on = []
 
-    def arm(entry: Entry) -> None:
+    def arm(entry: TimelineEntry) -> None:
         moves_on.append(entry.kind == "goes_on")
         if any(moves_on) and (entry.kind, entry.step) == ("step_begins", step) and rival not in world.faults:
             world.faults.append(rival)

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.refusals import Refusals
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import ClientRow
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.stranded import (
@@ -42,7 +42,7 @@ class OldMaster(Clock):
     def sleep(self, seconds: float) -> None:
         self.at_s += seconds
 
-    def ask_many(self, commands: list[Sequence[object]], *_more: object, **_options: object) -> list[Any]:
+    def query_many(self, commands: list[Sequence[object]], *_more: object, **_options: object) -> list[Any]:
         return [self.answer(command) for command in commands]
 
     def answer(self, command: Sequence[object]) -> Any:

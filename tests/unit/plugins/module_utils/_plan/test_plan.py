@@ -228,8 +228,8 @@ def test_what_no_demotion_survives_is_not_left_to_coordinated(row: str, strategy
 def test_who_one_sentinel_sees_down_may_be_chosen_by_another_and_is_steered() -> None:
     seen = one_view(replicas=(replica_entry(R), replica_entry(S, flags=frozenset({"slave", "s_down"}))))
     it = plan(seen, target=R)
-    assert [steer.address for steer in it.steering] == [S]
-    assert (it.siblings, it.lagging) == ((), (S,))
+    assert [steer.address for steer in it.priority_overrides] == [S]
+    assert (it.other_candidates, it.lagging) == ((), (S,))
 
 
 def test_every_reason_is_named_at_once() -> None:
@@ -250,8 +250,8 @@ def test_without_a_lossless_way_it_says_so_besides() -> None:
 def test_a_healthy_deployment_is_moved_fenced() -> None:
     it = plan()
     assert (it.action, it.strategy, it.old_master, it.new_master) == ("move", "fenced", OM, R)
-    assert (it.siblings, it.others, it.lagging) == ((S,), (S,), ())
-    assert (it.fence, it.steering, it.repairs) == ("pause", (), ())
+    assert (it.other_candidates, it.others, it.lagging) == ((S,), (S,), ())
+    assert (it.fence, it.priority_overrides, it.repairs) == ("pause", (), ())
     assert it.as_result()["expected_write_stop_ms"] <= 20
     assert [step for step in it.as_result()["steps"] if "pause writes" in step]
 
@@ -291,7 +291,7 @@ def test_the_strategy(strategy: str, seen: Callable[[], Snapshot], expected: str
     it = plan(seen(), strategy=strategy, accept_loss=strategy == "plain")
     assert (it.action, it.strategy) == ("move", expected)
     if expected != "fenced":
-        assert it.fence == ""
+        assert it.as_result()["fence"] == ""
 
 
 def test_a_master_that_only_some_call_down_is_not_moved_plainly() -> None:
@@ -484,17 +484,17 @@ def test_choice_and_steering_where_sentinel_promotes(
     )
     seen = replace(seen, nodes=(master_node(), *(replica_node(a, link={"priority": p}) for a, p in priorities.items())))
     it = plan(seen, promotion="sentinel", **request_of)
-    assert (it.new_master, it.steering) == (chosen, steered)
-    for steer in it.steering:
+    assert (it.new_master, it.priority_overrides) == (chosen, steered)
+    for steer in it.priority_overrides:
         assert steer.raised - OVERRIDE_PRIORITY == steer.priority
     # The program promotes the chosen replica itself. The leading Sentinel accepts that, whichever replica it had chosen.
     it = plan(seen, **request_of)
-    assert (it.new_master, it.steering, it.any_candidate) == (chosen, (), True)
+    assert (it.new_master, it.priority_overrides, it.any_candidate) == (chosen, (), True)
 
 
 def test_a_lagging_sibling_is_steered_and_not_waited_for() -> None:
     it = plan(nodes(replica_node(S, link={"applied_offset": 0})), target=R, max_lag_bytes=100)
-    assert (it.siblings, it.lagging, it.steering) == ((), (S,), (PriorityOverride(S, 100),))
+    assert (it.other_candidates, it.lagging, it.priority_overrides) == ((), (S,), (PriorityOverride(S, 100),))
     assert any(str(S) in note for note in it.notes)
 
 
@@ -503,7 +503,7 @@ def test_a_sibling_that_sentinel_would_not_choose_is_left_alone() -> None:
         lambda view: replace(view, replicas=(replica_entry(R), replica_entry(S, flags=frozenset({"slave", "s_down"}))))
     )
     it = plan(seen, target=R)
-    assert (it.siblings, it.lagging, it.steering, it.others) == ((), (), (), (S,))
+    assert (it.other_candidates, it.lagging, it.priority_overrides, it.others) == ((), (), (), (S,))
 
 
 def test_of_several_the_one_that_sentinel_prefers() -> None:
@@ -515,7 +515,7 @@ def test_of_several_the_one_that_sentinel_prefers() -> None:
     seen = replace(views(lambda view: replace(view, replicas=replicas)), nodes=(*snapshot().nodes, replica_node(S2)))
     it = plan(seen)
     assert it.new_master == S
-    assert it.siblings == (R, S2)
+    assert it.other_candidates == (R, S2)
 
 
 def mixed(**versions: tuple[int, int, int]) -> Snapshot:
@@ -541,7 +541,9 @@ def test_of_equal_priorities_the_version_that_suits_the_others(
     it = plan(mixed(r=r, s=s))
     assert it.new_master == chosen
     by_sentinel = plan(mixed(r=r, s=s), promotion="sentinel")
-    assert [steer.address for steer in by_sentinel.steering] == ([R] if chosen == S else []), "Sentinel prefers R"
+    assert [steer.address for steer in by_sentinel.priority_overrides] == ([R] if chosen == S else []), (
+        "Sentinel prefers R"
+    )
     told = [note for note in it.notes if "for its version" in note]
     assert bool(told) == (chosen == S)
     if told:
@@ -734,7 +736,7 @@ def test_a_replica_on_a_host_to_leave_is_steered_away_from_also_without_a_fence(
     seen = replace(seen, nodes=(master_node(), replica_node(R, link={"priority": 50}), replica_node(S)))
     it = plan(seen, strategy=strategy, accept_loss=True, avoid=(OM.host, R.host))
     assert it.new_master == S
-    assert it.steering == (PriorityOverride(R, 50),)
+    assert it.priority_overrides == (PriorityOverride(R, 50),)
 
 
 def test_a_replica_that_would_refuse_writes_is_not_chosen() -> None:

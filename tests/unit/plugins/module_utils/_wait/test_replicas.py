@@ -13,9 +13,9 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import AttachedReplica, Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.deadline import SETTLED, STALLED, TIMED_OUT, WAIT
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.deadline import Verdict
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.replicas import (
-    Watch,
+    ReplicasWait,
     gave_up,
     nobody_knows,
     replication_progress,
@@ -244,56 +244,56 @@ def received(read: int) -> NodeView:
 
 
 def test_it_ends_when_all_is_settled_and_tells_each_state_once() -> None:
-    watch = Watch(timeout_s=100, stall_timeout_s=10)
-    assert watch.look(5.0, look(received(0)))[0] == WAIT
-    verdict, lines = watch.look(7.5, look(replica_node(R)))
-    assert verdict == SETTLED
+    watch = ReplicasWait(timeout_s=100, stall_timeout_s=10)
+    assert watch.assess(5.0, look(received(0)))[0] == Verdict.WAIT
+    verdict, lines = watch.assess(7.5, look(replica_node(R)))
+    assert verdict == Verdict.SETTLED
     assert lines == [f"    2.5 s  {R!s:<22} {'in_sync':<20} follows {OM}, 0 bytes behind"]
 
 
 def test_it_waits_as_long_as_bytes_arrive_up_to_the_time_limit() -> None:
-    watch = Watch(timeout_s=30, stall_timeout_s=10)
-    verdicts = [watch.look(float(second), look(received(second)))[0] for second in range(0, 31, 5)]
-    assert verdicts == [WAIT] * 6 + [TIMED_OUT]
+    watch = ReplicasWait(timeout_s=30, stall_timeout_s=10)
+    verdicts = [watch.assess(float(second), look(received(second)))[0] for second in range(0, 31, 5)]
+    assert verdicts == [Verdict.WAIT] * 6 + [Verdict.TIMED_OUT]
 
 
 def test_it_gives_up_when_nothing_moves() -> None:
-    watch = Watch(timeout_s=100, stall_timeout_s=10)
-    verdicts = [watch.look(float(second), look(unreachable(R)))[0] for second in (0, 5, 9, 10)]
-    assert verdicts == [WAIT, WAIT, WAIT, STALLED]
+    watch = ReplicasWait(timeout_s=100, stall_timeout_s=10)
+    verdicts = [watch.assess(float(second), look(unreachable(R)))[0] for second in (0, 5, 9, 10)]
+    assert verdicts == [Verdict.WAIT, Verdict.WAIT, Verdict.WAIT, Verdict.STALLED]
 
 
 def test_a_master_that_saves_its_data_moves_though_no_byte_arrives() -> None:
-    watch = Watch(timeout_s=100, stall_timeout_s=10)
+    watch = ReplicasWait(timeout_s=100, stall_timeout_s=10)
     for second in range(0, 60, 5):
         master = saving_for(R, rdb_current_bgsave_time_sec=str(second))
-        assert watch.look(float(second), look(replica_node(R, link=SYNCING), master))[0] == WAIT
+        assert watch.assess(float(second), look(replica_node(R, link=SYNCING), master))[0] == Verdict.WAIT
 
 
 def test_progress_is_told_from_time_to_time() -> None:
-    watch = Watch(timeout_s=100, stall_timeout_s=50, report_interval_s=10)
-    told = {second: watch.look(float(second), look(received(second)))[1] for second in range(0, 31, 2)}
+    watch = ReplicasWait(timeout_s=100, stall_timeout_s=50, report_interval_s=10)
+    told = {second: watch.assess(float(second), look(received(second)))[1] for second in range(0, 31, 2)}
     assert [second for second, lines in told.items() if lines] == [0, 10, 20, 30]
     assert "20 of 100 bytes (20 %)" in told[20][0]
 
 
 def test_one_that_does_not_move_is_told_of_all_the_same() -> None:
-    watch = Watch(timeout_s=100, stall_timeout_s=50)
-    told = {second: watch.look(float(second), look(unreachable(R)))[1] for second in range(6)}
+    watch = ReplicasWait(timeout_s=100, stall_timeout_s=50)
+    told = {second: watch.assess(float(second), look(unreachable(R)))[1] for second in range(6)}
     assert [second for second, lines in told.items() if lines] == [0, 2, 4]
 
 
 def test_one_that_is_in_sync_is_told_of_once() -> None:
-    watch = Watch(timeout_s=100, stall_timeout_s=50)
-    told = [watch.look(float(second), look(replica_node(R)))[1] for second in range(6)]
+    watch = ReplicasWait(timeout_s=100, stall_timeout_s=50)
+    told = [watch.assess(float(second), look(replica_node(R)))[1] for second in range(6)]
     assert sum(str(R) in line for lines in told for line in lines) == 1
 
 
 def test_giving_up_says_what_is_left_and_what_to_do() -> None:
-    said = gave_up(STALLED, look(unreachable(R)), 12.3)
+    said = gave_up(Verdict.STALLED, look(unreachable(R)), 12.3)
     assert (said["failed"], said["error"]) == (True, "replicas_stalled")
     assert said["msg"] == (
         f"Gave up after 12 s: nothing has changed for too long. Still missing: replica {R} cannot be asked: Connection refused. {said['remedy']}"
     )
     assert said["remedy"].startswith("Start it, or mend the way to it; it then follows by itself.")
-    assert gave_up(TIMED_OUT, look(unreachable(R)), 12.3)["error"] == "replicas_timeout"
+    assert gave_up(Verdict.TIMED_OUT, look(unreachable(R)), 12.3)["error"] == "replicas_timeout"

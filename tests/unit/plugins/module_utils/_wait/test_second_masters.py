@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.demotion import demote
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.second_master import demote
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.second_masters import (
@@ -55,15 +55,15 @@ class Node:
         self._statistics = statistics
         self.told: list[object] = []
 
-    def ask(self, *_command: object) -> str:
+    def query(self, *_command: object) -> str:
         if self._statistics is None:
             raise LinkError(str(R), "it does not answer in time")
         return self._statistics
 
-    def order(self, *command: object) -> None:
+    def execute_once(self, *command: object) -> None:
         self.told.append(command[0])
 
-    def ask_many(self, commands: list[tuple[object, ...]], keep_errors: bool) -> None:
+    def query_many(self, commands: list[tuple[object, ...]], keep_errors: bool) -> None:
         self.told += [command[1] for command in commands]
 
 

@@ -9,21 +9,21 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import ConnectionOptions
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import AuthError, LinkError, RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.deadline import SETTLED, STALLED, TIMED_OUT, WAIT
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.deadline import Verdict
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.servers import (
     SILENT,
     TIME,
     Expected,
-    Watch,
+    ServersWait,
     everything,
     gave_up,
-    mark,
     missing,
+    progress_token,
 )
 from ansible_collections.redis_ha.sentinel.plugins.modules import wait_for_servers
 from unit.builders import (
@@ -143,7 +143,7 @@ def test_the_mark_changes_when_a_synchronisation_goes_on() -> None:
     def at(received: int) -> str:
         link = {"link_up": False, "sync_in_progress": True, "sync_read_bytes": received}
         seen = with_node(replica_node(S, link=link))
-        return mark({NAME: seen}, missing(seen, ALL, 0))
+        return progress_token({NAME: seen}, missing(seen, ALL, 0))
 
     assert at(10) == at(10) != at(20)
 
@@ -154,19 +154,19 @@ def look(text: str = "x") -> dict[str, Any]:
 
 
 def test_it_waits_as_long_as_something_moves() -> None:
-    patience = Watch(100.0, 10.0)
-    assert patience.look(0.0, look("down"))[0] == WAIT
-    assert patience.look(9.0, look("loads"))[0] == WAIT
-    assert patience.look(18.0, look("loads"))[0] == WAIT
-    assert patience.look(19.0, look("loads"))[0] == STALLED
-    assert patience.look(100.0, look("links"))[0] == TIMED_OUT
-    assert patience.look(100.0, look(""))[0] == SETTLED
+    patience = ServersWait(100.0, 10.0)
+    assert patience.assess(0.0, look("down"))[0] == Verdict.WAIT
+    assert patience.assess(9.0, look("loads"))[0] == Verdict.WAIT
+    assert patience.assess(18.0, look("loads"))[0] == Verdict.WAIT
+    assert patience.assess(19.0, look("loads"))[0] == Verdict.STALLED
+    assert patience.assess(100.0, look("links"))[0] == Verdict.TIMED_OUT
+    assert patience.assess(100.0, look(""))[0] == Verdict.SETTLED
 
 
 def test_a_line_is_shown_when_something_changes_and_now_and_then() -> None:
-    patience = Watch(100.0, 100.0, report_interval_s=10.0)
+    patience = ServersWait(100.0, 100.0, report_interval_s=10.0)
     lines = [
-        "".join(patience.look(at_s, look(text))[1])
+        "".join(patience.assess(at_s, look(text))[1])
         for at_s, text in ((0, "down"), (1, "down"), (2, "loads"), (12, "loads"), (13, ""))
     ]
     assert [bool(line) for line in lines] == [True, False, True, True, True]
@@ -178,13 +178,13 @@ def test_what_is_left_is_said_the_first_of_it_and_how_much_more() -> None:
     rows = [
         {"master_name": f"m{number}", "server": None, "detail": "down", "remedy": "Start it."} for number in range(5)
     ]
-    told = gave_up(STALLED, {"missing": rows}, 30.0)
+    told = gave_up(Verdict.STALLED, {"missing": rows}, 30.0)
     assert told["error"] == "servers_stalled"
     assert (
         told["msg"]
         == "Gave up after 30 s: nothing has changed for too long. Still missing: m0: down; m1: down; m2: down; and 2 more. Start it."
     )
-    assert gave_up(TIMED_OUT, {"missing": rows}, 30.0)["error"] == "servers_timeout"
+    assert gave_up(Verdict.TIMED_OUT, {"missing": rows}, 30.0)["error"] == "servers_timeout"
 
 
 def test_who_does_not_answer_comes_before_those_who_do_not_see_him_and_each_server_before_one_is_named_again() -> None:
@@ -195,7 +195,7 @@ def test_who_does_not_answer_comes_before_those_who_do_not_see_him_and_each_serv
         for name in ("cart", "shop")
         for server, detail, remedy in [*seen_by, *silent]
     ]
-    told = gave_up(STALLED, {"missing": rows}, 30.0)["msg"]
+    told = gave_up(Verdict.STALLED, {"missing": rows}, 30.0)["msg"]
     assert (
         "Still missing: cart: 192.0.2.5:26379 does not answer; cart: 192.0.2.5:6379 does not answer; shop: 192.0.2.5:26379"
         in told
@@ -222,9 +222,9 @@ def test_a_sentinel_that_has_not_started_is_waited_for(monkeypatch: pytest.Monke
     assert (seen["settled"], seen["error"]) == (False, None)
     (row,) = seen["missing"]
     assert (row["master_name"], row["server"], row["remedy"]) == (None, str(L0), SILENT)
-    verdict, lines = Watch(60, 10).look(0, seen)
+    verdict, lines = ServersWait(60, 10).assess(0, seen)
     assert (verdict, lines) == (
-        WAIT,
+        Verdict.WAIT,
         [f"    0.0 s  waits: {L0} is a Sentinel that does not answer (Connection refused)"],
     )
 

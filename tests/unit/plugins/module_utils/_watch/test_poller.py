@@ -103,7 +103,7 @@ def test_what_stays_as_it_is_is_noted_once(watch: Watch) -> None:
         watch.look()
         watch.now_s += 0.5
         watch.look()
-        seen = poller.seen()
+        seen = poller.watched()
     assert seen.states == {
         OM: (NodeState(BEGAN_S, True, is_master=True),),
         R: (NodeState(BEGAN_S, True, follows=OM, link_up=True),),
@@ -144,10 +144,10 @@ def test_a_silence_counts_from_the_last_answer_and_only_where_it_is_long(watch: 
         watch.pool.servers[OM] = silence
         watch.now_s += SILENT_S - 0.01
         watch.look()
-        assert poller.seen().states[OM] == (NodeState(BEGAN_S, True, is_master=True),)
+        assert poller.watched().states[OM] == (NodeState(BEGAN_S, True, is_master=True),)
         watch.now_s += 0.02
         watch.look()
-        seen = poller.seen()
+        seen = poller.watched()
     assert seen.states[OM][1:] == (NodeState(BEGAN_S + 7.0, answers=False),)
     assert seen.last_answers[OM] == LastAnswer(BEGAN_S + 7.0, 700)
 
@@ -162,7 +162,7 @@ def test_what_the_old_master_writes_as_a_replica_is_not_among_its_last_writes(wa
         watch.pool.servers[OM] = as_node(R, offset=900)
         watch.now_s += 1.0
         watch.look()
-        seen = poller.seen()
+        seen = poller.watched()
     assert seen.states[OM][-1].follows == R
     assert seen.last_answers[OM] == LastAnswer(BEGAN_S, 700)
 
@@ -171,10 +171,10 @@ def test_a_server_that_never_answers_is_silent_since_the_watch_began(watch: Watc
     watch.pool.servers.update({S: None, L2: None})
     with watch.of() as poller:
         watch.look()
-        assert S not in poller.seen().states
+        assert S not in poller.watched().states
         watch.now_s += SILENT_S
         watch.look()
-        seen = poller.seen()
+        seen = poller.watched()
     assert seen.states[S] == (NodeState(BEGAN_S, answers=False),)
     assert seen.named[L2] == ((BEGAN_S, None),)
     assert seen.asked == {L0, L1}, "who answers nothing cannot name the new master"
@@ -186,7 +186,7 @@ def test_a_server_that_answers_with_an_error_is_as_good_as_silent(watch: Watch) 
     with watch.of() as poller:
         watch.now_s += SILENT_S
         watch.look()
-        seen = poller.seen()
+        seen = poller.watched()
     assert seen.states[R] == (NodeState(BEGAN_S, answers=False),)
     assert seen.asked == {L0, L2}
 
@@ -204,7 +204,7 @@ def test_a_promotion_is_noted_with_the_end_of_the_old_history(watch: Watch) -> N
         watch.now_s += 1.0
         watch.pool.servers[S] = as_node(R)
         watch.look()
-        seen = poller.seen()
+        seen = poller.watched()
     assert seen.states[R][1:] == (NodeState(BEGAN_S + 1.0, True, is_master=True),)
     assert seen.history_ended_at == 700, "its own history begins with the next byte"
     assert seen.named[L0] == ((BEGAN_S, OM), (BEGAN_S + 1.0, R))
@@ -219,7 +219,7 @@ def test_two_new_masters_have_no_history_in_common_to_be_compared(watch: Watch) 
     watch.pool.servers[S] = as_node(None, second_offset=651)
     with watch.of() as poller:
         watch.look()
-        assert poller.seen().history_ended_at is None
+        assert poller.watched().history_ended_at is None
 
 
 def test_a_sentinel_that_answers_again_counts_again(watch: Watch) -> None:
@@ -230,7 +230,7 @@ def test_a_sentinel_that_answers_again_counts_again(watch: Watch) -> None:
         watch.pool.servers[L2] = as_sentinel(OM)
         watch.now_s += 1.0
         watch.look()
-        seen = poller.seen()
+        seen = poller.watched()
     assert seen.named[L2] == ((BEGAN_S, None), (BEGAN_S + SILENT_S + 1.0, OM))
     assert L2 in seen.asked
 
@@ -239,7 +239,7 @@ def test_a_sentinel_that_does_not_know_the_master_names_nobody(watch: Watch) -> 
     watch.pool.servers[L1] = as_sentinel(None)
     with watch.of() as poller:
         watch.look()
-        assert poller.seen().named[L1] == ((BEGAN_S, None),)
+        assert poller.watched().named[L1] == ((BEGAN_S, None),)
 
 
 def test_a_master_by_another_name_is_the_same_master(watch: Watch) -> None:
@@ -247,7 +247,7 @@ def test_a_master_by_another_name_is_the_same_master(watch: Watch) -> None:
     watch.pool.servers.update({R: as_node(name), L1: as_sentinel(name), S: as_node(Address("10.0.9.9", 1))})
     with watch.of() as poller:
         watch.look()
-        seen = poller.seen()
+        seen = poller.watched()
     assert seen.states[R][0].follows == OM
     assert seen.named[L1] == ((BEGAN_S, OM),)
     assert seen.states[S][0].follows == Address("10.0.9.9", 1), "one that nobody knows stays as it is"
@@ -257,7 +257,7 @@ def test_who_could_not_be_asked_before_is_neither_asked_nor_waited_for(watch: Wa
     known = views()
     with watch.of(snapshot([*known[:2], dead(known[2])], nodes(unreachable(S)))) as poller:
         watch.look(OM, R, L0, L1)
-        seen = poller.seen()
+        seen = poller.watched()
     assert watch.pool.looks[S] == watch.pool.looks[L2] == 0
     assert seen.waited_for == {R}
     assert seen.asked == {L0, L1}
@@ -268,7 +268,7 @@ def test_events_are_kept_with_their_sentinel_and_who_sends_none_is_named(watch: 
     event = parse_event("+sdown", f"master {NAME} {OM.host} {OM.port}")
     with watch.of() as poller:
         watch.pool.listeners[L0](L0, BEGAN_S + 5.1, event)
-        seen = poller.seen()
+        seen = poller.watched()
     assert seen.events == ((L0, BEGAN_S + 5.1, event),)
     assert watch.pool.listeners.keys() == {L0, L2}
-    assert poller.deaf == {L1: f"{L1}: it sends no events"}
+    assert poller.unsubscribed == {L1: f"{L1}: it sends no events"}

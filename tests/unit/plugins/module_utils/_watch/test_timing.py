@@ -11,14 +11,10 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.timing import (
-    CAME_BACK,
-    DONE,
-    NOT_STOPPED,
-    TIMED_OUT,
-    WAIT,
     LastAnswer,
     NodeState,
     Watched,
+    WatchState,
     figures_ms,
     missing_bytes,
     new_master,
@@ -74,7 +70,7 @@ def test_each_part_counts_from_the_last_answer() -> None:
         "followed": 6600.0,
     }
     assert write_gap_ms(figures_ms(whole(), 10.0)) == 6400.0
-    assert verdict(whole(), 17.0, 60, 300) == DONE
+    assert verdict(whole(), 17.0, 60, 300) == WatchState.DONE
 
 
 def test_what_has_not_come_about_has_no_figure() -> None:
@@ -105,12 +101,12 @@ BACK_AFTERWARDS = replace(whole(), states={**whole().states, OLD: (*whole().stat
 @pytest.mark.parametrize(
     ("seen", "now_s", "expected"),
     [
-        (ANSWERING, 20.0, WAIT),
-        (ANSWERING, 70.0, NOT_STOPPED),
-        (SILENT, 70.0, WAIT),
-        (SILENT, 311.0, TIMED_OUT),
-        (BACK, 13.0, CAME_BACK),
-        (BACK_AFTERWARDS, 17.0, DONE),
+        (ANSWERING, 20.0, WatchState.WAIT),
+        (ANSWERING, 70.0, WatchState.NOT_STOPPED),
+        (SILENT, 70.0, WatchState.WAIT),
+        (SILENT, 311.0, WatchState.TIMED_OUT),
+        (BACK, 13.0, WatchState.CAME_BACK),
+        (BACK_AFTERWARDS, 17.0, WatchState.DONE),
     ],
     ids=["answers", "never stops", "silent", "nobody moves it", "back before anybody moved it", "back as a replica"],
 )

@@ -1,0 +1,143 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Translates the errors of redis-py, of TLS and of sockets into errors that say what is wrong.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import socket
+import ssl
+from collections.abc import Iterable
+
+from .._model.address import Address
+from .._model.errors import AuthError, LinkError, ReplyError, TlsError
+from .options import Access
+from .tls import refusal
+
+# redis_py.py reports a missing redis-py, before any connection is made.
+with contextlib.suppress(ImportError):
+    from redis import exceptions as redis_errors
+
+
+_PREFIXES = {
+    "NoPermissionError": "NOPERM",
+    "ReadOnlyError": "READONLY",
+    "BusyLoadingError": "LOADING",
+    "ExecAbortError": "EXECABORT",
+    "MasterDownError": "MASTERDOWN",
+    "AuthenticationError": "NOAUTH",
+    "AuthenticationWrongNumberOfArgsError": "NOAUTH",
+}
+
+
+class ClosedError(LinkError):
+    """The server closed a connection that was open."""
+
+
+class _FullError(LinkError):
+    """The server has reached its ``maxclients``. It closes a further connection without reading what was sent."""
+
+    code = "clients"
+
+
+def is_refused(error: LinkError) -> bool:
+    """Whether nobody listens at the address: the process of the server has ended. A host that is gone, or stands still, does not answer at all."""
+    return any(isinstance(cause, ConnectionRefusedError) for cause in _causes(error))
+
+
+def reply_error(address: Address, user: str, error: BaseException) -> ReplyError:
+    """The error of a server as a ``ReplyError``.
+
+    redis-py removes the first word of the errors that it knows; it is put back here. Servers before 7.2 do not name the user,
+    so the name is filled in.
+    """
+    text = str(error).replace("this user has no permissions", f"user {user} has no permissions")
+    first, _space, rest = text.partition(" ")
+    prefix = _PREFIXES.get(type(error).__name__)
+    if first.isupper() and first.isalpha() and len(first) > 2:
+        return ReplyError(str(address), first, rest)
+    return ReplyError(str(address), prefix or "ERR", text)
+
+
+def link_error(address: Address, access: Access, error: BaseException, sent: bool, answered: bool) -> LinkError:
+    """An error of redis-py or of the socket as a ``LinkError``.
+
+    Args:
+        address: The server.
+        access: How the connection logs in.
+        error: The error.
+        sent: Whether the command may have reached the server.
+        answered: Whether the server has answered anything on this connection.
+    """
+    name = str(address)
+    causes = list(_causes(error))
+    # Once the server has answered, the handshake is over. A TLS error then only means that the connection ended.
+    handshake = access.tls is not None and not (sent and answered)
+    known = (
+        _login_error(name, causes, access)
+        or (_handshake_error(name, causes) if handshake else None)
+        or _network_error(name, causes, sent)
+    )
+    if known is not None:
+        return known
+    said = next((cause.strerror for cause in causes if isinstance(cause, OSError) and cause.strerror), str(error))
+    if not answered and _is_closed(causes):
+        if handshake:
+            return TlsError(name, f"the TLS handshake failed: {refusal(error)}", sent)
+        said = f"it closes the connection without an answer ({said}); if it speaks TLS only, set tls"
+    return (ClosedError if sent else LinkError)(name, said, sent)
+
+
+def _causes(error: BaseException | None) -> Iterable[BaseException]:
+    seen: set[int] = set()
+    while error is not None and id(error) not in seen:
+        seen.add(id(error))
+        yield error
+        error = error.__cause__ or error.__context__
+
+
+def _is_closed(causes: Iterable[BaseException]) -> bool:
+    """Whether the server closed a connection that was open."""
+    return any(
+        isinstance(cause, (ConnectionResetError, BrokenPipeError)) or "closed by server" in str(cause)
+        for cause in causes
+    )
+
+
+def _login_error(name: str, causes: Iterable[BaseException], access: Access) -> LinkError | None:
+    """The error for a server that refuses the login or takes no more connections. ``None`` if the cause is another one."""
+    if any("max number of clients" in str(cause) for cause in causes):
+        return _FullError(name, "it has as many connections as its maxclients allows", sent=False)
+    for cause in causes:
+        if isinstance(cause, (redis_errors.AuthenticationError, redis_errors.ResponseError)):
+            return AuthError(name, f"it refuses the login: {str(cause).rstrip('.')}{_stray_blanks(access)}", sent=False)
+    return None
+
+
+def _stray_blanks(access: Access) -> str:
+    """What to add to a refused login if a file or a paste has left blanks around the user or the password. They may belong to it, so they are sent."""
+    for what, text in (("password", access.password), ("user name", access.username)):
+        if text and text != text.strip():
+            blank = "a line break" if text != text.strip("\r\n") else "a blank"
+            return f" (the {what} that was given begins or ends with {blank}; take it out, for example with the filter trim)"
+    return ""
+
+
+def _handshake_error(name: str, causes: Iterable[BaseException]) -> LinkError | None:
+    for cause in causes:
+        if isinstance(cause, ssl.SSLError) and not isinstance(cause, TimeoutError):
+            return TlsError(name, f"the TLS handshake failed: {refusal(cause)}", sent=False)
+    return None
+
+
+def _network_error(name: str, causes: Iterable[BaseException], sent: bool) -> LinkError | None:
+    if any(isinstance(cause, (redis_errors.TimeoutError, socket.timeout)) for cause in causes):
+        return LinkError(name, "it does not answer in time" if sent else "no connection in time", sent)
+    for cause in causes:
+        if isinstance(cause, socket.gaierror):
+            return LinkError(name, f"the name cannot be resolved: {cause.strerror}", sent=False)
+    return None

@@ -1,0 +1,81 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The kinds of entries that the module adds to the timeline of a run, and what each means.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .text_enum import TextEnum
+
+WHO_MODULE = "program"
+"""The ``who`` of an entry that the module has added."""
+
+
+class EntryKind(TextEnum):
+    """The values of ``timeline[].kind`` in entries of the module."""
+
+    STEP_BEGINS = "step_begins"
+    REPAIRED = "repaired"
+    PRIORITY_RAISED = "priority_raised"
+    PRIORITY_RESTORED = "priority_restored"
+    FENCE_RAISED = "fence_raised"
+    FENCE_LIFTED = "fence_lifted"
+    LATE_WRITES = "late_writes"
+    DEMOTED = "demoted"
+    DEMOTION_IN_DOUBT = "demotion_in_doubt"
+    ROLLED_BACK = "rolled_back"
+    TRIGGERED = "triggered"
+    TRIGGER_REFUSED = "trigger_refused"
+    TRIGGER_IN_DOUBT = "trigger_in_doubt"
+    TRIGGER_NOT_REACHED = "trigger_not_reached"
+    CONCURRENT_FAILOVER_SEEN = "rival_seen"
+    PROMOTED = "promoted"
+    ANNOUNCED = "announced"
+    ANNOUNCE_FAILED = "announce_failed"
+    STRAY_DEMOTED = "stray_demoted"
+    AGREED = "agreed"
+    FOLLOWING = "following"
+    DISCONNECTED = "disconnected"
+    SETTLED = "settled"
+    NOT_SETTLED = "not_settled"
+    MOVED_ON = "moved_on"
+    GOES_ON = "goes_on"
+    EVENTS_LOST = "events_lost"
+    WAITING = "waiting"
+
+
+ENTRY_KINDS: dict[str, str] = {
+    EntryKind.STEP_BEGINS: "a step of the run begins",
+    EntryKind.REPAIRED: "what an interrupted run left on the subject was put back",
+    EntryKind.PRIORITY_RAISED: "the replica-priority of the subject was raised, so that Sentinel does not choose it",
+    EntryKind.PRIORITY_RESTORED: "the replica-priority of the subject was put back",
+    EntryKind.FENCE_RAISED: "the subject acknowledges no more writes",
+    EntryKind.FENCE_LIFTED: "the subject takes writes again; nothing was moved",
+    EntryKind.LATE_WRITES: "the subject had acknowledged more than a candidate has",
+    EntryKind.DEMOTED: "the subject became a replica of the candidate",
+    EntryKind.DEMOTION_IN_DOUBT: "the connection to the subject was lost at its demotion",
+    EntryKind.ROLLED_BACK: "the subject was made the master again",
+    EntryKind.TRIGGERED: "the subject, a Sentinel, leads the failover",
+    EntryKind.TRIGGER_REFUSED: "the subject, a Sentinel, refused to fail over",
+    EntryKind.TRIGGER_IN_DOUBT: "it is not known whether the subject, a Sentinel, has taken the order",
+    EntryKind.TRIGGER_NOT_REACHED: "the subject, a Sentinel, never received the order",
+    EntryKind.CONCURRENT_FAILOVER_SEEN: "the subject, a Sentinel, has begun a failover of its own or names another master",
+    EntryKind.PROMOTED: "the subject became a master",
+    EntryKind.ANNOUNCED: "the subject, a Sentinel, was told and names the new master",
+    EntryKind.ANNOUNCE_FAILED: "the subject, a Sentinel, was told and does not name the new master",
+    EntryKind.STRAY_DEMOTED: "the subject, a master that nobody names, was made a replica",
+    EntryKind.AGREED: "every Sentinel names the subject",
+    EntryKind.FOLLOWING: "the subject was told to follow the new master",
+    EntryKind.DISCONNECTED: "the connections of clients to the subject were closed",
+    EntryKind.SETTLED: "everybody follows the subject",
+    EntryKind.NOT_SETTLED: "the time is over and something is left to do",
+    EntryKind.MOVED_ON: "Sentinel has failed over to the subject by itself",
+    EntryKind.GOES_ON: "the subject became the master, but another node was asked for: the run moves the master on",
+    EntryKind.EVENTS_LOST: "the subject, a Sentinel, sends no events any more",
+    EntryKind.WAITING: "the run has waited for more than two seconds; the detail says for what",
+}
+"""Kind of a timeline entry of the program -> what it means. An entry for an event of a Sentinel has the event's channel as its kind, for example
+``+switch-master``."""
