@@ -12,6 +12,7 @@ plugin_routing:
 
 action_groups:
   all:
+    - cordon
     - drain
     - failover
     - health_check

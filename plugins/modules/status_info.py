@@ -104,6 +104,10 @@ masters:
     would_promote:
       description: The replica that a move without a target would promote. Null if it would be refused, or would first finish something else.
       type: str
+    cordoned:
+      description: The nodes that M(redis_ha.sentinel.cordon) has cordoned, each as C(host:port). The master may be among them.
+      type: list
+      elements: str
     findings:
       description: The checks that are not ok, the worst first, each as in RV(redis_ha.sentinel.health_check#module:checks).
       type: list
@@ -135,6 +139,7 @@ masters:
       sentinels: 3
       sentinels_agreeing: 3
       would_promote: 192.0.2.22:6379
+      cordoned: []
       findings: []
       details: null
 error:

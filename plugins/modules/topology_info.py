@@ -233,6 +233,11 @@ masters:
         hidden:
           description: Whether it is attached to the master and no Sentinel lists it. It is new, or says C(replica-announced no).
           type: bool
+        cordoned:
+          description:
+            - Whether M(redis_ha.sentinel.cordon) has cordoned it. Its C(replica-priority) is then 2000000000 higher.
+            - If it cannot be asked, what the Sentinels read last.
+          type: bool
         uptime_s:
           description: Seconds since it started.
           type: int

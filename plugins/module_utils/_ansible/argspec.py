@@ -68,6 +68,15 @@ DRAIN: dict[str, dict[str, Any]] = {
 }
 """The options of ``drain`` alone."""
 
+CORDON: dict[str, dict[str, Any]] = {
+    "hosts": {"type": "list", "elements": "str", "required": True},
+    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+    "master_name": {"type": "str"},
+    "rewrite_config": {"type": "bool", "default": True},
+    "timeout": {"type": "float", "default": 60.0},
+}
+"""The options of ``cordon`` alone."""
+
 WAIT: dict[str, dict[str, Any]] = {
     "master_name": {"type": "str", "required": True},
     "max_lag_bytes": {"type": "int", "default": 10 * 1024 * 1024},

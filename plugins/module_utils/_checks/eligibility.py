@@ -14,7 +14,7 @@ from .._model.address import Address
 from .._model.identity import foreign_nodes, unlisted_replicas
 from .._model.replies import NEVER_MS, MasterEntry, ReplicaEntry, Replication
 from .._model.snapshot import NodeView, Snapshot, lag_bytes
-from .markers import plain_priority
+from .markers import is_cordoned, without_override
 
 SENTINEL_INFO_MAX_AGE_MS = 30_000
 """Sentinel promotes no replica whose last INFO is older than this: three periods of 10 s (``sentinelSelectSlave``)."""
@@ -23,6 +23,8 @@ SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS = 5_000
 
 REFUSES_WRITES = "target_refuses_writes"
 """The code of a replica that has every write and should not be promoted, because as a master it would take no more."""
+CORDONED = "target_cordoned"
+"""The code of a replica that the operator has cordoned. Sentinel may still choose it, so a move waits for it like for any other."""
 NO_EVICTION = "noeviction"
 NEARLY_FULL = 0.9
 """The part of ``maxmemory`` from which on a server without eviction will soon refuse writes."""
@@ -37,7 +39,7 @@ class Eligibility:
 
     Attributes:
         address: The address of the replica, as Sentinel shows it.
-        priority: Its ``replica-priority`` without our own steering.
+        priority: Its ``replica-priority`` without what a move has added.
         run_id: Its run id, by which Sentinel breaks a tie.
         lag_bytes: How far its applied offset was behind the master's; -1 if that is not known.
         sentinel_reasons: Why Sentinels would not choose it, as (code, text).
@@ -63,7 +65,9 @@ class Eligibility:
     @property
     def in_step(self) -> bool:
         """Whether it has every write of the master, or will have it in a moment."""
-        return not self.sentinel_reasons and all(code == REFUSES_WRITES for code, _text in self.own_objections)
+        return not self.sentinel_reasons and all(
+            code in (REFUSES_WRITES, CORDONED) for code, _text in self.own_objections
+        )
 
     @property
     def reasons(self) -> tuple[tuple[str, str], ...]:
@@ -97,7 +101,7 @@ def _assess_hidden(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> El
     priority = node.replication.priority if node.replication is not None and node.replication.priority >= 0 else 1
     return Eligibility(
         address=node.address,
-        priority=plain_priority(priority),
+        priority=without_override(priority),
         run_id=node.run_id,
         lag_bytes=lag_bytes,
         sentinel_reasons=(),
@@ -120,10 +124,12 @@ def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Eligibi
         text = f"while the Sentinels see the master down they want an INFO of the last {SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS} ms, and get one every 10 s"
         by_sentinel.setdefault("target_stale", text)
     own, lag_bytes = _own_objections(snapshot, node, max_lag_bytes)
+    if is_cordoned(snapshot, address):
+        own.insert(0, (CORDONED, "it is cordoned"))
     priority = node.replication.priority if node and node.replication and node.replication.priority >= 0 else None
     return Eligibility(
         address=address,
-        priority=plain_priority(entries[0][1].priority if priority is None else priority),
+        priority=without_override(entries[0][1].priority if priority is None else priority),
         run_id=entries[0][1].run_id,
         lag_bytes=lag_bytes,
         sentinel_reasons=tuple(by_sentinel.items()),
@@ -242,6 +248,7 @@ def _link_objections(replication: Replication, master: NodeView | None) -> list[
 REPLICA_REMEDIES = {
     "target_down": "Start it, or mend its network, and wait until Sentinel sees it again.",
     "target_never_promoted": "Set its replica-priority to more than 0, or name another target.",
+    CORDONED: "Lift the cordon with the module cordon and state=absent, or name another target.",
     "target_stale": "Mend the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
     "target_link_down": "Mend its replication: look at masterauth, the network and its log.",
     "target_is_master": "Look at the deployment with topology_info: two nodes say that they are masters.",

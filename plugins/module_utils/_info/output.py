@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from .._checks.markers import is_cordoned
 from .._checks.result import critical, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._model.address import Address
@@ -128,6 +129,7 @@ def node_view(snapshot: Snapshot, node: NodeView) -> dict[str, Any]:
         "run_id": node.run_id or None,
         "foreign": is_foreign(snapshot, node.address) or (False if node.reachable else None),
         "hidden": any(node is other for other in unlisted_replicas(snapshot)) or (False if node.reachable else None),
+        "cordoned": is_cordoned(snapshot, node.address),
         "uptime_s": node.uptime_s,
         "role": node.role.role if node.role else None,
         "link": (node.role.link or None) if node.role else None,

@@ -494,6 +494,20 @@ SECTIONS = (
         },
     ),
     Section(
+        "Cordons",
+        "",
+        {
+            "target_cordoned": Row(
+                "The replica is cordoned.",
+                "Lift the cordon with the module `cordon` and `state=absent`, or name another target.",
+                outcome="refused",
+            ),
+            "cordon_incomplete": Row(
+                "`cordon` has left some nodes.", "Remove the cause that is named for each, and run again."
+            ),
+        },
+    ),
+    Section(
         "Other modules",
         "",
         {

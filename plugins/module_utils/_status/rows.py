@@ -13,11 +13,12 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from .._checks.access import FOR_COORDINATED, failed_logins, sentinel_user_check
+from .._checks.markers import is_cordoned
 from .._checks.result import CRITICAL, OK, WARNING, Check, refuse
 from .._health.context import CheckContext, counted
 from .._info.output import deployment_view
 from .._model.errors import RefusedError
-from .._model.identity import known_replicas
+from .._model.identity import known_replicas, own_nodes
 from .._model.request import COORDINATED
 from .._model.snapshot import Snapshot, lag_bytes
 from .._plan.plan import MOVE, Plan
@@ -57,6 +58,8 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
     counts = Counter(it.status for it in examined.values())
     told = ", ".join(f"{counts[status]} {status}" for status in WORST_FIRST if counts[status])
     said = f"{counted(len(examined), 'master')}: {told}" if examined else "The Sentinels watch no master"
+    if cordoned := sum(len(row["cordoned"]) for row in masters.values()):
+        said += f"; {counted(cordoned, 'node')} cordoned"
     if unwell:
         worst = examined[unwell[0]].findings[0]
         said += f"; the worst is {unwell[0]}, {worst.name}: {worst.detail.rstrip('.')}"
@@ -87,6 +90,7 @@ def _row(examined: Examined) -> dict[str, Any]:
         "sentinels": len(snapshot.sentinels),
         "sentinels_agreeing": _agreeing(snapshot),
         "would_promote": str(plan.new_master) if isinstance(plan, Plan) and plan.action == MOVE else None,
+        "cordoned": [str(node.address) for node in own_nodes(snapshot) if is_cordoned(snapshot, node.address)],
         "findings": [_check(check) for check in examined.findings],
     }
 

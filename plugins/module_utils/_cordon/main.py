@@ -1,0 +1,152 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Cordons the nodes on some hosts, or lifts their cordon, and waits until the Sentinels know it.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from .._checks.commands import PROBED_COMMANDS, is_asked
+from .._checks.markers import is_cordon
+from .._checks.result import joined
+from .._client.connection import Client
+from .._client.lock import take_lock
+from .._client.polling import polling_loop
+from .._client.pool import ConnectionPool
+from .._client.snapshot_many import ask_sentinels, take_snapshots, watched_masters, with_settings
+from .._client.timeline import Clock
+from .._info.output import require_master
+from .._model.address import Address
+from .._model.errors import LinkError, ServerError
+from .._model.replies import parse_role
+from .._model.snapshot import SentinelView, Snapshot
+from .plan import CordonRequest, NodeChange, change_from, nodes_on, plan_cordon, plan_notes
+from .result import cordon_result
+
+POLL_S = 0.25
+"""Sentinel reads the priority of a replica with its next INFO, which it sends every ten seconds."""
+
+
+def cordon(pool: ConnectionPool, request: CordonRequest, clock: Clock, check_mode: bool = False) -> dict[str, Any]:
+    """Do what the request asks for, or in check mode only plan it. Return the result of the module.
+
+    Raises:
+        RefusedError: Something speaks against the whole run. Nothing was changed.
+    """
+    snapshots = _snapshots(pool, request)
+    plan = plan_cordon(snapshots, request)
+    by_master: dict[str, list[NodeChange]] = {}
+    for change in plan.changes:
+        by_master.setdefault(change.master_name, []).append(change)
+    if not check_mode:
+        by_master = {name: _change_nodes(pool, snapshots[name], them, request) for name, them in by_master.items()}
+    changes = [change for them in by_master.values() for change in them]
+    notes = [note for name, them in by_master.items() for note in plan_notes(snapshots[name], them, request)]
+    if changes and not request.rewrite_config:
+        notes.append("rewrite_config is false: after a restart each node has the priority of its file")
+    if silent := sorted({it.address for name in by_master for it in snapshots[name].sentinels if not it.reachable}):
+        notes.append(f"not waited for, because it cannot be asked: Sentinel {joined(silent)}")
+    if not check_mode:
+        changes = _wait_for_sentinels(pool, snapshots, changes, request.timeout_s, clock)
+    return cordon_result(replace(plan, changes=tuple(changes)), request, notes, check_mode)
+
+
+def _snapshots(pool: ConnectionPool, request: CordonRequest) -> dict[str, Snapshot]:
+    """A snapshot of each master. If one of its nodes is on the hosts, it has the settings, and what the nodes refuse."""
+    names = [request.master_name] if request.master_name else watched_masters(pool)
+    snapshots = take_snapshots(pool, names, settings=False, hosts=request.hosts)
+    for snapshot in snapshots.values():
+        require_master(snapshot)
+    concerned = {name: it for name, it in snapshots.items() if nodes_on(it, request)}
+    return {**snapshots, **with_settings(pool, concerned, PROBED_COMMANDS)}
+
+
+def _change_nodes(
+    pool: ConnectionPool, snapshot: Snapshot, changes: list[NodeChange], request: CordonRequest
+) -> list[NodeChange]:
+    """Change the nodes of one master under the lock of a move, which would otherwise restore the priorities that it has read."""
+    if all(it.is_skipped for it in changes):
+        return changes
+    try:
+        if why := _lock(pool, snapshot):
+            return [it if it.is_skipped else it.skipped(why) for it in changes]
+        return [it if it.is_skipped else _change_node(pool.node(it.address), it, request) for it in changes]
+    finally:
+        # This releases the lock, which ends with its connection.
+        pool.close_nodes()
+
+
+def _lock(pool: ConnectionPool, snapshot: Snapshot) -> str:
+    """Take the lock on the master, and return why that failed. A master that is down needs none, as in a move."""
+    master = snapshot.master_address
+    if master is None or not is_asked(snapshot, master):
+        return ""
+    try:
+        holder = take_lock(pool.lock(master))
+        is_master = parse_role(pool.lock(master).ask("ROLE")).is_master
+    except ServerError as error:
+        return f"its master {master} cannot be locked ({error.message})"
+    if holder is not None:
+        return f"another run is at work on {snapshot.master_name}, from {holder.address}"
+    return "" if is_master else f"{snapshot.master_name} has just been moved"
+
+
+def _change_node(client: Client, planned: NodeChange, request: CordonRequest) -> NodeChange:
+    try:
+        # Another run may have changed it between the snapshot and the lock.
+        priority = int(client.ask("CONFIG", "GET", "replica-priority")[1])
+    except ServerError as error:
+        return planned.skipped(error.message)
+    change = change_from(planned.master_name, planned.address, priority, request)
+    if change.is_skipped:
+        return change
+    try:
+        if change.changed:
+            client.order("CONFIG", "SET", "replica-priority", change.after)
+    except ServerError as error:
+        in_doubt = isinstance(error, LinkError) and error.sent
+        return replace(change.skipped(error.message), after=None if in_doubt else change.before)
+    # No server shows what its file says, and an earlier run may have been killed before this. So an unchanged node saves it, too.
+    return _saved(client, change) if request.rewrite_config else change
+
+
+def _saved(client: Client, change: NodeChange) -> NodeChange:
+    try:
+        client.ask("CONFIG", "REWRITE")
+    except LinkError as error:
+        return replace(change, problem=f"CONFIG REWRITE got no answer ({error.message})")
+    except ServerError as error:
+        return replace(change, not_saved=f"CONFIG REWRITE failed ({error.message})")
+    return change
+
+
+def _wait_for_sentinels(
+    pool: ConnectionPool, snapshots: Mapping[str, Snapshot], changes: list[NodeChange], timeout_s: float, clock: Clock
+) -> list[NodeChange]:
+    """Wait until every Sentinel that answers shows these nodes as they are. Those that one does not show in time get a problem."""
+    behind: dict[NodeChange, list[Address]] = {it: [] for it in changes if it.after and not it.problem}
+    for _waited_s in polling_loop(clock, POLL_S, timeout_s):
+        views = ask_sentinels(pool, {it.master_name for it in behind})
+        behind = {
+            it: found for it in behind if (found := _unaware(snapshots[it.master_name], views[it.master_name], it))
+        }
+        if not behind:
+            break
+    return [
+        replace(it, problem=f"Sentinel {joined(behind[it])} has not read its priority within {timeout_s:g} s")
+        if it in behind
+        else it
+        for it in changes
+    ]
+
+
+def _unaware(snapshot: Snapshot, views: Sequence[SentinelView], change: NodeChange) -> list[Address]:
+    """The Sentinels that still show the earlier state of a node. One that sees it down does not choose it, and reads it anew when it is back."""
+    rows = ((view.address, view.replica(snapshot.aliases(change.address))) for view in views)
+    return [it for it, row in rows if row and not row.down and is_cordon(row.priority) != is_cordon(change.after)]

@@ -1,0 +1,173 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which nodes get a cordon or lose it, and what speaks against that.
+
+A cordon is a high ``replica-priority`` from which the earlier one can be read (``_checks/markers.py``). So the node itself is the only store, and
+Sentinel follows it without us. Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+
+from .._checks.access import access_check
+from .._checks.commands import command_checks, is_out_of_memory
+from .._checks.hosts import require_known_hosts
+from .._checks.markers import (
+    CORDON_PRIORITY,
+    HIGHEST_PRIORITY,
+    fenced_nodes,
+    is_cordon,
+    is_cordoned,
+    own_priority,
+    plain_priority,
+    without_override,
+)
+from .._checks.result import Check, joined, refuse
+from .._model.address import Address
+from .._model.identity import own_nodes
+from .._model.snapshot import NodeView, Snapshot
+
+LOCK_COMMANDS = ("CLIENT SETNAME", "CLIENT ID", "CLIENT LIST")
+
+
+@dataclass(frozen=True)
+class CordonRequest:
+    """The options of ``redis_ha.sentinel.cordon``. ``cordoned`` is the state that is wanted; an empty ``master_name`` means every master."""
+
+    hosts: tuple[str, ...]
+    cordoned: bool = True
+    master_name: str = ""
+    rewrite_config: bool = True
+    timeout_s: float = 60.0
+
+    def wanted_priority(self, priority: int) -> int:
+        """What becomes of a ``replica-priority``. 0 stays: such a replica is never promoted, and a cordon would make it the last choice."""
+        if not self.cordoned:
+            return plain_priority(priority) if is_cordon(priority) else priority
+        return CORDON_PRIORITY + plain_priority(priority) if plain_priority(priority) else priority
+
+
+@dataclass(frozen=True)
+class NodeChange:
+    """One node on the hosts, before and after the run.
+
+    Attributes:
+        master_name: The master that it belongs to.
+        address: The node.
+        before: Its ``replica-priority`` before; ``None`` if it does not tell.
+        after: The same afterwards.
+        problem: Why it is not as wanted, or not known to be; empty if it is.
+        is_skipped: Whether nothing is sent to it, not even the order to save its file.
+        not_saved: Why its file may have another priority; empty if it has this one.
+    """
+
+    master_name: str
+    address: Address
+    before: int | None
+    after: int | None
+    problem: str = ""
+    is_skipped: bool = False
+    not_saved: str = ""
+
+    @property
+    def changed(self) -> bool:
+        return self.before != self.after
+
+    def skipped(self, why: str) -> NodeChange:
+        """The node as it stays if it cannot be changed now. That is no problem if it needs no change."""
+        is_done = self.before is not None and not self.changed
+        return replace(self, after=self.before, problem="" if is_done else why, is_skipped=True)
+
+
+@dataclass(frozen=True)
+class CordonPlan:
+    """The nodes on the hosts, and the named hosts that have no server."""
+
+    changes: tuple[NodeChange, ...]
+    unknown_hosts: tuple[str, ...]
+
+
+def nodes_on(snapshot: Snapshot, request: CordonRequest) -> list[NodeView]:
+    """The nodes of a master that are on the hosts. The master is among them: it may be a replica later."""
+    return [node for node in own_nodes(snapshot) if snapshot.on_host(node.address, request.hosts)]
+
+
+def plan_cordon(snapshots: Mapping[str, Snapshot], request: CordonRequest) -> CordonPlan:
+    """Plan the change of each node. A node that is down, or whose master is being moved, does not stop the others.
+
+    Raises:
+        RefusedError: No server is on the hosts, or a node refuses the login or a command.
+    """
+    unknown = require_known_hosts(snapshots.values(), request.hosts, "hosts")
+    concerned = {name: nodes for name, it in sorted(snapshots.items()) if (nodes := nodes_on(it, request))}
+    failed = [check for name, nodes in concerned.items() for check in _access_checks(snapshots[name], nodes, request)]
+    if failed:
+        raise refuse(failed)
+    changes = (_change(snapshots[name], node, request) for name, nodes in concerned.items() for node in nodes)
+    return CordonPlan(tuple(changes), unknown)
+
+
+def _access_checks(snapshot: Snapshot, nodes: list[NodeView], request: CordonRequest) -> Iterator[Check]:
+    commands = ("CONFIG GET", "CONFIG SET", *(["CONFIG REWRITE"] if request.rewrite_config else []))
+    needs: list[tuple[NodeView, tuple[str, ...], str]] = [(node, commands, "a node on these hosts") for node in nodes]
+    if (master := snapshot.node(snapshot.master_address)) is not None:
+        needs.append((master, LOCK_COMMANDS, "the master"))
+    for node, needed, part in needs:
+        if not node.reachable and node.error_code != "unreachable":
+            yield access_check("node", node.address, node.error, node.error_code)
+        # A node that is out of memory refuses the transaction in which the commands are tried, but not the commands.
+        elif not is_out_of_memory(node.refused.values()):
+            yield from command_checks(node, needed, part)
+
+
+def _change(snapshot: Snapshot, node: NodeView, request: CordonRequest) -> NodeChange:
+    if "replica-priority" not in node.config:
+        why = f"it is unreachable ({node.error})" if node.error else "it is loading its data"
+        return NodeChange(snapshot.master_name, node.address, None, None).skipped(why)
+    change = change_from(snapshot.master_name, node.address, int(node.config["replica-priority"]), request)
+    why = _move_in_progress(snapshot)
+    return change.skipped(why) if why and not change.is_skipped else change
+
+
+def change_from(master_name: str, address: Address, priority: int, request: CordonRequest) -> NodeChange:
+    """The change of a node that has this ``replica-priority``."""
+    wanted = request.wanted_priority(priority)
+    change = NodeChange(master_name, address, priority, wanted)
+    if wanted > HIGHEST_PRIORITY:
+        most = HIGHEST_PRIORITY - CORDON_PRIORITY
+        return change.skipped(f"its replica-priority is {plain_priority(priority)}, and must be {most} at most")
+    # A priority that an interrupted move has raised must not get into the file.
+    return replace(change, is_skipped=wanted == 0 or wanted != without_override(wanted))
+
+
+def _move_in_progress(snapshot: Snapshot) -> str:
+    """Why no priority may change now: a move or a failover counts on them. Empty if they may."""
+    name = snapshot.master_name
+    in_progress = any(view.master.failover_in_progress for view in snapshot.sentinels if view.master)
+    if in_progress or snapshot.master_address is None:
+        return f"a failover of {name} is in progress, or the Sentinels do not agree on its master"
+    master = snapshot.node(snapshot.master_address)
+    if fenced_nodes(snapshot) or (master is not None and master.reachable and not master.is_master):
+        return f"a move of {name} is in progress, or was interrupted (the module failover finishes it)"
+    return ""
+
+
+def plan_notes(snapshot: Snapshot, changes: list[NodeChange], request: CordonRequest) -> list[str]:
+    """What the caller should know about the nodes of one master once they are cordoned."""
+    if not request.cordoned:
+        return []
+    name, master = snapshot.master_name, snapshot.master_address
+    notes = [f"{it.address} keeps its replica-priority 0: it is never promoted" for it in changes if it.after == 0]
+    cordoned = {it.address for it in changes if is_cordon(it.after)}
+    if any(snapshot.same(address, master) for address in cordoned):
+        notes.append(f"{master} stays the master of {name}; its cordon holds once it is a replica. drain moves it")
+    replicas = [it for it in own_nodes(snapshot) if not snapshot.same(it.address, master) and own_priority(it) != 0]
+    last = [it.address for it in replicas if it.address in cordoned or is_cordoned(snapshot, it.address)]
+    if last and all(it.address in last or not it.reachable for it in replicas):
+        notes.append(
+            f"{name} has no other replica to promote than {joined(last)}: a switchover is refused, and if the master dies, Sentinel promotes a cordoned one"
+        )
+    return notes

@@ -1,0 +1,78 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The result of the module ``cordon``.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from .._checks.markers import is_cordon, plain_priority
+from .._model.errors import failure
+from .plan import CordonPlan, CordonRequest, NodeChange
+
+MOST_NAMED = 5
+"""The message names so many nodes that are left. The key ``nodes`` has all."""
+
+
+def nothing_cordoned() -> dict[str, Any]:
+    """The result of a run that ended before it had a plan."""
+    return {"nodes": [], "unknown_hosts": [], "notes": [], "error": None, "remedy": None}
+
+
+def cordon_result(done: CordonPlan, request: CordonRequest, notes: Sequence[str], check_mode: bool) -> dict[str, Any]:
+    """The result of a run in which these changes were made, or in check mode would be."""
+    unsaved = [
+        f"after a restart {it.address} has the priority of its file: {it.not_saved}"
+        for it in done.changes
+        if it.not_saved
+    ]
+    result = {
+        **nothing_cordoned(),
+        "changed": any(it.changed for it in done.changes),
+        "msg": _headline(done, request, check_mode),
+        "nodes": [_node(it) for it in done.changes],
+        "unknown_hosts": list(done.unknown_hosts),
+        "notes": [*notes, *unsaved],
+        "diff": {
+            "before": {str(it.address): _state(it.before) for it in done.changes},
+            "after": {str(it.address): _state(it.after) for it in done.changes},
+        },
+    }
+    left = [f"{it.address}: {it.problem}" for it in done.changes if it.problem]
+    if not left:
+        return result
+    more = [f"and {len(left) - MOST_NAMED} more"] if left[MOST_NAMED:] else []
+    error = failure("cordon_incomplete", f"{result['msg']} Left: {'; '.join([*left[:MOST_NAMED], *more])}")
+    return {**result, "failed": True, "msg": error.sentence, "error": error.code, "remedy": error.remedy}
+
+
+def _headline(done: CordonPlan, request: CordonRequest, check_mode: bool) -> str:
+    verb = "cordoned" if request.cordoned else "uncordoned"
+    counts = {
+        f"to be {verb}" if check_mode else verb: sum(it.changed for it in done.changes),
+        "unchanged": sum(not it.changed for it in done.changes),
+    }
+    counted = ", ".join(f"{count} {what}" for what, count in counts.items() if count) or "none"
+    unknown = f"; no server is on {', '.join(done.unknown_hosts)}" if done.unknown_hosts else ""
+    return f"Nodes on {', '.join(request.hosts)}: {counted}{unknown}."
+
+
+def _node(change: NodeChange) -> dict[str, Any]:
+    return {
+        "address": str(change.address),
+        "master_name": change.master_name,
+        **_state(change.after),
+        "changed": change.changed,
+        "problem": change.problem or None,
+    }
+
+
+def _state(priority: int | None) -> dict[str, Any]:
+    if priority is None:
+        return {"cordoned": None, "priority": None}
+    return {"cordoned": is_cordon(priority), "priority": plain_priority(priority)}

@@ -1,0 +1,190 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Ansible module: keep the nodes on some hosts from being promoted."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: cordon
+short_description: Keep the Redis or Valkey nodes on some hosts from being promoted
+version_added: 0.1.0
+description:
+  - M(redis_ha.sentinel.failover) and M(redis_ha.sentinel.drain) do not promote a cordoned replica, not even as a named target or if the master is dead.
+    Sentinel promotes one only if no other replica is left.
+  - A master on these hosts stays the master. Its cordon holds once it is a replica.
+  - A cordon adds 2000000000 to C(replica-priority), and O(state=absent) takes just that away. A priority of 0 stays 0.
+  - The module returns when every Sentinel that answers has read the new priorities. Sentinel reads them every ten seconds.
+  - A node that is down, or whose master is being moved, does not stop the others. The task then fails, and a second run does what is left.
+author:
+  - The redis_ha.sentinel authors (@redis-ha)
+extends_documentation_fragment:
+  - redis_ha.sentinel.connection
+  - redis_ha.sentinel.connection.action_group
+attributes:
+  check_mode:
+    description: Returns what would change, and changes nothing on any server.
+    support: full
+  diff_mode:
+    description: Shows for each node whether it is cordoned, before and after.
+    support: full
+  idempotent:
+    description: Whether a second run changes nothing.
+    support: full
+options:
+  hosts:
+    description:
+      - The hosts, by name or IP address. Only the nodes that are there now are changed.
+      - All addresses of one host may be given, such as C(ansible_all_ipv4_addresses). At least one of these must be among the servers, or nothing is done.
+    type: list
+    elements: str
+    required: true
+  state:
+    description:
+      - V(present) cordons the nodes. V(absent) gives them back their earlier priorities.
+    type: str
+    choices: [present, absent]
+    default: present
+  master_name:
+    description:
+      - Change only the nodes of this master. If left out, those of every master that the Sentinels monitor.
+    type: str
+  rewrite_config:
+    description:
+      - Whether the nodes save their priorities with C(CONFIG REWRITE), so that they keep them over a restart. Nodes that need no change do that, too.
+      - Set it to V(false) if their files are managed elsewhere. A note says so wherever a priority is not saved.
+    type: bool
+    default: true
+  timeout:
+    description:
+      - How many seconds to wait for the Sentinels. From 5 to 86400.
+    type: float
+    default: 60.0
+notes:
+  - On the nodes of these hosts the user needs C(CONFIG GET), C(CONFIG SET) and C(CONFIG REWRITE). On their masters it needs C(CLIENT SETNAME),
+    C(CLIENT ID) and C(CLIENT LIST), for the lock. The module tries them in a transaction that it discards, before anything changes.
+seealso:
+  - module: redis_ha.sentinel.drain
+  - module: redis_ha.sentinel.status_info
+"""
+
+EXAMPLES = r"""
+- name: Keep masters away from a host with a failing disk
+  redis_ha.sentinel.cordon:
+    sentinels: ["192.0.2.11:26379"]
+    hosts: [192.0.2.21]
+  delegate_to: localhost
+  run_once: true
+
+- name: Move the masters that are there already
+  redis_ha.sentinel.drain:
+    sentinels: ["192.0.2.11:26379"]
+    hosts: [192.0.2.21]
+  delegate_to: localhost
+  run_once: true
+
+- name: Lift the cordon
+  redis_ha.sentinel.cordon:
+    sentinels: ["192.0.2.11:26379"]
+    hosts: [192.0.2.21]
+    state: absent
+  delegate_to: localhost
+  run_once: true
+"""
+
+RETURN = r"""
+nodes:
+  description: The nodes on these hosts after the run. In check mode, as they would be.
+  returned: always
+  type: list
+  elements: dict
+  contains:
+    address:
+      description: The node, as C(host:port).
+      type: str
+    master_name:
+      description: Name of its master.
+      type: str
+    cordoned:
+      description: Whether it is cordoned. Null if that is not known.
+      type: bool
+    priority:
+      description: Its C(replica-priority) without the cordon. Null if that is not known.
+      type: int
+    changed:
+      description: Whether this run has changed it, or may have.
+      type: bool
+    problem:
+      description: Why something is left to do for it. Null if nothing is.
+      type: str
+  sample:
+    - {address: '192.0.2.21:6379', master_name: mymaster, cordoned: true, priority: 100, changed: true, problem: null}
+unknown_hosts:
+  description: Of O(hosts), those on which no server was found.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+notes:
+  description: What the caller should know, for example that a node could not save its priority, or that a master has only cordoned replicas.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+error:
+  description: V(cordon_incomplete) if a node is left, else a code from the list of errors in the documentation of the collection. Null on success.
+  returned: always
+  type: str
+  sample: cordon_incomplete
+phase:
+  description: What failed before anything was changed, V(options) or V(check).
+  returned: when the task fails before anything was changed
+  type: str
+  sample: check
+remedy:
+  description: What to do now. Null on success.
+  returned: always
+  type: str
+  sample: Remove the cause that is named for each, and run again.
+"""
+
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._ansible.argspec import CORDON, invalid, master_name, read
+from ..module_utils._ansible.module import run_module
+from ..module_utils._client.pool import ConnectionPool
+from ..module_utils._client.timeline import Clock
+from ..module_utils._cordon.main import cordon
+from ..module_utils._cordon.plan import CordonRequest
+from ..module_utils._cordon.result import nothing_cordoned
+from ..module_utils._input.addresses import hosts as read_hosts
+
+
+def set_state(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
+    """Cordon the nodes, or lift their cordon."""
+    params = module.params
+    hosts = read("hosts", read_hosts, params["hosts"])
+    if not hosts:
+        raise invalid("hosts is empty: name the hosts of the nodes")
+    request = CordonRequest(
+        hosts=hosts,
+        cordoned=params["state"] == "present",
+        # A blank name often comes from a variable that is not set, and must not stand for every master.
+        master_name="" if params["master_name"] is None else master_name(params),
+        rewrite_config=params["rewrite_config"],
+        timeout_s=params["timeout"],
+    )
+    return cordon(pool, request, Clock(), module.check_mode)
+
+
+def main() -> None:
+    """Entry point."""
+    run_module(CORDON, set_state, nothing_cordoned())
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,234 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module `cordon` against the model: faults, kills, and what a move makes of a cordon."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import (
+    CORDON_PRIORITY,
+    OVERRIDE_PRIORITY,
+)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.lock import take_lock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._cordon.main import cordon
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._cordon.plan import CordonRequest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
+from unit.builders import L2, NAME, OM, S2, R, S
+from unit.fake_connection import FakeClock, FakePool
+from unit.faults import Fault, Killed
+from unit.runs import killed, run
+from unit.world import World
+
+CORDONED = CORDON_PRIORITY + 100
+SET = "CONFIG SET replica-priority 2"
+"""Only the real order begins so, and not the one that is tried before."""
+
+
+def set_state(world: World, *nodes: Address, check_mode: bool = False, **options: Any) -> dict[str, Any]:
+    world.killed = False
+    pool = FakePool(world)
+    try:
+        return cordon(
+            pool,
+            CordonRequest(tuple(it.host for it in nodes), master_name=NAME, **options),
+            FakeClock(world),
+            check_mode,
+        )
+    finally:
+        pool.close()
+
+
+def priorities(world: World, address: Address) -> tuple[int, int]:
+    """What a node has, and what its file has."""
+    node = world.nodes[address]
+    return int(node.settings["replica-priority"]), int(node.rewritten["replica-priority"])
+
+
+def shown(world: World, address: Address) -> set[int]:
+    return {sentinel.seen[address].priority for sentinel in world.sentinels.values()}
+
+
+@pytest.mark.parametrize("priority", [1, 100, 147_483_647])
+def test_a_cordon_is_saved_known_to_the_sentinels_and_undone_exactly(priority: int) -> None:
+    world = World(priorities={R: priority})
+    for cordoned, wanted in ((True, CORDON_PRIORITY + priority), (False, priority)):
+        assert set_state(world, R, cordoned=cordoned)["changed"]
+        assert (priorities(world, R), shown(world, R)) == ((wanted, wanted), {wanted})
+        assert not set_state(world, R, cordoned=cordoned)["changed"]
+    assert priorities(world, S) == (100, 100)
+
+
+def test_check_mode_tells_the_change_and_makes_none() -> None:
+    world = World()
+    result = set_state(world, R, Address("typo", 1), check_mode=True)
+    assert result["msg"] == f"Nodes on {R.host}, typo: 1 to be cordoned; no server is on typo."
+    assert result["diff"]["before"] == {str(R): {"cordoned": False, "priority": 100}}
+    assert result["diff"]["after"] == {str(R): {"cordoned": True, "priority": 100}}
+    assert (result["changed"], result["unknown_hosts"], priorities(world, R)) == (True, ["typo"], (100, 100))
+
+
+def test_priority_0_stays() -> None:
+    world = World(priorities={R: 0})
+    result = set_state(world, R)
+    assert (result["changed"], result["error"], priorities(world, R)) == (False, None, (0, 0))
+    assert result["notes"] == [f"{R} keeps its replica-priority 0: it is never promoted"]
+    assert not set_state(world, R, cordoned=False)["changed"]
+
+
+def test_a_priority_without_room_for_a_cordon_is_left() -> None:
+    world = World(priorities={R: 147_483_648})
+    result = set_state(world, R)
+    assert (result["changed"], result["error"]) == (False, "cordon_incomplete")
+    assert "must be 147483647 at most" in result["msg"]
+
+
+def test_a_cordon_replaces_a_priority_that_an_interrupted_move_has_raised() -> None:
+    world = World(priorities={R: 7})
+    world.nodes[R].settings["replica-priority"] = str(OVERRIDE_PRIORITY + 7)
+    assert not set_state(world, R, cordoned=False)["changed"]
+    assert priorities(world, R) == (OVERRIDE_PRIORITY + 7, 7), "it is for the repair, and stays out of the file"
+    set_state(world, R)
+    set_state(world, R, cordoned=False)
+    assert priorities(world, R) == (7, 7)
+
+
+@pytest.mark.parametrize(
+    ("kind", "word"), [("kill_before", SET), ("kill_after", SET), ("kill_after", "CONFIG REWRITE")]
+)
+def test_a_killed_run_is_finished_by_the_next(kind: str, word: str) -> None:
+    world = World()
+    world.faults.append(Fault(kind, word, R, alone=True))
+    with pytest.raises(Killed):
+        set_state(world, R, S)
+    assert set_state(world, R, S)["error"] is None
+    assert [(priorities(world, it), shown(world, it)) for it in (R, S)] == [((CORDONED, CORDONED), {CORDONED})] * 2
+
+
+@pytest.mark.parametrize(
+    ("kind", "word", "cordoned", "changed"),
+    [
+        ("die_before", "CONFIG GET replica-priority", False, False),
+        ("refuse", SET, False, False),
+        ("die_after", SET, None, True),
+        ("die_before", "CONFIG REWRITE", True, True),
+    ],
+)
+def test_a_node_that_fails_does_not_stop_the_others(kind: str, word: str, cordoned: bool | None, changed: bool) -> None:
+    world = World()
+    world.faults.append(Fault(kind, word, R, alone=True))
+    result = set_state(world, R, S)
+    failed, other = result["nodes"]
+    assert (result["error"], failed["cordoned"], failed["changed"]) == ("cordon_incomplete", cordoned, changed)
+    assert f"Left: {R}: {failed['problem']}" in result["msg"]
+    assert (other["problem"], priorities(world, S)) == (None, (CORDONED, CORDONED))
+
+
+def test_a_node_that_is_down_fails_the_task() -> None:
+    world = World()
+    world.nodes[R].alive = False
+    result = set_state(world, R, S)
+    assert (result["failed"], result["changed"], result["nodes"][0]["cordoned"]) == (True, True, None)
+    assert f"{R}: it is unreachable" in result["msg"]
+
+
+def test_a_dead_master_and_a_dead_sentinel_do_not_stop_it() -> None:
+    world = World(down_after_ms=60_000)
+    world.nodes[OM].alive = world.sentinels[L2].alive = False
+    result = set_state(world, R)
+    assert (result["error"], priorities(world, R)) == (None, (CORDONED, CORDONED))
+    assert result["notes"] == [f"not waited for, because it cannot be asked: Sentinel {L2}"]
+
+
+def test_a_priority_that_is_not_saved_gets_a_note() -> None:
+    world = World()
+    assert set_state(world, R, rewrite_config=False)["notes"][0].startswith("rewrite_config is false")
+    world.faults.append(Fault("refuse", "CONFIG REWRITE", R, alone=True))
+    result = set_state(world, R)
+    assert (result["error"], priorities(world, R)) == (None, (CORDONED, 100))
+    assert result["notes"][0].startswith(f"after a restart {R} has the priority of its file: CONFIG REWRITE failed")
+
+
+def test_sentinels_that_do_not_read_it_in_time_fail_the_task() -> None:
+    result = set_state(World(), R, timeout_s=0.01)
+    assert (result["error"], result["changed"]) == ("cordon_incomplete", True)
+    assert "has not read its priority within 0.01 s" in result["msg"]
+
+
+def test_nothing_changes_under_the_lock_of_another_run() -> None:
+    world = World()
+    assert take_lock(FakePool(world).lock(OM)) is None
+    assert f"{R}: another run is at work on {NAME}" in set_state(world, R)["msg"]
+    assert priorities(world, R) == (100, 100)
+    assert set_state(world, R, cordoned=False)["error"] is None, "there is nothing to change"
+
+
+def test_nothing_changes_if_the_master_dies_at_the_lock() -> None:
+    world = World()
+    world.faults.append(Fault("die_before", "CLIENT ID", OM, alone=True))
+    assert f"its master {OM} cannot be locked" in set_state(world, R)["msg"]
+    assert priorities(world, R) == (100, 100)
+
+
+def test_nothing_changes_during_a_failover() -> None:
+    world = World()
+    world.start_failover(world.sentinels[L2])
+    assert f"a failover of {NAME} is in progress" in set_state(world, R)["msg"]
+    assert priorities(world, R) == (100, 100)
+
+
+def test_nothing_changes_while_an_interrupted_move_has_left_no_master() -> None:
+    world = World()
+    world.faults.append(Fault("kill_before", "SENTINEL FAILOVER mymaster"))
+    killed(world, target=R)
+    assert "or was interrupted" in set_state(world, R)["msg"]
+    assert priorities(world, R) == (100, 100)
+
+
+def test_hosts_without_a_server_are_refused() -> None:
+    with pytest.raises(RefusedError, match="hosts: no server is on typo"):
+        set_state(World(), Address("typo", 1))
+
+
+# ---- moves -----------------------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    "options", [{}, {"promotion": "sentinel"}, {"promotion": "sentinel", "target": S}, {"prefer": (R.host,)}]
+)
+def test_a_move_passes_over_a_cordon_and_leaves_it_alone(options: dict[str, Any]) -> None:
+    world = World(replicas=(R, S, S2), priorities={R: 1})
+    set_state(world, R)
+    result = run(world, **options)
+    assert (result["outcome"], result["new_master"]["host"], result["repaired"]) == ("switched", S.host, [])
+    assert str(R) in result["plan"]["siblings"], "Sentinel may still need it, so it must have every write"
+    assert str(R) not in result["plan"]["steering"]
+    assert priorities(world, R) == (CORDON_PRIORITY + 1,) * 2
+
+
+def test_a_cordoned_target_is_refused() -> None:
+    world = World()
+    set_state(world, R)
+    result = run(world, target=R)
+    assert (result["outcome"], result["error"]) == ("refused", "target_cordoned")
+    assert "state=absent" in result["remedy"]
+
+
+def test_a_move_is_refused_if_every_replica_is_cordoned_and_the_cordon_has_said_so() -> None:
+    world = World()
+    assert set_state(world, R)["notes"] == []
+    assert set_state(world, S)["notes"][0].startswith(f"{NAME} has no other replica to promote than {R}, {S}")
+    result = run(world)
+    assert (result["outcome"], result["error"]) == ("refused", "no_suitable_replica")
+    assert f"{R} cannot be promoted: it is cordoned" in result["msg"]
+
+
+def test_the_cordon_of_a_master_holds_once_it_is_a_replica() -> None:
+    world = World()
+    assert set_state(world, OM)["notes"][0].startswith(f"{OM} stays the master")
+    assert run(world, target=R)["repaired"] == []
+    world.advance(15)
+    assert run(world, target=OM)["error"] == "target_cordoned"
