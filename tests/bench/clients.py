@@ -3,7 +3,7 @@
 
 """Measures what applications see while the master moves, by client library and by setting: `python -m bench.clients`, or `make clients`.
 
-If a library cannot be installed on this machine, it is left out, and the output says why.
+If a library cannot be installed on this machine, it is skipped, and the output says why.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from typing import Any, TextIO
 
 import redis
 
-from bench.clients_page import BY_SENTINEL, COME_BACK_S, page, table
+from bench.clients_page import BY_SENTINEL, COME_BACK_S, filled_in, table
 from bench.measure import collections_folder, now, session
 from bench.ways import DOWN_AFTER_MS, MASTER, wait_ready
 from lab import Deployment, LabError, clients
@@ -35,7 +35,7 @@ _WRITES = 200
 _WRITES_S = 30.0
 _MESSAGE = 600
 _OF_THE_MOVE = ("promotion", "promotion_reason", "write_gap_ms", "phases_ms", "notes", "timeline")
-"""The parts of a move's result that are kept. They can explain why writes stood still for long."""
+"""The parts of a move's result that are kept. They can explain a long write pause."""
 
 
 def main(words: Sequence[str]) -> int:
@@ -59,7 +59,7 @@ def main(words: Sequence[str]) -> int:
                 clients.install(library)
                 _measure_library(library, options.server, options.runs, collections, out)
             except LabError as error:
-                print(f"clients: {library.name} is left out: {error}", file=sys.stderr)
+                print(f"clients: {library.name} is skipped: {error}", file=sys.stderr)
                 _put(out, {"kind": "left out", "library": library.name, "why": str(error)})
     lines = _read(options.out)
     print("\n".join(table(lines)))
@@ -144,7 +144,7 @@ def _read(path: Path) -> list[dict[str, Any]]:
 
 
 def _write_page(measured: Path, target: Path) -> None:
-    target.write_text(page(_read(measured)) + "\n")
+    target.write_text(filled_in(target.read_text(), _read(measured)))
     print(f"clients: {target} is written", file=sys.stderr)
 
 
@@ -158,7 +158,7 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("--max-minutes", type=float, default=40, help="no library is begun later (%(default)s)")
     parser.add_argument("--commit", help="measure the plugins of this commit (default: the working tree)")
     parser.add_argument("--out", type=Path, default=Path(".cache/clients.jsonl"), help="JSON lines (%(default)s)")
-    parser.add_argument("--page", type=Path, help="write the page of the documentation to this file, too")
+    parser.add_argument("--page", type=Path, help="rewrite the table of clients in this page, too")
     parser.add_argument("--render", action="store_true", help="measure nothing: write the page from --out")
     return parser
 

@@ -1,68 +1,51 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Turns measured runs of clients into tables and a page. The advice is in `clients_advice.md`, which has a section for each library."""
+"""Turns measured runs of clients into a table for the terminal, and a shorter one for docs/benchmarks.md. Pure."""
 
 from __future__ import annotations
 
-import re
 import statistics
-from collections.abc import Iterable, Mapping, Sequence
-from pathlib import Path
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 from bench.tables import markdown, milliseconds
 
 Line = dict[str, Any]
-_ADVICE = Path(__file__).with_name("clients_advice.md")
-_HEAD = (
-    "setting",
-    "runs",
-    "failed moves",
-    "lost writes",
-    "refused",
-    "not sent",
-    "unknown",
-    "stop as reported",
-    "median stop",
-    "longest stop",
-    "longest wait of one writer",
-)
+BEGIN, END = "<!-- make clients writes from here -->", "<!-- make clients writes to here -->"
 COME_BACK_S = 5
 """How many seconds to wait for an application that has not written since the move."""
 BY_SENTINEL = "sentinel"
-"""The value of `promotion` in the result of a move in which Sentinel promoted, not the program."""
+"""The value of `promotion` in the result of a move in which Sentinel promoted, not the module."""
+_ERRORS = ("refused", "not_sent", "unknown")
+_IN_THE_PAGE = ("client", "setting", "moves", "writes lost", "errors", "longest pause")
+_IN_THE_TERMINAL = (
+    *("client", "setting", "moves", "failed moves", "writes lost"),
+    *(*_ERRORS, "write_gap_ms", "pause", "longest pause"),
+)
 
 
-def table(lines: Iterable[Line]) -> list[str]:
-    """Return the table of all libraries and settings."""
-    groups = _groups(lines)
-    rows = [[_named(runs), *_row(setting, runs)] for (_library, setting), runs in groups.items()]
-    return markdown(("client", *_HEAD), rows, left=2)
+def table(lines: Sequence[Line], columns: Sequence[str] = _IN_THE_TERMINAL) -> list[str]:
+    """Return a table with a row for each library and setting."""
+    rows = [_row(setting, runs) for (_library, setting), runs in _groups(lines).items()]
+    return markdown(columns, [[row.get(column, "") for column in columns] for row in rows], left=2)
 
 
-def page(lines: Sequence[Line]) -> str:
-    """Return the text of docs/clients.md."""
-    introduction, sections = _advice()
-    parts = [introduction, "## Which setting to use", "\n".join(_advised(lines, sections)), _LONGEST_STOP]
-    for library, text in sections.items():
-        parts += [f"## {library}", text]
-    parts += ["## All figures", "\n".join(_COLUMNS), "\n".join(table(lines)), "\n".join(_left_out(lines))]
-    parts += ["## How it was measured", "\n".join(_circumstances(lines))]
-    return "\n\n".join(part for part in parts if part)
+def filled_in(page: str, lines: Sequence[Line]) -> str:
+    """Return the page with a new table between its two marks.
 
-
-def _advised(lines: Iterable[Line], sections: Mapping[str, str]) -> list[str]:
-    """Return the table of the setting that each section advises first. A library that was not measured has no row."""
-    groups = _groups(lines)
-    rows = []
-    for library, text in sections.items():
-        found = re.search(r"^Advised: \*(.+?)\*", text, re.MULTILINE)
-        runs = groups.get((library, found[1])) if found else None
-        if found and runs:
-            anchor = re.sub(r"[^\w -]", "", library.lower()).replace(" ", "-")
-            rows.append([f"[{library}](#{anchor})", found[1], _row(found[1], runs)[_HEAD.index("longest stop")]])
-    return markdown(("library", "setting to use", "longest stop"), rows, left=2)
+    Raises:
+        ValueError: The page lacks a mark.
+    """
+    runs = [line for line in lines if line["kind"] == "run"]
+    machines = _each(f"{it['cores']} cores of {it['processor']}" for it in _sessions(lines))
+    parts = [
+        f"Measured on {_each(run['server_version'] for run in runs)}, on {machines}.",
+        "\n".join(table(lines, _IN_THE_PAGE)),
+        *(f"Failed: {run['library']}, {run['setting']}: {run['outcome']}." for run in runs if _failed(run)),
+        *(f"Skipped: {line['library']}, {line['why']}" for line in lines if line["kind"] == "left out"),
+    ]
+    return "\n\n".join([page[: page.index(BEGIN)] + BEGIN, *parts, page[page.index(END) :]])
 
 
 def _groups(lines: Iterable[Line]) -> dict[tuple[str, str], list[Line]]:
@@ -75,91 +58,44 @@ def _groups(lines: Iterable[Line]) -> dict[tuple[str, str], list[Line]]:
     return groups
 
 
-def _named(runs: Sequence[Line]) -> str:
-    return f"{runs[0]['library']} {runs[0]['version']}"
+def _failed(run: Line) -> bool:
+    return bool(run["outcome"] != "switched")
 
 
-def _row(setting: str, runs: Sequence[Line]) -> list[str]:
+def _row(setting: str, runs: Sequence[Line]) -> dict[str, str]:
+    """Return the cells of a row by their columns. A pause is that of the writer who waited longest."""
+    cells = {
+        "client": f"{runs[0]['library']} {runs[0]['version']}",
+        "setting": setting,
+        "moves": str(len(runs)),
+        "failed moves": str(sum(map(_failed, runs))),
+    }
     recordings = [run["recording"] for run in runs if "recording" in run]
-    failed = sum(run["outcome"] != "switched" for run in runs)
-    cells = [setting, str(len(runs)), str(failed)]
     if not recordings:
-        return [*cells, "not measured", *[""] * (len(_HEAD) - len(cells) - 1)]
-    gaps = [recording["longest_gap_s"] for recording in recordings]
+        return {**cells, "writes lost": "not measured"}
+    pauses_s = [recording["longest_gap_of_a_writer_s"] for recording in recordings]
     # A writer that had not come back when the recording ended would have waited longer.
     more = "" if all(run["all_writers_came_back"] for run in runs if "recording" in run) else "> "
-    return [
-        *cells,
-        str(sum(recording["writes_lost"] for recording in recordings)),
-        *(
-            _middle_and_most([recording[name] for recording in recordings])
-            for name in ("refused", "not_sent", "unknown")
-        ),
-        _of_the_move(runs),
-        milliseconds(statistics.median(gaps)),
-        milliseconds(max(gaps)),
-        more + milliseconds(max(recording["longest_gap_of_a_writer_s"] for recording in recordings)),
-    ]
+    return {
+        **cells,
+        **{name: _middle_and_most([recording[name] for recording in recordings]) for name in _ERRORS},
+        "errors": _middle_and_most([sum(recording[name] for name in _ERRORS) for recording in recordings]),
+        "writes lost": str(sum(recording["writes_lost"] for recording in recordings)),
+        "write_gap_ms": _reported_pause(runs),
+        "pause": milliseconds(statistics.median(pauses_s)),
+        "longest pause": more + milliseconds(max(pauses_s)),
+    }
 
 
-def _of_the_move(runs: Sequence[Line]) -> str:
-    """Return the median time for which writes stood still, as the program itself reports it."""
-    stops_ms = [run["write_gap_ms"] for run in runs if run.get("write_gap_ms") is not None]
-    return milliseconds(statistics.median(stops_ms) / 1000) if stops_ms else ""
+def _reported_pause(runs: Sequence[Line]) -> str:
+    """Return the median write pause as the module itself reports it."""
+    pauses_ms = [run["write_gap_ms"] for run in runs if run.get("write_gap_ms") is not None]
+    return milliseconds(statistics.median(pauses_ms) / 1000) if pauses_ms else ""
 
 
 def _middle_and_most(counts: Sequence[int]) -> str:
     middle, most = statistics.median(counts), max(counts)
     return f"{middle:g}" if middle == most else f"{middle:g} (most {most})"
-
-
-_LONGEST_STOP = (
-    "The longest stop is the longest time in which no application had a write acknowledged, in the slowest run. "
-    "One application alone may wait longer: see [all figures](#all-figures)."
-)
-_COLUMNS = (
-    "- *failed moves*: moves whose outcome was not `switched`.",
-    "- *lost writes*: acknowledged writes that the new master lacks, over all runs. With Celery: tasks that were taken and never done.",
-    "- *refused*: errors that the application sees and that say for certain that the write was not made, for four applications together in one move; "
-    "the median, and the most if that is another number.",
-    "- *not sent*: errors that say for certain that the write was not made, because there was no connection.",
-    "- *unknown*: errors after which the application cannot know whether the write was made.",
-    "- *stop as reported*: how long writes stood still, as the result of the move says (`write_gap_ms`); median.",
-    "- *median stop*, *longest stop*: the longest time between two acknowledged writes of any application that are there afterwards; median and longest "
-    "of all runs.",
-    f"- *longest wait of one writer*: the same for the application that waited longest; `>` if one had not come back {COME_BACK_S} s after the move.",
-    "- *Sentinel promoted*: runs in which the program left the promotion to Sentinel, which takes a second longer. They have a line of their own.",
-)
-
-
-def _left_out(lines: Iterable[Line]) -> list[str]:
-    return [f"Left out: {line['library']}, {line['why']}" for line in lines if line["kind"] == "left out"]
-
-
-def _advice() -> tuple[str, dict[str, str]]:
-    """Return the text before the first `##` heading of the advice, and the text of each section by its heading."""
-    introduction, *sections = re.split(r"^## ", _ADVICE.read_text(), flags=re.MULTILINE)
-    texts = {}
-    for section in sections:
-        name, _newline, text = section.partition("\n")
-        texts[name.strip()] = text.strip()
-    return introduction.strip(), texts
-
-
-def _circumstances(lines: Sequence[Line]) -> list[str]:
-    runs = [line for line in lines if line["kind"] == "run"]
-    if not runs:
-        return ["Nothing was measured."]
-    loads = [run["machine_load"] for run in runs]
-    sessions = _sessions(lines)
-    return [
-        f"- {_each(run['server_version'] for run in runs)}; one master, two replicas, three Sentinels on loopback, "
-        f"{_each(it['cores'] for it in sessions)} cores.",
-        "- Four applications, a process each, write one key after another, 2 ms apart; an application that sees "
-        "an error goes on with the next key 10 ms later.",
-        f"- Load average of the machine at the start of a run: median {statistics.median(loads):.1f}, most {max(loads):.1f}.",
-        "- Written by `make clients`; no figure here was typed by hand.",
-    ]
 
 
 def _sessions(lines: Iterable[Line]) -> list[Line]:

@@ -271,7 +271,7 @@ def test_variables_of_examples_are_known(block: Block) -> None:
 
 
 def test_the_table_of_environment_variables_is_complete() -> None:
-    page = (CHECKOUT / "docs" / "ad-hoc.md").read_text()
+    page = (CHECKOUT / "docs" / "connecting.md").read_text()
     read = {
         name: option["env"][0]["name"] for name, option in yaml.safe_load(ModuleDocFragment.PLUGIN)["options"].items()
     }

@@ -21,7 +21,8 @@ SHELL = frozenset({"console", "sh", "shell"})
 
 # Each of these pages has its own test, which runs all of its commands in order, in one shell.
 RUN_AS_A_WHOLE = {
-    "docs/ad-hoc.md": "tests/integration/ad_hoc/test_one_liners.py",
+    "docs/switchover.md": "tests/integration/ad_hoc/test_one_liners.py",
+    "docs/connecting.md": "tests/integration/ad_hoc/test_one_liners.py",
     "docs/getting-started.md": "tests/integration/pages/test_tutorial.py",
 }
 # Commands with special needs, by how they begin, and the test that runs each of them.

@@ -58,7 +58,7 @@ def folder(deployment: Deployment, workspace: Workspace) -> Path:
     """The folder in which the commands run. It holds what the pages assume there: a checkout, and the files that they show or mention."""
     checkout = workspace.folder / "checkout"
     shutil.copytree(CHECKOUT, checkout, ignore=shutil.ignore_patterns(".*", "__pycache__", "output", "*.tar.gz"))
-    (source,) = (block for block in BLOCKS if block.page == "docs/inventory.md" and block.line < 20)
+    source = next(block for block in BLOCKS if block.page == "docs/inventory.md")
     (checkout / "sentinel.yml").write_text(with_addresses(deployment, source.text))
     rows = (f"redis-{host[-1]} ansible_host={host} ansible_connection=local" for host in HOSTS)
     (checkout / "inventory").write_text(
@@ -114,7 +114,7 @@ def test_commands(
 
 def test_the_ten_lines_of_python(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     lead_back(deployment)
-    (block,) = (block for block in BLOCKS if block.page == "docs/python.md" and block.language == "python")
+    (block,) = (block for block in BLOCKS if block.page == "docs/switchover.md" and block.language == "python")
     assert len(block.text.splitlines()) == 10
     output = run([sys.executable, "-c", with_addresses(deployment, block.text)], tmp_path, environment(workspace))
     outcome, lossless, gap_ms = output.split()

@@ -13,9 +13,11 @@ from typing import Any
 import pytest
 
 from bench.clients import kept_of_before
-from bench.clients_page import page, table
+from bench.clients_page import BEGIN, END, filled_in, table
 from lab import LabError, clients
 from lab.clients.outcomes import outcome
+
+DOCS = Path(__file__).parents[3] / "docs"
 
 
 @pytest.mark.parametrize(
@@ -52,7 +54,6 @@ def run(
 ) -> dict[str, Any]:
     recording = {
         **dict.fromkeys(("writes_lost", "refused", "not_sent", "unknown"), 0),
-        "longest_gap_s": 0.012,
         "longest_gap_of_a_writer_s": 0.02,
         **recorded,
     }
@@ -72,7 +73,7 @@ def run(
     }
 
 
-SESSION = {"kind": "session", "version": "abc1234", "cores": 2}
+SESSION = {"kind": "session", "version": "abc1234", "cores": 2, "processor": "Z80"}
 
 
 def cells(line: str) -> list[str]:
@@ -80,11 +81,11 @@ def cells(line: str) -> list[str]:
 
 
 def test_runs_of_a_setting_are_a_row() -> None:
-    made = [run("redis-py", "as it comes", refused=count) for count in (4, 4, 7)]
-    (found,) = [cells(line) for line in table(made) if "as it comes" in line]
+    made = [run("redis-py", "default", refused=count) for count in (4, 4, 7)]
+    (found,) = [cells(line) for line in table(made) if "default" in line]
     assert found == [
         "redis-py 8.1.0",
-        "as it comes",
+        "default",
         "3",
         "0",
         "0",
@@ -92,8 +93,7 @@ def test_runs_of_a_setting_are_a_row() -> None:
         "0",
         "0",
         "9 ms",
-        "12 ms",
-        "12 ms",
+        "20 ms",
         "20 ms",
     ]
 
@@ -104,29 +104,44 @@ def test_a_writer_that_does_not_come_back_is_shown() -> None:
 
 
 def test_runs_in_which_sentinel_promoted_are_told_apart() -> None:
-    made = [run("redis-py", "as it comes"), run("redis-py", "as it comes", promotion="sentinel", longest_gap_s=1.2)]
-    ours, theirs = (cells(line) for line in table(made) if "as it comes" in line)
-    assert (ours[1], ours[2], ours[-2]) == ("as it comes", "1", "12 ms")
-    assert (theirs[1], theirs[2], theirs[-2]) == ("as it comes; Sentinel promoted", "1", "1.20 s")
+    made = [run("redis-py", "default"), run("redis-py", "default", promotion="sentinel", longest_gap_of_a_writer_s=1.2)]
+    ours, theirs = (cells(line) for line in table(made) if "default" in line)
+    assert (ours[1], ours[2], ours[-2]) == ("default", "1", "20 ms")
+    assert (theirs[1], theirs[2], theirs[-2]) == ("default; Sentinel promoted", "1", "1.20 s")
 
 
-def test_the_page_has_advice_for_every_library_and_names_what_is_left_out() -> None:
-    left_out = {"kind": "left out", "library": "redis-rb", "why": "needs ruby-redis"}
-    text = page([SESSION, run("redis-py", "as it comes"), left_out])
+def test_every_library_has_advice_and_what_is_advised_is_measured() -> None:
+    rows = re.findall(r"^\| (.+?) \| (\*.+\*) \|", (DOCS / "clients.md").read_text(), re.MULTILINE)
+    advised = {
+        name: set(re.findall(r"\*(.+?)\*", settings))
+        for names, settings in rows
+        for name in re.sub(r"\[(.+?)\]\(.+?\)", r"\1", names).split(", ")
+    }
+    assert set(advised) == {library.name for library in clients.LIBRARIES}
     for library in clients.LIBRARIES:
-        assert text.count(f"\n## {library.name}\n") == 1
-        section = text.partition(f"\n## {library.name}\n")[2].partition("\n## ")[0]
-        (advised,) = re.findall(r"^Advised: (.+)\.$", section, re.MULTILINE)
-        named = set(re.findall(r"\*(.+?)\*", advised))
-        assert set() < named <= set(library.settings), "advised and not measured"
-    assert "Left out: redis-rb, needs ruby-redis" in text
+        assert advised[library.name] <= set(library.settings), library.name
 
 
-def test_the_page_names_the_server_and_the_cores_of_every_session_that_has_runs_left() -> None:
+def test_only_the_table_of_the_page_is_replaced() -> None:
+    page = (DOCS / "benchmarks.md").read_text()
+    text = filled_in(page, [SESSION, run("ioredis", "default", refused=3, unknown=1)])
+    (before, _mark, rest), (page_before, _mark, page_rest) = text.partition(BEGIN), page.partition(BEGIN)
+    assert (before, rest.partition(END)[2]) == (page_before, page_rest.partition(END)[2])
+    rows = [cells(line) for line in rest.partition(END)[0].splitlines() if line.startswith("|")]
+    assert rows[2:] == [["ioredis 8.1.0", "default", "1", "0", "4", "20 ms"]]
+
+
+def test_the_page_names_what_failed_and_what_was_skipped() -> None:
+    skipped = {"kind": "left out", "library": "redis-rb", "why": "needs ruby-redis"}
+    text = filled_in(BEGIN + END, [SESSION, {**run("redis-py", "default"), "outcome": "aborted"}, skipped])
+    assert "Failed: redis-py, default: aborted." in text
+    assert "Skipped: redis-rb, needs ruby-redis" in text
+
+
+def test_the_page_names_the_server_and_the_machine_of_every_session_that_has_runs_left() -> None:
     again, in_vain = ({**SESSION, "cores": cores} for cores in (4, 8))
-    later = {**run("ioredis", "as it comes"), "at": "2026-11-29T02:00:00+00:00"}
-    text = page([SESSION, run("redis-py", "as it comes"), in_vain, again, later])
-    assert "- redis-7.0.15; one master, two replicas, three Sentinels on loopback, 2, 4 cores.\n" in text
+    text = filled_in(BEGIN + END, [SESSION, run("redis-py", "default"), in_vain, again, run("ioredis", "default")])
+    assert "Measured on redis-7.0.15, on 2 cores of Z80, 4 cores of Z80.\n" in text
 
 
 def test_what_was_measured_of_other_libraries_is_kept(tmp_path: Path) -> None:

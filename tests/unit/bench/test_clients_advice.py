@@ -13,7 +13,7 @@ import pytest
 import redis
 from redis.sentinel import MasterNotFoundError
 
-PAGE = Path(__file__).resolve().parents[2] / "bench" / "clients_advice.md"
+PAGE = Path(__file__).resolve().parents[3] / "docs" / "clients.md"
 
 
 def advised() -> dict[str, Any]:
@@ -47,28 +47,28 @@ class Write:
     ],
 )
 def test_a_refused_write_is_sent_again(refusal: Exception) -> None:
-    assert advised()["again"](Write([refusal, refusal]), pause_s=0) == "done"
+    assert advised()["retry"](Write([refusal, refusal]), pause_s=0) == "done"
 
 
 @pytest.mark.parametrize("lost", [redis.ConnectionError("Connection closed by server."), redis.TimeoutError("Timeout")])
 def test_a_write_whose_answer_was_lost_is_not_sent_again(lost: Exception) -> None:
     write = Write([lost])
     with pytest.raises(type(lost)):
-        advised()["again"](write, pause_s=0)
+        advised()["retry"](write, pause_s=0)
     assert not write.refused
 
 
 def test_the_error_is_told_in_the_end() -> None:
     write = Write([redis.ReadOnlyError("READONLY") for _attempt in range(5)])
     with pytest.raises(redis.ReadOnlyError):
-        advised()["again"](write, attempts=3, pause_s=0)
+        advised()["retry"](write, attempts=3, pause_s=0)
     assert len(write.refused) == 2
 
 
 def test_another_error_is_told_at_once() -> None:
     write = Write([redis.ResponseError("WRONGTYPE"), redis.ResponseError("WRONGTYPE")])
     with pytest.raises(redis.ResponseError):
-        advised()["again"](write, pause_s=0)
+        advised()["retry"](write, pause_s=0)
     assert len(write.refused) == 1
 
 
