@@ -3,17 +3,15 @@
 
 ---
 minor_changes:
-  - failover, drain - close the connections of clients that come back to the old master through a proxy or a virtual address and stay there, for 15 s at most.
-  - health_check - the check ``refused_clients`` names clients that still send writes to a replica after a move.
-  - failover, health_check - name a Sentinel that waits for a promoted node that has died, and the way out.
+  - failover, drain - clients that return to the old master through a proxy or a virtual address are disconnected again, for up to 15 s.
+  - health_check - the check ``refused_clients`` names clients that still write to a replica after a move.
+  - failover, health_check - report a Sentinel that is stuck waiting for a dead new master, with the remedy.
 bugfixes:
-  - >-
-    failover - the results ``agree_ms`` and ``timeline[].what``, and the keys ``agree``, ``align``, ``await_tick``, ``release`` and ``steer`` of
-    ``phases_ms`` are back.
-  - failover - ``write_gap_ms`` ends when the new master has the replicas that ``min-replicas-to-write`` demands. If it never has, the message says that first.
+  - failover - ``agree_ms``, ``timeline[].what`` and all earlier keys of ``phases_ms`` are returned again.
+  - failover - ``write_gap_ms`` includes the wait for the replicas that ``min-replicas-to-write`` requires.
   - failover - after ``refused`` and ``aborted``, ``new_master`` is no longer the planned replica.
-  - failover - an old master that restarts as a master during the run is demoted at once, unless it may have the last copy of the data.
-  - failover - a run that repairs, joins a failover or moves nothing saves the roles that an earlier run has not saved.
-  - failover - a joined failover no longer puts an address of ``address_map`` into ``REPLICAOF``, ``new_master`` or ``way_back``.
-  - failover role - fails as the module does if a node cannot write its configuration file.
-  - all modules - a reply that drips, never ends or is garbled is refused within ``connect_timeout``, with its cause.
+  - failover - an old master that restarts as master during the run is demoted at once, unless it may have the last copy of the data.
+  - failover - a rerun saves the roles that an interrupted run did not save.
+  - failover - after joining a failover, no address of ``address_map`` reaches ``REPLICAOF``, ``new_master`` or ``way_back``.
+  - failover role - fails if a node cannot write its configuration file, as the module does.
+  - All modules - a slow, endless or garbled reply fails within ``connect_timeout``.

@@ -4,12 +4,7 @@
 ---
 known_issues:
   - >-
-    failover - where the Sentinels cannot be told of a promotion (one Sentinel alone, ``PUBLISH`` not permitted, no events), and by default where one of
-    them has a ``client-reconfig-script``, Sentinel promotes by itself and writes stand still for about 1.2 seconds. Such a script is called as ``leader``
-    only if Sentinel promotes; ``promotion=program`` does without that.
-  - >-
-    failover - the logs of the Sentinels, and their event ``+config-update-from``, name another Sentinel as the source of the news that the module has
-    carried to them.
-  - >-
-    failover - on Redis 6.0 to 6.2.5 writes are fenced by ``min-replicas-to-write``. Such a fence does not end by itself if the module is killed under it;
-    the next run lifts it.
+    failover - the write pause is longer where Sentinel has to promote, for example with a single Sentinel, without the permission ``PUBLISH``, or
+    with a ``client-reconfig-script``.
+  - failover - Sentinel's log and the event ``+config-update-from`` show another Sentinel as the source of the module's hello.
+  - failover - on Redis 6.0 to 6.2.5, a run that is killed during the write pause leaves writes refused until the next run.

@@ -3,18 +3,18 @@
 
 ---
 minor_changes:
-  - Lists and addresses may be pasted with blanks, semicolons or line ends, as URLs, or as the pairs and mappings of an application's configuration.
-  - failover, drain - a host is enough as a target if one replica is there, and ``not_after`` takes durations such as ``10m``.
+  - Lists and addresses may be separated by spaces, semicolons or newlines, and given as URLs, pairs or mappings.
+  - failover, drain - a target may be a host with one replica, and ``not_after`` takes durations such as ``10m``.
   - drain - the option ``avoid`` names hosts that get no master.
   - >-
-    The playbooks and roles ``drain``, ``move_back``, ``rolling_maintenance`` and ``drill`` take ``confirm``, ``not_after`` and ``history_file``. They write
-    a report, to ``./reports`` by default, and end with a verdict and the way back.
-  - A rolling maintenance that was last worked on more than seven days ago goes on only with ``rolling_resume``.
+    ``drain``, ``move_back``, ``rolling_maintenance`` and ``drill`` take ``confirm``, ``not_after`` and ``history_file``. They write a report, by
+    default to ``./reports``, and end with a verdict and the failback command.
+  - Resuming a rolling maintenance after more than seven days needs ``rolling_resume``.
 bugfixes:
-  - A playbook that changes something refuses an extra variable that it would ignore, also ``dry_run``, and a ``--limit`` that leaves out the controller.
-  - An entry of ``avoid`` or ``drain_hosts`` behind a blank or with a port is no longer dropped, and ``confirm=y`` asks.
-  - A variable that is set but undefined is refused. A blank extra variable no longer cancels the value of the inventory.
-  - The option ``not_after`` refuses numbers that look like a date or a time of day, counts from the start of the role, and holds in check mode.
-  - Passwords in URLs and renamed commands appear in no output and no report, also with ansible-core 2.22.
-  - The playbook ``fleet`` fails if the inventory has no deployment, and deployments with similar names keep their own reports.
-  - A variable of yours that begins like those of the collection gets a warning, unless it is a near miss of an option.
+  - A playbook that changes something refuses extra variables that it would ignore, such as ``dry_run``, and a ``--limit`` without ``localhost``.
+  - Entries of ``avoid`` and ``drain_hosts`` with a leading space or a port are no longer dropped, and ``confirm=y`` asks.
+  - A variable that refers to an undefined one is refused, and an empty extra variable no longer overrides the inventory.
+  - The option ``not_after`` refuses numbers that look like a date or a time, counts from the start of the role, and applies in check mode.
+  - Passwords in URLs and renamed commands no longer appear in output or reports.
+  - fleet - fails on an empty inventory, and deployments with similar names no longer share a report.
+  - Your own variables with one of the collection's prefixes get a warning instead of an error, unless they look like a misspelt option.
