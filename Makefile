@@ -91,8 +91,8 @@ chaos: setup  ## Fire the faults of 300 seeds into real switchovers; CHAOS_ARGS=
 	@python -m bench.chaos $(CHAOS_ARGS)
 
 .PHONY: clients
-clients: setup  ## Measure what client libraries see of a move, and write docs/clients.md; CLIENTS_ARGS goes to the program
-	@python -m bench.clients --page docs/clients.md $(CLIENTS_ARGS)
+clients: setup  ## Measure what client libraries see of a move; CLIENTS_ARGS goes to the program
+	@python -m bench.clients $(CLIENTS_ARGS)
 
 .PHONY: release
 release: setup  ## Commit, tag and build a release, without publishing it; VERSION=0.1.0 REPOSITORY=https://...

@@ -70,10 +70,6 @@ def gather(source: Path) -> None:
             else:
                 shutil.copyfile(page, copy)
     (source / "index.md").write_text((ROOT / "README.md").read_text() + "".join(menus()))
-    decisions = source / "docs/decisions/README.md"
-    decisions.write_text(
-        decisions.read_text() + menu("Decisions", [page for _number, page in links_to_pages(decisions.read_text())])
-    )
     reference = source / "reference"
     # antsibull-docs writes only into a folder that nobody else can write to.
     reference.mkdir(mode=0o700)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The commands of docs/ad-hoc.md work as they stand there. They run in the page's order, in one shell."""
+"""The commands of docs/switchover.md and docs/connecting.md work as they stand there. They run in their order, in one shell."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from lab.pages import with_addresses
 from lab.playbooks import CommandLines, Workspace
 
 ROOT = Path(__file__).resolve().parents[3]
-PAGE = (ROOT / "docs" / "ad-hoc.md").read_text()
+PAGE = "".join((ROOT / "docs" / name).read_text() for name in ("switchover.md", "connecting.md"))
 MODULES = modules_that_run()
 PASSWORDS = {"redis": f"node-{secrets.token_hex(12)}", "sentinel": f"sentinel-{secrets.token_hex(12)}"}
 # The page has thirty commands, and each of them starts Ansible.

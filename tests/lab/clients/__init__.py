@@ -23,7 +23,7 @@ from typing import Any
 from lab.errors import LabError, NotAvailableError
 
 SEPARATOR = ": "
-DEFAULT = "as it comes"
+DEFAULT = "default"
 _SOURCES = Path(__file__).resolve().parent
 _CHECKOUT = Path(__file__).resolve().parents[3]
 _FAST = {"retries": 20, "base_s": 0.01, "cap_s": 0.1}
@@ -57,12 +57,12 @@ _REDIS_PY: dict[str, dict[str, Any]] = {
     DEFAULT: {},
     "retries off": {"retries": 0},
     "retries of 10 to 100 ms": _FAST,
-    "retries off, writes again": {"retries": 0, **_AGAIN},
+    "retries off, application retries": {"retries": 0, **_AGAIN},
 }
 _VALKEY_PY: dict[str, dict[str, Any]] = {
     DEFAULT: {},
     "retries of 10 to 100 ms": _FAST,
-    "writes again": dict(_AGAIN),
+    "application retries": dict(_AGAIN),
 }
 _IOREDIS: dict[str, dict[str, Any]] = {
     DEFAULT: {},
@@ -85,7 +85,7 @@ LIBRARIES = (
         "Python",
         "python",
         "coredis",
-        {DEFAULT: {}, "retry_policy of 10 to 100 ms": _FAST, "writes again, on a new client": _DIRECTLY},
+        {DEFAULT: {}, "retry_policy of 10 to 100 ms": _FAST, "application retries, on a new client": _DIRECTLY},
     ),
     Library(
         "Celery",
@@ -119,7 +119,7 @@ LIBRARIES = (
             DEFAULT: {},
             "scanInterval 100 ms": {"options": {"scanInterval": 100}},
             "maxCommandRediscovers 1000": {"options": {"maxCommandRediscovers": 1000}},
-            "writes again": dict(_AGAIN),
+            "application retries": dict(_AGAIN),
         },
     ),
     Library(
@@ -130,7 +130,7 @@ LIBRARIES = (
         {
             DEFAULT: {},
             "retry wait 20 ms": {"retry_wait_ms": 20, "retry_limit": 100},
-            "writes again, on a new client": {**_DIRECTLY, "retry_wait_ms": 20, "retry_limit": 100},
+            "application retries, on a new client": {**_DIRECTLY, "retry_wait_ms": 20, "retry_limit": 100},
         },
         ("php-cli", "php-predis"),
     ),
@@ -139,7 +139,7 @@ LIBRARIES = (
         "PHP",
         "php",
         "php-redis",
-        {"asks Sentinel after an error": {"reset": True}, "writes again, on a new connection": _DIRECTLY},
+        {"asks Sentinel after an error": {"reset": True}, "application retries, on a new connection": _DIRECTLY},
         ("php-cli", "php-redis"),
     ),
     Library(
@@ -152,7 +152,7 @@ LIBRARIES = (
             "reconnect_attempts 20, reconnect_delay 20 ms": {
                 "redis": {"reconnect_attempts": 20, "reconnect_delay": 0.02, "reconnect_delay_max": 0.1}
             },
-            "reconnect_attempts 20, reconnect_delay 20 ms, and writes again": {
+            "reconnect_attempts 20, reconnect_delay 20 ms, and application retries": {
                 **_DIRECTLY,
                 "redis": {"reconnect_attempts": 20, "reconnect_delay": 0.02, "reconnect_delay_max": 0.1},
             },
@@ -167,7 +167,7 @@ LIBRARIES = (
         {
             DEFAULT: {},
             "reconnect 5 s, every 20 ms": {"redis": {"reconnect": 5, "every": 20_000}},
-            "writes again, on a new client": _DIRECTLY,
+            "application retries, on a new client": _DIRECTLY,
         },
         ("libredis-perl",),
     ),
@@ -182,7 +182,7 @@ LIBRARIES = (
                 "proxy": "check inter 100ms fall 1 rise 1 on-marked-down shutdown-sessions",
                 **_FAST,
             },
-            "inter 100ms, on-marked-down shutdown-sessions, and writes again": {
+            "inter 100ms, on-marked-down shutdown-sessions, and application retries": {
                 "proxy": "check inter 100ms fall 1 rise 1 on-marked-down shutdown-sessions",
                 **_DIRECTLY,
             },
