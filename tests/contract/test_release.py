@@ -68,6 +68,9 @@ def test_a_release_is_committed_tagged_built_and_told(checkout: Path) -> None:
         published = content.extractfile("README.md")
         assert published is not None
         assert f"({REPOSITORY}/blob/{VERSION}/docs/news.md)" in published.read().decode()
+        of_a_role = content.extractfile("roles/drain/README.md")
+        assert of_a_role
+        assert f"({REPOSITORY}/blob/{VERSION}/docs/drain.md)" in of_a_role.read().decode()
     assert (told["version"], told["repository"]) == (VERSION, REPOSITORY)
     assert told["issues"] == f"{REPOSITORY}/issues"
     assert told["documentation"] == f"{REPOSITORY}/blob/{VERSION}/docs/README.md"
@@ -76,7 +79,7 @@ def test_a_release_is_committed_tagged_built_and_told(checkout: Path) -> None:
     assert VERSION in yaml.safe_load((checkout / "changelogs/changelog.yaml").read_text())["releases"]
     pages = [path for path in tracked_files(checkout, "*.md") if path.name != "CHANGELOG.md"]
     named = {str(path.relative_to(checkout)): set(ARCHIVE.findall(path.read_text())) for path in pages}
-    assert {page for page, names in named.items() if names} >= {"README.md", "docs/upgrading.md"}
+    assert {page for page, names in named.items() if names} >= {"README.md", "docs/compatibility.md"}
     assert set().union(*named.values()) == {archive.name}
     # In the checkout, only the name of the archive has changed.
     assert (checkout / "README.md").read_text() == ARCHIVE.sub(archive.name, readme)

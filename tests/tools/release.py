@@ -7,8 +7,8 @@ It writes the version and the addresses of repository, issues and documentation 
 fragments into the release notes, and the links for docs.ansible.com into docs/docsite/links.yml. Then it lets the archive be judged, commits, sets a
 tag, and builds the archive. ISSUES and DOCUMENTATION are addresses, too. They are needed only if they differ from GitHub's.
 
-Galaxy shows README.md under an address of its own, where relative links lead nowhere. So what is tagged has absolute links in README.md. A second
-commit makes them relative again.
+Galaxy shows the READMEs of the collection and its roles under addresses of its own, where relative links lead nowhere. So what is tagged has
+absolute links in them. A second commit makes them relative again.
 
 Nothing leaves the machine: the program prints the commands that are left to run. It works in a clone, so that nothing has changed if it fails.
 """
@@ -43,7 +43,7 @@ LINKED = {
     "Errors, and what to do": "docs/errors.md",
     "Checks before and after a move": "docs/checks.md",
     "Permissions": "docs/permissions.md",
-    "The failover, step by step": "docs/protocol.md",
+    "The protocol, step by step": "docs/protocol.md",
 }
 """The pages to which the reference on docs.ansible.com links. It shows only the plugins and roles."""
 FORUM = {"topic": "Ansible Forum: Get Help", "url": "https://forum.ansible.com/c/help/6"}
@@ -143,11 +143,12 @@ def name_archive(checkout: Path, version: str) -> None:
             page.write_text(named)
 
 
-def with_absolute_links(readme: str, version: str, addresses: Addresses) -> str:
-    """The text of README.md with links that work wherever it is shown."""
+def with_absolute_links(readme: str, version: str, addresses: Addresses, folder: Path = Path()) -> str:
+    """The text of a README in this folder of the checkout, with links that work wherever it is shown."""
 
     def absolute(link: re.Match[str]) -> str:
-        picture, words, path = link.groups()
+        picture, words, relative = link.groups()
+        path = os.path.normpath(folder / relative)
         return f"{picture}{words}({addresses.file(version, path, 'raw' if picture else 'blob')})"
 
     return RELATIVE_LINK.sub(absolute, readme)
@@ -187,9 +188,9 @@ def release(checkout: Path, version: str, addresses: Addresses, judged: Callable
         galaxy = clone / "galaxy.yml"
         galaxy.write_text(with_fields(galaxy.read_text(), {"version": version, **addresses.fields(version)}))
         name_archive(clone, version)
-        readme = clone / "README.md"
-        relative = readme.read_text()
-        readme.write_text(with_absolute_links(relative, version, addresses))
+        readmes = {page: page.read_text() for page in (clone / "README.md", *clone.glob("roles/*/README.md"))}
+        for page, text in readmes.items():
+            page.write_text(with_absolute_links(text, version, addresses, page.parent.relative_to(clone)))
         (clone / LINKS).parent.mkdir(exist_ok=True)
         (clone / LINKS).write_text(links_of_the_reference(version, addresses))
         run(["antsibull-changelog", "release", "--version", version], clone)
@@ -200,10 +201,9 @@ def release(checkout: Path, version: str, addresses: Addresses, judged: Callable
         run(["git", *who, "commit", "--quiet", "--message", f"Release {version}"], clone)
         run(["git", *who, "tag", "--annotate", version, "--message", f"Release {version}"], clone)
         run(["ansible-galaxy", "collection", "build", "--output-path", temporary], clone)
-        readme.write_text(relative)
-        run(
-            ["git", *who, "commit", "--quiet", "--all", "--message", "The links in README.md are relative again"], clone
-        )
+        for page, text in readmes.items():
+            page.write_text(text)
+        run(["git", *who, "commit", "--quiet", "--all", "--message", "Make the READMEs' links relative again"], clone)
         (built,) = Path(temporary).glob("*.tar.gz")
         run(["git", "pull", "--quiet", "--ff-only", "--tags", clone, "HEAD"], checkout)
         archive = checkout / RELEASES / built.name
