@@ -25,12 +25,18 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     connection_options,
     failover_request,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import PROGRAM, Clock, Entry, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline, TimelineEntry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address, parse_address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import (
+    ENTRY_KINDS,
+    WHO_MODULE,
+    EntryKind,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.hello import Route, routes
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import MasterEntry, parse_master_entry
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import ENTRY_KINDS, STEP_BEGINS, STEPS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import STEPS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 
@@ -96,7 +102,7 @@ def _mislead(sentinel: str, run: Run, led_away: bool) -> bool:
     way = routes(run.snapshot, theirs)[misled]
     assert isinstance(way, Route), way
     master_name = run.request.master_name
-    _order(misled, *way.news(master_name, _entry_of(run.record.leader, master_name).config_epoch))
+    _order(misled, *way.new_master_hello(master_name, _entry_of(run.record.leader, master_name).config_epoch))
     if _entry_of(misled, master_name).address != theirs:
         return False
     if led_away:
@@ -119,9 +125,9 @@ def _order(server: Address, *words: str) -> Any:
         return connection.read_response()
 
 
-def is_moment(entry: Entry, moment: str) -> bool:
+def is_moment(entry: TimelineEntry, moment: str) -> bool:
     """Whether an entry of the program marks the chosen moment: the beginning of the step of that name, or an entry of that kind."""
-    return entry.who == PROGRAM and moment in (entry.kind, entry.step if entry.kind == STEP_BEGINS else "")
+    return entry.who == WHO_MODULE and moment in (entry.kind, entry.step if entry.kind == EntryKind.STEP_BEGINS else "")
 
 
 def check_moment(moment: str) -> None:
@@ -166,7 +172,7 @@ def run_with(actions: Mapping[str, Callable[[Run], object]], options: Mapping[st
     pool = ConnectionPool(connection_options(params))
     to_come = dict(actions)
 
-    def act(entry: Entry) -> None:
+    def act(entry: TimelineEntry) -> None:
         for moment in [moment for moment in actions if moment in to_come and is_moment(entry, moment)]:
             to_come.pop(moment)(run)
 

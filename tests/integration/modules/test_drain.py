@@ -15,8 +15,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     DRAIN,
     connection_options,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain import main as _drain_run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.result import Ended, drain_result
 from ansible_collections.redis_ha.sentinel.plugins.modules.drain import drain_request
