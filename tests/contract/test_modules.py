@@ -77,7 +77,11 @@ def shared_options(name: str) -> dict[str, Any]:
 
 def own_arguments(name: str) -> dict[str, Any]:
     """The options that a module requires besides `sentinels`."""
-    return {"drain": {"hosts": ["127.0.0.1"]}, "wait_for_servers": {}}.get(name, {"master_name": NAME})
+    return {
+        "cordon": {"hosts": ["127.0.0.1"], "state": "absent"},
+        "drain": {"hosts": ["127.0.0.1"]},
+        "wait_for_servers": {},
+    }.get(name, {"master_name": NAME})
 
 
 class _CapturedError(Exception):
