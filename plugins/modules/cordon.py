@@ -154,10 +154,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._ansible.argspec import CORDON, invalid, master_name, read
+from ..module_utils._ansible.argspec import CORDON
 from ..module_utils._ansible.module import run_module
+from ..module_utils._ansible.read_options import invalid, master_name, read
+from ..module_utils._client.clock import Clock
 from ..module_utils._client.pool import ConnectionPool
-from ..module_utils._client.timeline import Clock
 from ..module_utils._cordon.main import cordon
 from ..module_utils._cordon.plan import CordonRequest
 from ..module_utils._cordon.result import nothing_cordoned

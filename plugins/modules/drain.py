@@ -278,21 +278,16 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.answers import OF_DRAIN
-from ..module_utils._ansible.argspec import (
-    DRAIN,
-    FindServer,
-    check_ranges,
-    invalid,
-    mask_of,
-    move_request,
-    read,
-    target_of,
-)
+from ..module_utils._ansible.argspec import DRAIN
 from ..module_utils._ansible.module import run_module, stop_on_signals
+from ..module_utils._ansible.ranges import check_ranges
+from ..module_utils._ansible.read_connection import mask_of
+from ..module_utils._ansible.read_move import FindServer, move_request, target_of
+from ..module_utils._ansible.read_options import invalid, read
 from ..module_utils._ansible.short_forms import find_server, master_names
+from ..module_utils._client.clock import Clock
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.progress_file import ENTRIES_FILE, EntriesFile
-from ..module_utils._client.timeline import Clock
 from ..module_utils._drain.main import drain
 from ..module_utils._drain.placement import DrainRequest
 from ..module_utils._drain.result import drain_result, nothing_drained

@@ -438,12 +438,15 @@ import os
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.answers import OF_FAILOVER
-from ..module_utils._ansible.argspec import FAILOVER, failover_request, mask_of
+from ..module_utils._ansible.argspec import FAILOVER
 from ..module_utils._ansible.module import run_module, stop_on_signals
+from ..module_utils._ansible.read_connection import mask_of
+from ..module_utils._ansible.read_move import failover_request
 from ..module_utils._ansible.short_forms import find_server
+from ..module_utils._client.clock import Clock
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.progress_file import ENTRIES_FILE, EntriesFile
-from ..module_utils._client.timeline import Clock, Timeline
+from ..module_utils._client.timeline import Timeline
 from ..module_utils._move.context import Run
 from ..module_utils._move.main import fail_over
 from ..module_utils._move.result import Record, nothing_done

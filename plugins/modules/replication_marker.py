@@ -137,8 +137,9 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.answers import OF_MARKER
-from ..module_utils._ansible.argspec import MARKER, addresses, invalid, master_name
+from ..module_utils._ansible.argspec import MARKER
 from ..module_utils._ansible.module import run_module
+from ..module_utils._ansible.read_options import addresses, invalid, master_name
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._model.address import Address

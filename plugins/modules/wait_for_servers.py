@@ -152,8 +152,9 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.answers import OF_SERVERS
-from ..module_utils._ansible.argspec import SERVERS, addresses, invalid
+from ..module_utils._ansible.argspec import SERVERS
 from ..module_utils._ansible.module import run_module
+from ..module_utils._ansible.read_options import addresses, invalid
 from ..module_utils._client.demotion import demote
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters

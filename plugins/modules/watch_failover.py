@@ -193,11 +193,12 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.answers import OF_WATCH
-from ..module_utils._ansible.argspec import WATCH, addresses, master_name
+from ..module_utils._ansible.argspec import WATCH
 from ..module_utils._ansible.module import run_module
+from ..module_utils._ansible.read_options import addresses, master_name
+from ..module_utils._client.clock import utc
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_one import take_snapshot
-from ..module_utils._client.timeline import utc
 from ..module_utils._info.output import require_master
 from ..module_utils._model.address import Address
 from ..module_utils._model.errors import RefusedError

@@ -19,15 +19,10 @@ from .._client.pool import ConnectionPool
 from .._input.secrets import MASK, has_credentials
 from .._model.errors import FailoverError, LinkError, ReplyError
 from .answers import BRIEF, Answer
-from .argspec import (
-    ADDRESS_OPTIONS,
-    CONNECTION,
-    CONNECTION_CONSTRAINTS,
-    blank_guards,
-    check_tls_files,
-    connection_options,
-    mask_of,
-)
+from .argspec import ADDRESS_OPTIONS
+from .connection_options import CONNECTION, CONNECTION_CONSTRAINTS
+from .read_connection import check_tls_files, connection_options, mask_of
+from .read_options import blank_guards
 
 Run = Callable[[AnsibleModule, ConnectionPool], "dict[str, Any]"]
 

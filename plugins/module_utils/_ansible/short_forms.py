@@ -15,7 +15,7 @@ from .._client.snapshot_many import watched_masters
 from .._client.snapshot_one import take_snapshot
 from .._input.lists import words
 from .._model.address import Address
-from .argspec import invalid
+from .read_options import invalid
 
 
 def find_server(pool: ConnectionPool, master_name: str, host: str) -> Address:

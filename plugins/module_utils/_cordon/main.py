@@ -15,12 +15,12 @@ from typing import Any
 from .._checks.commands import PROBED_COMMANDS, is_asked
 from .._checks.markers import is_cordon
 from .._checks.result import joined
+from .._client.clock import Clock
 from .._client.connection import Client
 from .._client.lock import take_lock
 from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
 from .._client.snapshot_many import ask_sentinels, take_snapshots, watched_masters, with_settings
-from .._client.timeline import Clock
 from .._info.output import require_master
 from .._model.address import Address
 from .._model.errors import LinkError, ServerError

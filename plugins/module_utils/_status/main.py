@@ -12,10 +12,10 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
 from .._checks.commands import PROBED_COMMANDS
+from .._client.clock import Clock
 from .._client.pool import ConnectionPool
 from .._client.snapshot_many import take_snapshots, watched_masters, with_settings
 from .._client.snapshot_one import take_snapshot, with_hellos
-from .._client.timeline import Clock
 from .._health.before import planned
 from .._health.context import BEFORE, CheckContext, ProbeResults, Thresholds
 from .._health.probes import run_probes

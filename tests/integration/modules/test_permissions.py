@@ -13,15 +13,14 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import (
-    CONNECTION,
-    FAILOVER,
-    connection_options,
-    failover_request,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import FAILOVER
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.read_connection import connection_options
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.read_move import failover_request
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Client
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock, Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over as run_to_the_end

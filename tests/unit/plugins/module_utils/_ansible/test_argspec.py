@@ -9,15 +9,14 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.common.arg_spec import ModuleArgumentSpecValidator
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import FAILOVER
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import (
     CONNECTION,
     CONNECTION_CONSTRAINTS,
-    FAILOVER,
-    RANGES,
-    check_ranges,
-    connection_options,
-    failover_request,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.ranges import RANGES, check_ranges
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.read_connection import connection_options
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.read_move import failover_request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Access, Tls
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError

@@ -1,0 +1,45 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The range of each option that is a number.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .connection_options import CONNECTION_RANGES
+from .read_options import invalid
+
+RANGES: dict[str, tuple[float, float]] = {
+    **CONNECTION_RANGES,
+    "min_sentinels": (1, 1000),
+    "max_parallel": (1, 32),
+    "max_lag_bytes": (0, 2**53),
+    "catch_up_timeout": (0.05, 60),
+    "timeout": (5, 86400),
+    "stall_timeout": (1, 86400),
+    "stop_timeout": (1, 3600),
+    "poll_interval": (0.2, 60),
+    "ttl": (1, 3600),
+    "min_fit_replicas": (0, 1000),
+    "max_info_age": (1, 3600),
+    "max_link_silence": (1, 86400),
+    "patience": (0, 600),
+}
+"""The smallest and the largest value of each option that has a range."""
+
+
+def check_ranges(params: Mapping[str, Any]) -> None:
+    """Check every number against its range.
+
+    Raises:
+        RefusedError: A number is out of its range.
+    """
+    for name, (least, most) in RANGES.items():
+        value = params.get(name)
+        if value is not None and not least <= value <= most:
+            raise invalid(f"{name}={value} is out of range: it must be from {least:g} to {most:g}")

@@ -1,0 +1,100 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads the options of a move into a request.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, Callable
+
+from .._checks.names import CHECK_NAMES
+from .._input import addresses as read_addresses
+from .._input.secrets import shown
+from .._input.times import deadline_s, in_utc
+from .._model.address import Address
+from .._model.request import Request
+from .ranges import check_ranges
+from .read_options import checks, invalid, master_name, read
+
+FindServer = Callable[[str, str], Address]
+"""Takes the name of a master and a host."""
+
+
+WAIVABLE = frozenset({*CHECK_NAMES, "marker", "master_settled", "replica_in_sync", "sentinel_agrees"})
+"""The names that a waiver may have: those of the checks, and of what the role postcheck waits for."""
+
+
+def failover_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindServer | None = None) -> Request:
+    """Convert the options of the group FAILOVER.
+
+    Args:
+        params: The parameters of the module.
+        now_s: The wall clock, in seconds since 1970.
+        find: As for :func:`target_of`. It is called only when every other option is right.
+
+    Raises:
+        RefusedError: A value cannot be used.
+    """
+    check_ranges(params)
+    request = replace(
+        move_request(params, now_s),
+        master_name=master_name(params),
+        avoid=read("avoid", read_addresses.hosts, params["avoid"]),
+        expected_master=read("expected_master", read_addresses.server, params["expected_master"]),
+    )
+    return replace(request, target=target_of("target", params["target"], request.master_name, find))
+
+
+def target_of(option: str, value: Any, name: str, find: FindServer | None) -> Address | None:
+    """Read the replica to promote; ``None`` if the value is blank.
+
+    Args:
+        option: The name of the option.
+        value: Its value.
+        name: The name of the master.
+        find: Finds the server on a host, if the value has no port. Without it, a port is required.
+
+    Raises:
+        RefusedError: The value is no address, or its host does not lead to one server.
+    """
+    entry = read(option, read_addresses.one, value)
+    if entry is not None and entry.port is None and find is not None:
+        return find(name, entry.host)
+    return read(option, read_addresses.server, value)
+
+
+def move_request(params: Mapping[str, Any], now_s: float) -> Request:
+    """Convert the options of the group MOVE.
+
+    Args:
+        params: The parameters of the module.
+        now_s: The wall clock, in seconds since 1970.
+
+    Raises:
+        RefusedError: A value cannot be used.
+    """
+    waivers = read("waivers", checks, params["waivers"])
+    if unknown := [name for name in waivers if name not in WAIVABLE]:
+        raise invalid(f"waivers: {shown(unknown)} is not the name of a check: write it as health_check does")
+    not_after_s = read("not_after", deadline_s, params["not_after"], now_s)
+    return Request(
+        master_name="",
+        min_sentinels=params["min_sentinels"],
+        strategy=params["strategy"],
+        promotion=params["promotion"],
+        accept_loss=params["accept_loss"],
+        not_after="" if not_after_s is None else in_utc(not_after_s),
+        not_after_s=not_after_s,
+        is_late=not_after_s is not None and not_after_s <= now_s,
+        max_lag_bytes=params["max_lag_bytes"],
+        catch_up_timeout_s=params["catch_up_timeout"],
+        timeout_s=params["timeout"],
+        waivers=waivers,
+        prefer=read("prefer", read_addresses.hosts, params["prefer"]),
+        rewrite_config=params["rewrite_config"],
+    )

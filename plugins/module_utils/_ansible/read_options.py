@@ -1,0 +1,87 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads the options that many modules have, and refuses a value that cannot be used.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any, Callable, TypeVar
+
+from .._input import addresses as read_addresses
+from .._input.lists import InputError, is_blank, is_sequence, require_entries, trimmed, words
+from .._input.secrets import shown
+from .._model.address import Address
+from .._model.errors import RefusedError
+
+Value = TypeVar("Value")
+
+
+GUARDS = ("target", "avoid", "expected_master", "not_after", "master_names")
+"""Options that limit what a run may do. A blank one limits nothing, and often comes from a variable that is not set."""
+
+
+def invalid(message: str) -> RefusedError:
+    return RefusedError(
+        "option_invalid",
+        message,
+        "Correct this option; the documentation of the module has its form and range.",
+        "options",
+    )
+
+
+def read(option: str, reader: Callable[..., Value], value: Any, *more: Any) -> Value:
+    """Read the value of an option with a function of the package ``_input``.
+
+    Raises:
+        RefusedError: The value cannot be used.
+    """
+    try:
+        return reader(value, *more)
+    except InputError as error:
+        raise invalid(f"{option}={shown(value)}: {error}") from None
+
+
+def blank_guards(params: Mapping[str, Any]) -> list[str]:
+    """A warning for each guard that was given, but is blank."""
+    given = {name: params[name] for name in GUARDS if params.get(name) not in (None, [])}
+    return [
+        f"{name} is blank, so it limits nothing. If it comes from a variable, see that the variable is set."
+        for name, value in given.items()
+        if (len(value) == 1 and is_blank(value[0]) if is_sequence(value) else is_blank(value))
+    ]
+
+
+def master_name(params: Mapping[str, Any]) -> str:
+    """The name of the master.
+
+    Raises:
+        RefusedError: The name is empty.
+    """
+    name = trimmed(params["master_name"])
+    if not name:
+        raise invalid("master_name is empty: name the master as Sentinel does")
+    return name
+
+
+def addresses(option: str, texts: Iterable[str]) -> tuple[Address, ...]:
+    """Read an option that is a list of ``host:port``.
+
+    Raises:
+        RefusedError: One of them is not an address.
+    """
+    return read(option, read_addresses.servers, [text for text in texts if not is_blank(text)])
+
+
+def checks(value: Any) -> tuple[str, ...]:
+    """Read a list of the names of checks.
+
+    Raises:
+        InputError: It has no entry, although it is not blank.
+    """
+    found = words(value)
+    require_entries(value, found)
+    return found
