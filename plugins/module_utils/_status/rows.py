@@ -65,7 +65,7 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
         said += f"; the worst is {unwell[0]}, {worst.name}: {worst.detail.rstrip('.')}"
     # Monitoring must not call Sentinels well that have lost their configuration.
     status = next((it for it in WORST_FIRST if counts[it]), CRITICAL)
-    result = {"changed": False, "status": status, "masters": masters, "msg": f"{said}."}
+    result = {"changed": False, "status": str(status), "masters": masters, "msg": f"{said}."}
     if status not in FAILS[fail_on]:
         return result
     remedy = worst.remedy if unwell else "Name the Sentinels that watch your masters, or let these watch them."
@@ -80,7 +80,7 @@ def _row(examined: Examined) -> dict[str, Any]:
     lags = [(view, lag) for view in views if (lag := lag_bytes(snapshot, view)) is not None]
     plan = _move(examined)
     return {
-        "status": examined.status,
+        "status": str(examined.status),
         "master": str(master) if master else None,
         "replicas": len(replicas),
         "replicas_in_sync": sum(
