@@ -23,15 +23,10 @@ author:
 extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.attributes
+  - redis_ha.sentinel.attributes.idempotent
 attributes:
-  check_mode:
-    description: Returns what would change, and changes nothing on any server.
-    support: full
   diff_mode:
-    description: Shows for each node whether it is cordoned, before and after.
-    support: full
-  idempotent:
-    description: Whether a second run changes nothing.
     support: full
 options:
   hosts:

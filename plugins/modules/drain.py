@@ -27,18 +27,11 @@ extends_documentation_fragment:
   - redis_ha.sentinel.connection.action_group
   - redis_ha.sentinel.brief
   - redis_ha.sentinel.move
+  - redis_ha.sentinel.attributes
+  - redis_ha.sentinel.attributes.idempotent
+  - redis_ha.sentinel.attributes.no_async
 attributes:
-  async:
-    description: Whether the task can run in the background.
-    support: none
-  check_mode:
-    description: Returns the plan, who goes where, and changes nothing on any server.
-    support: full
   diff_mode:
-    description: Shows the masters before and after.
-    support: full
-  idempotent:
-    description: Whether a second run changes nothing.
     support: full
 options:
   hosts:

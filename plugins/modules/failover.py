@@ -24,23 +24,19 @@ extends_documentation_fragment:
   - redis_ha.sentinel.connection.action_group
   - redis_ha.sentinel.brief
   - redis_ha.sentinel.move
+  - redis_ha.sentinel.attributes
+  - redis_ha.sentinel.attributes.idempotent
+  - redis_ha.sentinel.attributes.no_async
+  - redis_ha.sentinel.master_name
 attributes:
   action:
     description:
       - Shows each step on the controller as it begins. If the module runs on another host, shows only that it runs there, and how it ended.
-      - The module does the same work without the action plugin, and then shows nothing meanwhile.
-    support: full
-  async:
-    description: Whether the task can run in the background.
-    support: none
-  check_mode:
-    description: Returns the plan and changes nothing on any server.
+      - The module does the same work without the action plugin, and then shows no progress.
     support: full
   diff_mode:
-    description: Shows the master before and after.
     support: full
   idempotent:
-    description: Whether a second run changes nothing.
     support: partial
     details:
       - With O(target) or O(avoid), a second run changes nothing. With O(expected_master), and without O(target), it is refused.
@@ -51,11 +47,6 @@ options:
       - Has no effect. It is accepted so that tasks which set it keep working.
     type: bool
     default: true
-  master_name:
-    description:
-      - Name of the master, as Sentinel knows it.
-    type: str
-    required: true
   target:
     description:
       - The replica to promote, as C(host:port). If it is the master already, nothing is done.

@@ -23,6 +23,7 @@ description:
   - Says whether the role runs in check mode, by the command line or by the keyword C(check_mode) of the task, its role, its block or its play.
 extends_documentation_fragment:
   - redis_ha.sentinel.internal
+  - redis_ha.sentinel.attributes
 options:
   role:
     description:
@@ -46,10 +47,6 @@ options:
       - The name of the playbook of this collection that runs, or whether one runs. Such a playbook takes options by their own names.
     type: raw
     default: false
-attributes:
-  check_mode:
-    description: Changes nothing in any mode.
-    support: full
 """
 
 EXAMPLES = r"""

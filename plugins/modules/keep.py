@@ -18,16 +18,13 @@ description:
     or two C(-v), however long it is.
 extends_documentation_fragment:
   - redis_ha.sentinel.internal
+  - redis_ha.sentinel.attributes
 options:
   value:
     description:
       - The dictionary. The keys C(failed), C(unreachable), C(skipped) and C(diff) are left out.
     type: dict
     required: true
-attributes:
-  check_mode:
-    description: Changes nothing in any mode.
-    support: full
 """
 
 EXAMPLES = r"""

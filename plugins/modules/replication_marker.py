@@ -20,24 +20,15 @@ author:
 extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.attributes
+  - redis_ha.sentinel.attributes.idempotent
+  - redis_ha.sentinel.master_name
 attributes:
-  check_mode:
-    description: Writes nothing, and says so.
-    support: full
-  diff_mode:
-    description: The key says nothing that is worth comparing.
-    support: none
   idempotent:
-    description: Whether a second run changes nothing.
     support: none
     details:
-      - Every run writes a key of its own.
+      - Every run writes a new key.
 options:
-  master_name:
-    description:
-      - Name of the master, as Sentinel knows it.
-    type: str
-    required: true
   key_prefix:
     description:
       - What the name of the key begins with. Choose one that the rules of the user permit, and that your applications do not use.

@@ -15,6 +15,7 @@ author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
   - redis_ha.sentinel.internal
+  - redis_ha.sentinel.attributes
 description:
   - Serves the roles of this collection. It prints no JSON, so a command in a line can be pasted.
 options:
@@ -27,10 +28,6 @@ options:
     description:
       - The message with which the task fails, after the lines. If it is empty, the task does not fail.
     type: str
-attributes:
-  check_mode:
-    description: Changes nothing in any mode.
-    support: full
 """
 
 EXAMPLES = r"""

@@ -22,19 +22,9 @@ extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
   - redis_ha.sentinel.brief
-attributes:
-  async:
-    description: Whether the task can run in the background.
-    support: none
-  check_mode:
-    description: Looks and changes nothing, in check mode as otherwise.
-    support: full
-  diff_mode:
-    description: There is nothing to compare.
-    support: none
-  idempotent:
-    description: Whether a second run changes nothing.
-    support: full
+  - redis_ha.sentinel.attributes
+  - redis_ha.sentinel.attributes.idempotent
+  - redis_ha.sentinel.attributes.no_async
 options:
   master_name:
     description:

@@ -21,16 +21,8 @@ author:
 extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
-attributes:
-  check_mode:
-    description: Looks and changes nothing, in check mode as otherwise.
-    support: full
-  diff_mode:
-    description: There is nothing to compare.
-    support: none
-  idempotent:
-    description: Whether a second run changes nothing.
-    support: full
+  - redis_ha.sentinel.attributes
+  - redis_ha.sentinel.attributes.idempotent
 options:
   master_name:
     description:

@@ -22,52 +22,17 @@ author:
 extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
-attributes:
-  action:
-    description: Waits and tells on the controller; each look is a run of the module wherever the task runs.
-    support: full
-  async:
-    description: Whether the task can run in the background.
-    support: none
-  check_mode:
-    description: Changes nothing, so it does the same in check mode.
-    support: full
-  diff_mode:
-    description: There is nothing to compare.
-    support: none
+  - redis_ha.sentinel.attributes
+  - redis_ha.sentinel.attributes.no_async
+  - redis_ha.sentinel.master_name
+  - redis_ha.sentinel.waiting
 options:
-  master_name:
-    description:
-      - Name of the master, as Sentinel knows it.
-    type: str
-    required: true
-  max_lag_bytes:
-    description:
-      - How far behind the master a replica may be, in bytes. At least 0.
-    type: int
-    default: 10485760
   excused:
     description:
       - Replicas that are reported and not waited for, each as C(host:port). For example one that was down before.
     type: list
     elements: str
     default: []
-  timeout:
-    description:
-      - How many seconds to wait in all. From 5 to 86400.
-    type: float
-    default: 3600.0
-  stall_timeout:
-    description:
-      - How many seconds to wait while nothing moves, for example because a replica is down. From 1 to 86400.
-      - Emptying a large data set before loading the new one is such a quiet time.
-    type: float
-    default: 300.0
-  poll_interval:
-    description:
-      - How many seconds lie between two looks. From 0.2 to 60.
-    type: float
-    default: 2.0
 seealso:
   - module: redis_ha.sentinel.failover
   - module: redis_ha.sentinel.health_check

@@ -22,19 +22,13 @@ author:
 extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.attributes
+  - redis_ha.sentinel.attributes.no_async
+  - redis_ha.sentinel.waiting
 attributes:
-  action:
-    description: Waits and tells on the controller; each look is a run of the module wherever the task runs.
-    support: full
-  async:
-    description: Whether the task can run in the background.
-    support: none
   check_mode:
-    description: In check mode it waits, and demotes nobody.
-    support: full
-  diff_mode:
-    description: There is nothing to compare.
-    support: none
+    details:
+      - Waits, and demotes no node.
 options:
   expected:
     description:
@@ -55,26 +49,6 @@ options:
       - Whether a node that O(demote) has made a replica saves that role in its file; see O(redis_ha.sentinel.failover#module:rewrite_config).
     type: bool
     default: true
-  max_lag_bytes:
-    description:
-      - How far behind the master a replica may be, in bytes. At least 0.
-    type: int
-    default: 10485760
-  timeout:
-    description:
-      - How many seconds to wait in all. From 5 to 86400.
-    type: float
-    default: 3600.0
-  stall_timeout:
-    description:
-      - How many seconds to wait while nothing moves, for example because a server is down. From 1 to 86400.
-    type: float
-    default: 300.0
-  poll_interval:
-    description:
-      - How many seconds lie between two looks. From 0.2 to 60.
-    type: float
-    default: 2.0
 seealso:
   - module: redis_ha.sentinel.drain
   - module: redis_ha.sentinel.wait_for_replicas

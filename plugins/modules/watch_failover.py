@@ -22,22 +22,16 @@ author:
 extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.attributes
+  - redis_ha.sentinel.master_name
 attributes:
   async:
-    description: Whether the task can run in the background, which is how it is meant.
+    description: Can run in the background, which is how it is meant to be used.
     support: full
   check_mode:
-    description: Looks who is who, and does not watch.
-    support: full
-  diff_mode:
-    description: There is nothing to compare.
-    support: none
+    details:
+      - Finds the master, and does not watch.
 options:
-  master_name:
-    description:
-      - Name of the master, as Sentinel knows it.
-    type: str
-    required: true
   expected_master:
     description:
       - The master that the caller believes to be there, as C(host:port). If another one is, the module fails at once. Empty for any.

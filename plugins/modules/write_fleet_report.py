@@ -17,6 +17,7 @@ description:
   - Serves the role P(redis_ha.sentinel.fleet#role), whose options are documented there. Runs on the controller, whatever the host of the task is.
 extends_documentation_fragment:
   - redis_ha.sentinel.internal
+  - redis_ha.sentinel.report_files
 options:
   entries:
     description:
@@ -35,39 +36,11 @@ options:
       - Title of the report. If empty, a general one.
     type: str
     default: ""
-  operator:
-    description:
-      - Who ran it, as the report shows it.
-    type: str
-    default: ""
-  job:
-    description:
-      - The job of an automation controller in which it ran, as the report shows it.
-    type: str
-    default: ""
-  directory:
-    description:
-      - Folder on the controller for the files. It is made if it does not exist.
-    type: path
-    required: true
   name:
     description:
       - Name of the files, without an ending. If empty, C(fleet) and the time in UTC.
     type: str
     default: ""
-  formats:
-    description:
-      - Which files to write.
-    type: list
-    elements: str
-    choices: [html, markdown]
-    required: true
-attributes:
-  check_mode:
-    description: Changes nothing on any server.
-    support: partial
-    details:
-      - Writes the files in check mode, too, because a plan has a report as well.
 """
 
 EXAMPLES = r"""

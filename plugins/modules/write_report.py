@@ -17,6 +17,7 @@ description:
   - Serves the role P(redis_ha.sentinel.report#role), whose options are documented there. Runs on the controller, whatever the host of the task is.
 extends_documentation_fragment:
   - redis_ha.sentinel.internal
+  - redis_ha.sentinel.report_files
 options:
   result:
     description:
@@ -48,27 +49,12 @@ options:
       - Title of the report. If empty, it is made of the master's name.
     type: str
     default: ""
-  operator:
-    description:
-      - Who ran it, as the report shows it.
-    type: str
-    default: ""
-  job:
-    description:
-      - The job of an automation controller in which it ran, as the report shows it.
-    type: str
-    default: ""
   drill:
     description:
       - What the role P(redis_ha.sentinel.drill#role) left in C(drill_result). The report is then on that automatic failover. O(result) is the
         planned move that gave the master back, and is shown beside it.
     type: dict
     default: {}
-  directory:
-    description:
-      - Folder on the controller for the files. It is made if it does not exist.
-    type: path
-    required: true
   name:
     description:
       - Name of the files, without an ending. If empty, it is made of the master's name, O(host) and the time in UTC.
@@ -84,19 +70,6 @@ options:
       - The host of the play that the report is on. Set it if each host has a report of its own, because their masters may have the same name.
     type: str
     default: ""
-  formats:
-    description:
-      - Which files to write.
-    type: list
-    elements: str
-    choices: [html, markdown]
-    required: true
-attributes:
-  check_mode:
-    description: Changes nothing on any server.
-    support: partial
-    details:
-      - Writes the files in check mode, too, because a plan has a report as well.
 """
 
 EXAMPLES = r"""

@@ -72,13 +72,18 @@ CORDON: dict[str, dict[str, Any]] = {
 }
 """The options of ``cordon`` alone."""
 
-WAIT: dict[str, dict[str, Any]] = {
-    "master_name": {"type": "str", "required": True},
+WAITING: dict[str, dict[str, Any]] = {
     "max_lag_bytes": {"type": "int", "default": 10 * 1024 * 1024},
-    "excused": {"type": "list", "elements": "str", "default": []},
     "timeout": {"type": "float", "default": 3600.0},
     "stall_timeout": {"type": "float", "default": 300.0},
     "poll_interval": {"type": "float", "default": 2.0},
+}
+"""The options that doc_fragments/waiting.py documents."""
+
+WAIT: dict[str, dict[str, Any]] = {
+    "master_name": {"type": "str", "required": True},
+    "excused": {"type": "list", "elements": "str", "default": []},
+    **WAITING,
 }
 """The options of ``wait_for_replicas`` alone."""
 
@@ -98,10 +103,7 @@ SERVERS: dict[str, dict[str, Any]] = {
     "expected": {"type": "dict", "default": {}},
     "demote": {"type": "bool", "default": False},
     "rewrite_config": {"type": "bool", "default": True},
-    "max_lag_bytes": {"type": "int", "default": 10 * 1024 * 1024},
-    "timeout": {"type": "float", "default": 3600.0},
-    "stall_timeout": {"type": "float", "default": 300.0},
-    "poll_interval": {"type": "float", "default": 2.0},
+    **WAITING,
 }
 """The options of ``wait_for_servers`` alone."""
 

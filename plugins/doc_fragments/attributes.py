@@ -1,0 +1,34 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Documentation of the attributes of the modules. A module overrides ``support`` and adds ``details`` where it differs."""
+
+from __future__ import annotations
+
+
+class ModuleDocFragment:
+    """The attributes."""
+
+    DOCUMENTATION = r"""
+attributes:
+  check_mode:
+    description: Can run in check mode, and changes nothing on any server then.
+    support: full
+  diff_mode:
+    description: Shows in diff mode what has changed, or in check mode what would.
+    support: none
+"""
+
+    IDEMPOTENT = r"""
+attributes:
+  idempotent:
+    description: A second run with the same options changes nothing.
+    support: full
+"""
+
+    NO_ASYNC = r"""
+attributes:
+  async:
+    description: Can run in the background.
+    support: none
+"""
