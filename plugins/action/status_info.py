@@ -5,58 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
-from ..filter.candidate_lines import candidate_lines
-from ..filter.check_lines import check_lines
-from ..filter.topology_lines import NOTHING, number, table, topology_lines
 from ..plugin_utils._common.display import quiet, show
-
-HEADER = ("NAME", "MASTER", "IN SYNC", "LAG BYTES", "SENTINELS", "WOULD PROMOTE", "STATUS")
-
-
-def status_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """The table, and the details below it."""
-    if not masters:
-        return ["The Sentinels watch no master."]
-    lines = table(HEADER, [_row(name, row) for name, row in masters.items()], indent="")
-    for name, row in masters.items():
-        if row["details"]:
-            lines += ["", *_details(name, row["details"])]
-    if more := sum(bool(row["findings"]) and not row["details"] for row in masters.values()):
-        lines += ["", f"Not well, and without details here: {more} more. Name one with master_name."]
-    return lines
-
-
-def _row(name: str, row: Mapping[str, Any]) -> tuple[str, ...]:
-    names = list(dict.fromkeys(check["name"] for check in row["findings"]))
-    worst = f": {names[0]}" if names else ""
-    return (
-        str(name),
-        row["master"] or "not agreed on",
-        f"{row['replicas_in_sync']} of {row['replicas']}",
-        number(row["largest_lag_bytes"]),
-        f"{row['sentinels_agreeing']} of {row['sentinels']}",
-        row["would_promote"] or NOTHING,
-        row["status"] + worst + (f" and {len(names) - 1} more" if names[1:] else ""),
-    )
-
-
-def _details(name: str, details: Mapping[str, Any]) -> list[str]:
-    plan = details["plan"] or {}
-    planned = {
-        "outcome": "planned" if plan.get("action") == "move" else "",
-        "new_master": plan.get("new_master"),
-        "plan": plan,
-        "notes": plan.get("notes"),
-        "msg": details["refusal"] or f"a run would {plan.get('action')} first",
-    }
-    said = [*candidate_lines(planned, details["checks"]), *check_lines(details["checks"])]
-    return [*topology_lines({name: details["topology"]}), *(f"  {line}" for line in said)]
+from ..plugin_utils._terminal.status import status_lines
 
 
 class ActionModule(ActionBase):

@@ -11,6 +11,8 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..module_utils._input.lists import is_blank
 from ..module_utils._input.secrets import printable
+from ..plugin_utils._common.host_match import host_addresses
+from ..plugin_utils._common.text import listed
 
 
 def switch(value: Any) -> bool:
@@ -28,9 +30,20 @@ def as_text(value: Any) -> str:
     return printable(str(value))
 
 
+def name_list(value: Any) -> list[str]:
+    """The names in a list or in a text, as a list."""
+    return list(listed(value))
+
+
 class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, Callable[..., object]]:
         """The filters by their names."""
-        return {"switch": switch, "unless_blank": unless_blank, "printable": as_text}
+        return {
+            "switch": switch,
+            "unless_blank": unless_blank,
+            "printable": as_text,
+            "name_list": name_list,
+            "host_addresses": host_addresses,
+        }

@@ -31,7 +31,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connect
 from ansible_collections.redis_ha.sentinel.plugins.modules import failover as failover_module
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import HANDED_ON, ROLE_RESULTS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import CHECKS
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover import NOTHING
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import EMPTY_RESULT
 from jinja2 import Undefined
 from jinja2.nativetypes import NativeEnvironment
 from tools.generate_connection_options import generated
@@ -207,7 +207,7 @@ def calls(path: Path) -> list[tuple[str, dict[str, Any]]]:
 
 
 def test_roles_pass_on_every_option() -> None:
-    passed = {name: set(options) for name, options in calls(ROOT / "roles/failover/tasks/module.yml")}
+    passed = {name: set(options) for name, options in calls(ROOT / "roles/failover/tasks/move.yml")}
     assert passed == {"failover": set(FAILOVER) - {"align"}}, "align has no effect"
     passed = {name: set(options) for name, options in calls(ROOT / "roles/drain/tasks/module.yml")}
     assert passed == {"drain": set(DRAIN)}
@@ -251,10 +251,10 @@ def test_the_options_of_the_connection_reach_the_modules(path: str) -> None:
 
 def test_a_run_that_did_not_come_as_far_returns_what_the_module_returns() -> None:
     returned = yaml.safe_load(failover_module.RETURN)
-    assert set(NOTHING) - {"changed"} == set(returned)
+    assert set(EMPTY_RESULT) - {"changed"} == set(returned)
     for name, rules in returned.items():
         empty: object = {"list": [], "dict": {}}.get(rules["type"])
-        assert NOTHING[name] in (empty, None) or name in ("outcome", "phase", "lossless_reason"), name
+        assert EMPTY_RESULT[name] in (empty, None) or name in ("outcome", "phase", "lossless_reason"), name
 
 
 @pytest.mark.parametrize("role", [*ROLES, "fleet"])

@@ -9,9 +9,9 @@ import functools
 import re
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.fleet import entry
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.main import fleet_report, report
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import Pages
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.fleet import entry
 from unit.report_runs import EVERY_KIND, LEADER, NEW, OLD, SWITCHED, Result, checks, replica
 
 HOSTILE = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)> ```x``` **b** | [a](javascript:alert(3)) ;end #35; %%{init}%% @all {{ 7*7 }}"

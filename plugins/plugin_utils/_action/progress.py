@@ -48,7 +48,8 @@ from ...module_utils._model.steps import (
     TRIGGERED,
     WAITING,
 )
-from .._roles.drain import master_lines
+from .._common.text import escaped
+from .._terminal.drain import master_lines
 
 LOOK_EVERY_S = 0.25
 LONGEST_SILENCE_S = 2.5
@@ -108,7 +109,7 @@ class Narrator:
             self._fenced_ms = entry["at_ms"]
         if kind in self._hidden:
             return None
-        return _printable(f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {self._text(entry)}")
+        return escaped(f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {self._text(entry)}")
 
     def _text(self, entry: Mapping[str, Any]) -> str:
         kind, detail = entry["kind"], entry["detail"]
@@ -123,11 +124,6 @@ class Narrator:
         return text
 
 
-def _printable(text: str) -> str:
-    """Replace characters that are not printable. Part of the text comes from servers, and must not control the terminal."""
-    return "".join(letter if letter.isprintable() else "?" for letter in text)
-
-
 class DrainNarrator:
     """Turns the moves of a drain into lines, each as soon as it has ended."""
 
@@ -137,7 +133,7 @@ class DrainNarrator:
     def line(self, entry: Mapping[str, Any]) -> str:
         """The line for a move that has ended. What to do about it is shown at the end of the drain."""
         self.step = f"{entry['count']} of {entry['of']}"
-        return _printable(f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {master_lines(entry['master'])[0]}")
+        return escaped(f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {master_lines(entry['master'])[0]}")
 
 
 class Teller(Protocol):

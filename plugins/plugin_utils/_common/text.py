@@ -1,16 +1,19 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Names and addresses as text for a person.
+"""Names, addresses and what servers have said, as text for a person.
 
 This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
+import unicodedata
 from typing import Any
 
 from ...module_utils._input.lists import names
+
+LONGEST_TEXT = 600
 
 
 def listed(value: Any) -> tuple[str, ...]:
@@ -27,5 +30,28 @@ def address(node: Any) -> str:
 
 
 def address_parts(text: str) -> dict[str, Any]:
+    """``host:port`` as a node of a result."""
     host, _colon, port = text.rpartition(":")
     return {"host": host.strip("[]"), "port": int(port)}
+
+
+def escaped(text: str) -> str:
+    """The text with an escape for each character that could control a terminal or begin a line."""
+    return "".join(letter if letter.isprintable() else ascii(letter)[1:-1] for letter in text)
+
+
+def clean(value: object, longest: int = LONGEST_TEXT) -> str:
+    """The value as one line of visible characters, cut after `longest`. Characters that could change the direction of the text are removed."""
+    if value is None or not isinstance(value, (str, int, float)):
+        return ""
+    text = str(value)[: longest * 4]
+    visible = text if text.isprintable() else "".join(map(_visible, text))
+    line = " ".join(visible.split())
+    return line if len(line) <= longest else line[: longest - 1] + "…"
+
+
+def _visible(character: str) -> str:
+    category = unicodedata.category(character)
+    if category in {"Cc", "Zl", "Zp", "Zs"}:
+        return " "
+    return "" if category in {"Cf", "Cs", "Co", "Cn"} else character

@@ -13,8 +13,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils._model.steps import FENCE_RAISED, FOLLOWING, PROMOTED
-from .._roles.drill import PARTS
-from .parse import SWITCHED, Run, clean, read_number
+from .._common.text import clean
+from .._terminal.drill import PARTS
+from .parse import SWITCHED, Run, read_number
 from .summary import ATTENTION, BAD, GOOD, NEUTRAL, Fact, Todo, duration
 
 NONE_NEEDED = "none is needed"

@@ -1,32 +1,23 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Many deployments in one run: the entry that each of them hands on, and the summary of all entries.
+"""Many deployments in one run: the summary of their entries.
 
 Pure: results of the roles go in, text for a person comes out. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-import hashlib
-import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .._common.text import address
-from .._common.variables import HANDED_ON_BY_A_DEPLOYMENT
-from .._roles.failover import NOT_KNOWN_WHY, waive
-from .parse import clean, read_number
+from .._common.results import NOT_KNOWN_WHY, Result, may_have_lost
+from .._common.text import clean
+from .._roles.fleet import DONE, LONGEST_MESSAGE
+from .parse import read_number
 from .summary import ATTENTION, BAD, GOOD, NEUTRAL, count, duration
-
-Result = Mapping[str, Any]
-
-DONE = ("switched", "unchanged", "planned", "fit")
-"""Outcomes after which nothing is left to do for a master."""
-
-LONGEST_MESSAGE = 1200
 
 
 @dataclass(frozen=True)
@@ -44,8 +35,7 @@ class Master:
 
     @property
     def may_have_lost(self) -> bool:
-        """Whether acknowledged writes may be lost. After a move that is so unless ``lossless`` is true; without a move, only if it is false."""
-        return not self.lossless if self.outcome == "switched" else self.lossless is False
+        return may_have_lost(self.outcome, self.lossless)
 
     @property
     def left(self) -> bool:
@@ -86,91 +76,6 @@ class Words:
     word: str
     symbol: str
     headline: str
-
-
-# ---- what one deployment hands on ---------------------------------------------------------------------------------------
-
-
-def entry(seen: Result) -> dict[str, Any]:
-    """The entry that one deployment hands on. It is small, and has the same keys for every role.
-
-    Args:
-        seen: ``deployment`` (its inventory host), ``role`` (``failover``, ``drain`` or ``precheck``), ``failure`` (the message if the role failed),
-            ``master_name``, ``report_files``, and the results of the role: ``failover``; ``drain`` and ``drain_plan``; ``precheck``, with its ``waivers``.
-    """
-    rows = {"failover": _of_failover, "drain": _of_drain, "precheck": _of_precheck}[str(seen["role"])](seen)
-    files = seen.get("report_files") or {}
-    return {
-        "deployment": str(seen["deployment"]),
-        "role": str(seen["role"]),
-        "failure": _inert(seen.get("failure")),
-        "masters": rows,
-        "report": str(files.get("html") or next(iter(files.values()), "")),
-    }
-
-
-def handed_on_as(deployment: str) -> str:
-    """The name of the variable that hands on the entry of a deployment.
-
-    Each deployment needs a name of its own, because AWX keeps only one value for each name.
-    """
-    plain = re.sub(r"\W", "_", deployment, flags=re.ASCII)
-    mark = "" if plain == deployment else f"_{hashlib.sha256(deployment.encode()).hexdigest()[:8]}"
-    return f"{HANDED_ON_BY_A_DEPLOYMENT}{plain}{mark}"
-
-
-def _of_failover(seen: Result) -> list[dict[str, Any]]:
-    move = seen.get("failover") or {}
-    return [_row(str(seen.get("master_name") or ""), move)] if move.get("outcome") else []
-
-
-def _of_drain(seen: Result) -> list[dict[str, Any]]:
-    told = seen.get("drain") or seen.get("drain_plan") or {}
-    return [_row(str(row["name"]), row) for row in told.get("masters") or () if row.get("outcome") != "unchanged"]
-
-
-def _of_precheck(seen: Result) -> list[dict[str, Any]]:
-    health = waive(seen.get("precheck") or {}, seen.get("waivers"))
-    if "checks" not in health:
-        return []
-    failed = [check for check in health["checks"] if check["status"] == "critical"]
-    found = {
-        "outcome": "not_fit" if seen.get("failure") else "fit",
-        "old_master": (health.get("snapshot") or {}).get("master"),
-        "msg": "; ".join(f"{check['name']}: {check['detail']}" for check in failed),
-        "remedy": next((check["remedy"] for check in failed), ""),
-    }
-    return [_row(str(seen.get("master_name") or ""), found)]
-
-
-def _row(name: str, move: Result) -> dict[str, Any]:
-    done = move["outcome"] in DONE
-    return {
-        "name": name,
-        "outcome": str(move["outcome"]),
-        "old_master": _place(move.get("old_master")),
-        "new_master": _place(move.get("planned_master") if move["outcome"] == "planned" else None)
-        or _place(move.get("new_master")),
-        "write_gap_ms": move.get("write_gap_ms"),
-        "lossless": move.get("lossless"),
-        "msg": "" if done else _inert(move.get("msg")),
-        "remedy": "" if done else _inert(move.get("remedy")),
-    }
-
-
-def _place(value: Any) -> str:
-    return address(value) if isinstance(value, Mapping) else str(value or "")
-
-
-def _inert(text: Any) -> str:
-    """The text as one line that a later job cannot evaluate as a template.
-
-    Part of the text comes from servers, and a later job receives it as a variable.
-    """
-    return re.sub(r"\{(?=[{%#])", "{ ", clean(text, LONGEST_MESSAGE))
-
-
-# ---- the summary of all deployments -------------------------------------------------------------------------------------
 
 
 def read(entries: Iterable[Any], expected: Sequence[str] = ()) -> list[Deployment]:

@@ -12,9 +12,10 @@ from collections.abc import Mapping, Sequence
 from pathlib import PurePath
 from typing import Any
 
+from .._common.text import clean
 from . import fleet as _fleet
 from .drill import read_drill
-from .parse import Run, clean, read_run
+from .parse import Run, read_run
 from .render import Pages, fill, render
 from .summary import GOOD, NEUTRAL
 

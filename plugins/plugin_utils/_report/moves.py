@@ -13,9 +13,10 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils._input.times import time_s
+from .._common.text import clean
+from .._roles.fleet import LONGEST_MESSAGE
 from .._roles.window import notes
-from .fleet import LONGEST_MESSAGE, Master, Words, read
-from .parse import clean
+from .fleet import Master, Words, read
 from .render import fill
 from .summary import ATTENTION, BAD, GOOD, NEUTRAL
 

@@ -10,7 +10,6 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import math
-import unicodedata
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -19,6 +18,7 @@ from ...module_utils._model.address import Address
 from ...module_utils._model.former_keys import is_only_former
 from ...module_utils._model.replies import Event, parse_event
 from ...module_utils._model.steps import ANNOUNCE_FAILED, ANNOUNCED, MOVED_ON, PROMOTED, TRIGGER_REFUSED, TRIGGERED
+from .._common.text import clean
 
 SWITCHED = "switched"
 UNCHANGED = "unchanged"
@@ -36,7 +36,6 @@ OK = "ok"
 WARNING = "warning"
 CRITICAL = "critical"
 
-LONGEST_TEXT = 600
 MOST_ENTRIES = 800
 """The most entries of a timeline that a report shows. The middle of a longer one is left out, and the report says so."""
 
@@ -248,23 +247,6 @@ class Run:
     def said(self, *kinds: str) -> tuple[Entry, ...]:
         """The program's own entries of these kinds."""
         return tuple(it for it in self.timeline if not it.sentinel and it.kind in kinds)
-
-
-def clean(value: object, longest: int = LONGEST_TEXT) -> str:
-    """The value as one line of visible characters, cut after `longest`. Characters that could change the direction of the text are removed."""
-    if value is None or not isinstance(value, (str, int, float)):
-        return ""
-    text = str(value)[: longest * 4]
-    visible = text if text.isprintable() else "".join(map(_visible, text))
-    line = " ".join(visible.split())
-    return line if len(line) <= longest else line[: longest - 1] + "…"
-
-
-def _visible(character: str) -> str:
-    category = unicodedata.category(character)
-    if category in {"Cc", "Zl", "Zp", "Zs"}:
-        return " "
-    return "" if category in {"Cf", "Cs", "Co", "Cn"} else character
 
 
 def read_run(

@@ -1,36 +1,23 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The drill of an automatic failover: whether it may begin, its result, and the text for a person.
+"""The drill of an automatic failover: whether it may begin, and its result.
 
 Pure: results of the modules go in, decisions and text come out. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ...module_utils._model.address import Address, parse_address
 from ...module_utils._model.request import Request, way_back
 from .._common.host_match import host_of, hosts_of
+from .._common.results import NOT_KNOWN_WHY, Result, unless_skipped, waive
 from .._common.text import address
-from .failover import waive
+from .._terminal.drill import PARTS as PARTS
+from .._terminal.drill import drill_lines
 from .history import read_history
-
-Result = Mapping[str, Any]
-
-PARTS = (
-    ("detected", "the first Sentinel takes the master for down"),
-    ("agreed", "the Sentinels agree on that"),
-    ("elected", "a Sentinel is elected to lead"),
-    ("promoted", "a replica is promoted"),
-    ("named", "every Sentinel names it"),
-    ("followed", "every other replica follows it"),
-)
-"""The parts of an automatic failover, as the module watch_failover times them."""
-
-NOT_KNOWN_WHY = "it is not known why"
 
 
 def refusal(seen: Result) -> str:
@@ -90,9 +77,6 @@ def plan_lines(seen: Result) -> list[str]:
     return lines
 
 
-# ---- the result --------------------------------------------------------------------------------------------------------
-
-
 def conclude(seen: Result) -> dict[str, Any]:
     """The result of the drill: what the watch saw, whether the master was given back, and a planned move to compare with.
 
@@ -100,11 +84,11 @@ def conclude(seen: Result) -> dict[str, Any]:
         seen: ``watch``, ``stop``, ``start``, ``back``, ``give_back``, ``failed``, ``cause``, ``history``, ``precheck``, ``master_name``,
             ``expected_master``.
     """
-    watch, back = _told(seen.get("watch")), _told(seen.get("back"))
+    watch, back = unless_skipped(seen.get("watch")), unless_skipped(seen.get("back"))
     failed = bool(seen.get("failed"))
     new = address(watch.get("new_master"))
     return {
-        "changed": bool(_told(seen.get("stop"))),
+        "changed": bool(unless_skipped(seen.get("stop"))),
         "master_name": seen.get("master_name"),
         "proven": not failed and bool(new),
         "old_master": str(seen.get("expected_master") or "") or None,
@@ -121,13 +105,8 @@ def conclude(seen: Result) -> dict[str, Any]:
     }
 
 
-def _told(result: Any) -> Result:
-    """What a task returned; empty if it did not run."""
-    return result if isinstance(result, Mapping) and not result.get("skipped") else {}
-
-
 def _message(seen: Result) -> str:
-    cause, stop, start = (_told(seen.get(name)) for name in ("cause", "stop", "start"))
+    cause, stop, start = (unless_skipped(seen.get(name)) for name in ("cause", "stop", "start"))
     # Ansible calls a task unreachable, not failed, if it cannot reach the host, and then it gives no cause.
     text = str(cause.get("msg") or start.get("msg") or stop.get("msg") or NOT_KNOWN_WHY).strip()
     if stop and (not start or start.get("failed") or start.get("unreachable")):
@@ -135,8 +114,8 @@ def _message(seen: Result) -> str:
         if start.get("unreachable") and (why := str(start.get("msg") or "").strip()) not in text:
             text += f" {why}"
         text += f" The master {seen.get('expected_master')} may still be stopped: run {seen.get('start_command')} on {host_to_stop(seen)}."
-    new = _told(seen.get("watch")).get("new_master")
-    if new and seen.get("give_back") and not _told(seen.get("back")):
+    new = unless_skipped(seen.get("watch")).get("new_master")
+    if new and seen.get("give_back") and not unless_skipped(seen.get("back")):
         text += f" The master is on {address(new)} and was not moved back. When all is mended, run {_way_back(seen, Address(**new))}"
     return text
 
@@ -162,51 +141,13 @@ def _figures(what: str, move: Result) -> dict[str, Any]:
     return {"what": what, "write_gap_ms": move.get("write_gap_ms"), "lossless": move.get("lossless")}
 
 
-# ---- the text for a person ---------------------------------------------------------------------------------------------
-
-
-def closing_lines(result: Result) -> list[str]:
-    """What a person reads at the end, the headline first."""
-    name, old, new = (result.get(key) for key in ("master_name", "old_master", "new_master"))
-    figures = result.get("figures_ms") or {}
-    headline = f"{name}: Sentinel moved the master by itself from {old} to {new}" if new else f"{name}: not proven"
-    rows = [(text, _ms(figures.get(part))) for part, text in PARTS if figures.get(part) is not None]
-    rows += [("writes stood still", _ms(result.get("write_gap_ms")))] if result.get("write_gap_ms") else []
-    beside = result.get("planned") or {}
-    if beside.get("write_gap_ms") is not None:
-        loss = "nothing lost" if beside.get("lossless") else "no proof that nothing was lost"
-        rows.append((f"beside it, {beside['what']}: writes stood still", f"{_ms(beside['write_gap_ms'])}, {loss}"))
-    width = max((len(text) for text, _figure in rows), default=0)
-    return [headline, *(f"  {text.ljust(width)}  {figure}" for text, figure in rows), *_loss(result), *_back(result)]
-
-
-def _loss(result: Result) -> Sequence[str]:
-    missing = result.get("missing_bytes")
-    if missing is None:
-        return ()
-    if not missing:
-        return ("  loss: none was seen; an automatic failover cannot prove more than that",)
-    return (f"  lost: at least {missing} bytes of the replication stream had not reached the new master",)
-
-
-def _back(result: Result) -> Sequence[str]:
-    if result.get("given_back") is None:
-        return ()
-    old = result.get("old_master")
-    return (f"  the master is on {old} again" if result["given_back"] else f"  the master is NOT on {old} again",)
-
-
-def _ms(value: Any) -> str:
-    return f"{float(value):,.0f} ms" if value is not None else "not seen"
-
-
 def history_moves(result: Result, back: Result) -> list[dict[str, Any]]:
     """What the history keeps of a drill: the failover that Sentinel made, which can prove no absence of loss, and the move back."""
     drilled = {**result, "outcome": "drilled" if result["proven"] else "not_proven", "lossless": False}
     return [{**move, "name": result["master_name"]} for move in (drilled, back) if move.get("outcome")]
 
 
-def course(seen: Result) -> dict[str, Any]:
+def flow(seen: Result) -> dict[str, Any]:
     """Everything that the tasks of the role need to know, derived from what they have seen so far."""
     result = conclude(seen)
     return {
@@ -214,8 +155,8 @@ def course(seen: Result) -> dict[str, Any]:
         "host": host_to_stop(seen),
         "plan": plan_lines(seen),
         "result": result,
-        "history": history_moves(result, _told(seen.get("back"))),
-        "lines": [*closing_lines(result), *(f"  report {path}" for path in (seen.get("report_files") or {}).values())],
+        "history": history_moves(result, unless_skipped(seen.get("back"))),
+        "lines": [*drill_lines(result), *(f"  report {path}" for path in (seen.get("report_files") or {}).values())],
         "new_master": result["new_master"] or "",
         "seen_before": waive(seen.get("precheck") or {}, seen.get("precheck_waivers")),
         "seen_after": waive(seen.get("postcheck") or {}, seen.get("postcheck_waivers")),

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The history of moves: a text with one JSON object per line, and the table that a person reads.
+"""The history of moves: a text with one JSON object per line.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -10,16 +10,14 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils._model.formats import HISTORY_FORMAT, FormatError, require_format
-from .failover_text import summary
+from .._terminal.history import history_lines
+from .failover.conclusion import artifact
 
-HEADER = ("ENDED", "MASTER", "OUTCOME", "FROM", "TO", "WRITES STOOD STILL", "LOST NOTHING", "BY", "ROLE", "DEPLOYMENT")
-NOTHING = "-"
-MOST_WARNINGS = 10
 _LOSSLESS = {"true": True, "yes": True, "false": False, "no": False}
 
 
@@ -48,7 +46,7 @@ def record(result: Mapping[str, Any], master_name: str | None, run: Mapping[str,
     """
     return {
         "format": HISTORY_FORMAT,
-        **summary(result, master_name, run.get("report_files") or {}),
+        **artifact(result, master_name, run.get("report_files") or {}),
         "ended_at": result.get("ended_at") or run.get("now"),
         "by": run.get("by") or "",
         "job": run.get("job") or None,
@@ -126,40 +124,5 @@ def table(text: str, master_name: str = "") -> list[str]:
         raise ValueError(f"{found.refusals[0]}.")
     if found.damage and not found.moves:
         raise ValueError("no line is the record of a move. A history has one JSON object on each line.")
-    rows = [_row(move) for move in reversed(found.moves) if master_name in ("", str(move.get("master_name")))]
-    lines = _aligned(_without_empty_ends([HEADER, *rows])) if rows else ["No move is on record."]
-    return lines + _warnings(found.damage)
-
-
-def _without_empty_ends(rows: list[tuple[str, ...]]) -> list[tuple[str, ...]]:
-    """Leave out the last columns if no line has them. Lines of earlier releases have no role, and only those of a fleet have a deployment."""
-    while len(rows[0]) > HEADER.index("ROLE") and all(row[-1] == NOTHING for row in rows[1:]):
-        rows = [row[:-1] for row in rows]
-    return rows
-
-
-def _warnings(damage: Sequence[str]) -> list[str]:
-    more = len(damage) - MOST_WARNINGS
-    shown = [*damage[:MOST_WARNINGS], *([f"{more} more lines cannot be read"] if more > 0 else [])]
-    return [f"Warning: {text}. The table may lack a move." for text in shown]
-
-
-def _row(move: Mapping[str, Any]) -> tuple[str, ...]:
-    gap_ms, lossless = move.get("write_gap_ms"), move.get("lossless")
-    cells = (
-        *(move.get(key) for key in ("ended_at", "master_name", "outcome", "old_master", "new_master")),
-        f"{gap_ms:g} ms" if isinstance(gap_ms, (int, float)) else gap_ms,
-        ("yes" if lossless else "NO PROOF") if isinstance(lossless, bool) else lossless,
-        *(move.get(key) for key in ("by", "role", "deployment")),
-    )
-    return tuple(NOTHING if cell is None else _printable(str(cell)) for cell in cells)
-
-
-def _printable(text: str) -> str:
-    """A text that cannot steer a terminal, or begin a row of its own."""
-    return "".join(letter if letter.isprintable() else ascii(letter)[1:-1] for letter in text)
-
-
-def _aligned(rows: Sequence[Sequence[str]]) -> list[str]:
-    widths = [max(len(row[column]) for row in rows) for column in range(len(rows[0]))]
-    return ["  ".join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]
+    moves = [move for move in reversed(found.moves) if master_name in ("", str(move.get("master_name")))]
+    return history_lines(moves, found.damage)

@@ -12,7 +12,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._common.host_match import host_part
-from .rolling.order import RefusalError, Result
+from .._common.results import Result
+from .rolling.order import RefusalError
 from .rolling.state_file import read_record
 
 

@@ -17,9 +17,8 @@ from typing import Any
 
 from ...module_utils._input import addresses
 from ...module_utils._model.no_log import is_masked
-from .drain import master_lines
-
-Result = Mapping[str, Any]
+from .._common.results import Result, may_have_lost
+from .._terminal.drain import master_lines
 
 DONE = ("switched", "planned")
 KEPT = (
@@ -41,11 +40,6 @@ def failure_of(cause: Result) -> str:
     """Why a task has failed; empty if ``cause`` is. Of a loop, Ansible itself says only that an item has failed."""
     failed = [item for item in cause.get("results") or () if item.get("failed") or item.get("unreachable")] or [cause]
     return " ".join(str(item.get("msg") or "It is not known why.") for item in failed) if cause else ""
-
-
-def may_have_lost(move: Result) -> bool:
-    """Whether acknowledged writes may be lost. After a move that is so unless ``lossless`` is true; without a move, only if it is false."""
-    return not move["lossless"] if move["outcome"] == "switched" else move["lossless"] is False
 
 
 def verdict(seen: Result) -> dict[str, Any]:
@@ -98,7 +92,7 @@ def _outcome(moves: Sequence[Result], seen: Result, failure: str) -> str:
 
 
 def _loss(moves: Sequence[Result]) -> str:
-    names = dict.fromkeys(str(move["name"]) for move in moves if may_have_lost(move))
+    names = dict.fromkeys(str(move["name"]) for move in moves if may_have_lost(move["outcome"], move["lossless"]))
     return f"Acknowledged writes may be lost: {', '.join(names)}." if names else ""
 
 

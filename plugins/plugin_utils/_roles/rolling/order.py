@@ -13,9 +13,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..._common.host_match import host_of, hosts_of
+from ..._common.results import Result
 from ..._common.text import listed
-
-Result = Mapping[str, Any]
 
 
 @dataclass(frozen=True)
@@ -24,35 +23,35 @@ class Node:
 
     address: str
     host: str
-    fit: bool
+    is_eligible: bool
     priority: int
 
 
 @dataclass(frozen=True)
-class Watcher:
+class Sentinel:
     """A Sentinel: its address, the inventory host that it is on (empty if none), whether it answers."""
 
     address: str
     host: str
-    answers: bool
+    is_reachable: bool
 
 
 @dataclass(frozen=True)
-class Group:
+class MasterGroup:
     """One master with its replicas and Sentinels.
 
     Attributes:
         name: The name of the master.
         master: The address of the master; empty if the Sentinels do not agree on one.
         nodes: All nodes, including the master.
-        watchers: All Sentinels.
+        sentinels: All Sentinels.
         needed: How many Sentinels must stay: enough for the quorum, and for a majority of all that are known.
     """
 
     name: str
     master: str
     nodes: tuple[Node, ...]
-    watchers: tuple[Watcher, ...]
+    sentinels: tuple[Sentinel, ...]
     needed: int
 
     def on(self, hosts: Iterable[str]) -> list[Node]:
@@ -63,7 +62,7 @@ class Group:
     def touched_by(self, hosts: Iterable[str]) -> bool:
         """Whether a server of this master is on one of these hosts."""
         away = set(hosts)
-        return bool(away & {*(node.host for node in self.nodes), *(watcher.host for watcher in self.watchers)})
+        return bool(away & {*(node.host for node in self.nodes), *(sentinel.host for sentinel in self.sentinels)})
 
     def master_on(self, hosts: Iterable[str]) -> bool:
         """Whether the master is on one of these hosts."""
@@ -74,7 +73,7 @@ class RefusalError(Exception):
     """The maintenance cannot go on. The message says why, in one sentence."""
 
 
-def read_groups(masters: Mapping[str, Result], hosts: Mapping[str, Iterable[str]]) -> list[Group]:
+def read_groups(masters: Mapping[str, Result], hosts: Mapping[str, Iterable[str]]) -> list[MasterGroup]:
     """The masters that ``topology_info`` returned, with the inventory host of each server.
 
     Args:
@@ -84,41 +83,43 @@ def read_groups(masters: Mapping[str, Result], hosts: Mapping[str, Iterable[str]
     return [_group(name, view, hosts) for name, view in masters.items()]
 
 
-def _group(name: str, view: Result, hosts: Mapping[str, Iterable[str]]) -> Group:
+def _group(name: str, view: Result, hosts: Mapping[str, Iterable[str]]) -> MasterGroup:
     master = str(view.get("master") or "")
     nodes = tuple(_node(row, master, hosts) for row in view.get("nodes") or () if not row.get("foreign"))
-    sentinels = view.get("sentinels") or ()
-    watchers = tuple(Watcher(row["address"], host_of(row["address"], hosts), not row["error"]) for row in sentinels)
-    known = max((1 + len(row.get("sentinels") or ()) for row in sentinels), default=0)
-    quorum = max((int(row.get("quorum") or 0) for row in sentinels), default=0)
-    return Group(name, master, nodes, watchers, max(quorum, known // 2 + 1))
+    rows = view.get("sentinels") or ()
+    sentinels = tuple(Sentinel(row["address"], host_of(row["address"], hosts), not row["error"]) for row in rows)
+    known = max((1 + len(row.get("sentinels") or ()) for row in rows), default=0)
+    quorum = max((int(row.get("quorum") or 0) for row in rows), default=0)
+    return MasterGroup(name, master, nodes, sentinels, max(quorum, known // 2 + 1))
 
 
 def _node(row: Result, master: str, hosts: Mapping[str, Iterable[str]]) -> Node:
     replication = row.get("replication") or {}
-    answers = not row["error"] and not row.get("loading")
-    fit = bool(answers and (row["address"] == master or (row["role"] == "replica" and replication.get("link_up"))))
+    is_reachable = not row["error"] and not row.get("loading")
+    is_eligible = bool(
+        is_reachable and (row["address"] == master or (row["role"] == "replica" and replication.get("link_up")))
+    )
     priority = replication.get("priority")
-    return Node(row["address"], host_of(row["address"], hosts), fit, 100 if priority is None else int(priority))
+    return Node(row["address"], host_of(row["address"], hosts), is_eligible, 100 if priority is None else int(priority))
 
 
-def named_hosts(asked: Any, groups: Mapping[str, Iterable[str]], places: Sequence[str]) -> list[str]:
+def named_hosts(asked: Any, groups: Mapping[str, Iterable[str]], inventory: Sequence[str]) -> list[str]:
     """The inventory hosts that somebody has named, in the order of the inventory.
 
     Args:
         asked: Names of hosts and groups.
         groups: The groups of the inventory.
-        places: The hosts of the inventory.
+        inventory: The hosts of the inventory.
 
     Raises:
         RefusalError: The inventory has no host or group of a given name.
     """
     names = listed(asked)
     for name in names:
-        if name not in groups and name not in places:
+        if name not in groups and name not in inventory:
             raise RefusalError(f"The inventory has no host and no group {name}.")
     named = {host for name in names for host in groups.get(name, [name])}
-    return [place for place in places if place in named]
+    return [host for host in inventory if host in named]
 
 
 def these_first(names: Iterable[str], hosts: Mapping[str, Iterable[str]]) -> dict[str, Iterable[str]]:
@@ -146,13 +147,13 @@ def refuse_second_names(masters: Mapping[str, Result], hosts: Mapping[str, Itera
                 )
 
 
-def wanted_hosts(asked: Any, named: Sequence[str], places: Sequence[str], found: Sequence[Group]) -> list[str]:
+def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], found: Sequence[MasterGroup]) -> list[str]:
     """The inventory hosts to maintain, in the order of the inventory.
 
     Args:
         asked: Names of hosts and groups; empty for every host that carries a server.
         named: The hosts that these names stand for.
-        places: The hosts of the inventory.
+        inventory: The hosts of the inventory.
         found: The masters.
 
     Raises:
@@ -161,7 +162,7 @@ def wanted_hosts(asked: Any, named: Sequence[str], places: Sequence[str], found:
     chosen = (
         list(named)
         if listed(asked)
-        else [place for place in places if any(group.touched_by([place]) for group in found)]
+        else [host for host in inventory if any(group.touched_by([host]) for group in found)]
     )
     where = "by its name, its ansible_host or its redis_ha_address"
     if not chosen:
@@ -172,7 +173,7 @@ def wanted_hosts(asked: Any, named: Sequence[str], places: Sequence[str], found:
     return chosen
 
 
-def why_not(groups: Sequence[Group], batch: Sequence[str], min_replicas: int) -> str:
+def why_not(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: int) -> str:
     """Why these hosts may not be taken away together now, in one sentence; empty if they may.
 
     Args:
@@ -200,19 +201,19 @@ def why_not(groups: Sequence[Group], batch: Sequence[str], min_replicas: int) ->
     return ""
 
 
-def _too_few_sentinels(group: Group, batch: Sequence[str]) -> str:
-    if not any(watcher.host in batch for watcher in group.watchers):
+def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
+    if not any(sentinel.host in batch for sentinel in group.sentinels):
         return ""
-    left = sum(1 for watcher in group.watchers if watcher.answers and watcher.host not in batch)
+    left = sum(1 for sentinel in group.sentinels if sentinel.is_reachable and sentinel.host not in batch)
     if left >= group.needed:
         return ""
-    return f"{left} of {len(group.watchers)} Sentinels of {group.name} would be left, and {group.needed} are needed."
+    return f"{left} of {len(group.sentinels)} Sentinels of {group.name} would be left, and {group.needed} are needed."
 
 
-def _too_few_replicas(group: Group, batch: Sequence[str], min_replicas: int) -> str:
+def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: int) -> str:
     if not group.on(batch):
         return ""
-    stay = [node for node in group.nodes if node.host not in batch and node.fit]
+    stay = [node for node in group.nodes if node.host not in batch and node.is_eligible]
     # One of the nodes that stay is the master, or becomes it.
     left = len(stay) - 1
     if left < 0:
@@ -223,7 +224,7 @@ def _too_few_replicas(group: Group, batch: Sequence[str], min_replicas: int) -> 
     return f"{left} replicas of {group.name} in sync would be left, and {least}."
 
 
-def batches(groups: Sequence[Group], wanted: Sequence[str], serial: int, min_replicas: int) -> list[list[str]]:
+def batches(groups: Sequence[MasterGroup], wanted: Sequence[str], serial: int, min_replicas: int) -> list[list[str]]:
     """The order in which the hosts are taken away, as a list of batches. The hosts of a batch go together.
 
     Hosts without a master come first, so that the masters of later hosts can move to a host that is done. Of the other hosts, those with
@@ -257,17 +258,17 @@ def batches(groups: Sequence[Group], wanted: Sequence[str], serial: int, min_rep
     return found
 
 
-def masters_on(groups: Sequence[Group], host: str) -> int:
+def masters_on(groups: Sequence[MasterGroup], host: str) -> int:
     """How many masters a host carries."""
     return sum(1 for group in groups if group.master_on([host]))
 
 
-def _may_join(groups: Sequence[Group], batch: Sequence[str], host: str, min_replicas: int) -> bool:
+def _may_join(groups: Sequence[MasterGroup], batch: Sequence[str], host: str, min_replicas: int) -> bool:
     shared = any(group.on(batch) and group.on([host]) for group in groups)
     return not shared and not why_not(groups, [*batch, host], min_replicas)
 
 
-def targets(groups: Sequence[Group], batch: Sequence[str], done: Iterable[str]) -> dict[str, str]:
+def targets(groups: Sequence[MasterGroup], batch: Sequence[str], done: Iterable[str]) -> dict[str, str]:
     """The replica that each master on these hosts is best moved to. It is on a host that is done, so that no master is moved twice.
 
     Only the replicas with the lowest ``replica-priority`` count, because Sentinel prefers them. Of these, the one on the host with the
@@ -284,9 +285,11 @@ def targets(groups: Sequence[Group], batch: Sequence[str], done: Iterable[str]) 
     for group in groups:
         if not group.master_on(batch):
             continue
-        fit = [node for node in group.nodes if node.fit and node.priority > 0 and node.host not in batch]
-        least = min((node.priority for node in fit), default=0)
-        best = [node for node in fit if node.priority == least and node.host in finished]
+        is_eligible = [
+            node for node in group.nodes if node.is_eligible and node.priority > 0 and node.host not in batch
+        ]
+        least = min((node.priority for node in is_eligible), default=0)
+        best = [node for node in is_eligible if node.priority == least and node.host in finished]
         if best:
             chosen = min(best, key=lambda node: (load[node.host], node.address))
             load[chosen.host] += 1
@@ -294,7 +297,9 @@ def targets(groups: Sequence[Group], batch: Sequence[str], done: Iterable[str]) 
     return found
 
 
-def expected(groups: Sequence[Group], batch: Sequence[str], min_sentinels: int) -> dict[str, dict[str, list[str]]]:
+def expected(
+    groups: Sequence[MasterGroup], batch: Sequence[str], min_sentinels: int
+) -> dict[str, dict[str, list[str]]]:
     """The servers that must be back before the next host goes: those of every master that has a server on these hosts.
 
     A node on another host that was out of sync before is not waited for.
@@ -306,11 +311,11 @@ def expected(groups: Sequence[Group], batch: Sequence[str], min_sentinels: int) 
     """
     return {
         group.name: {
-            "nodes": [node.address for node in group.nodes if node.fit or node.host in batch],
+            "nodes": [node.address for node in group.nodes if node.is_eligible or node.host in batch],
             "sentinels": [
-                watcher.address
-                for watcher in group.watchers
-                if watcher.answers or watcher.host in batch or not min_sentinels
+                sentinel.address
+                for sentinel in group.sentinels
+                if sentinel.is_reachable or sentinel.host in batch or not min_sentinels
             ],
         }
         for group in groups

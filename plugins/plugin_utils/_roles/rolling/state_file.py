@@ -14,7 +14,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ....module_utils._model.formats import STATE_FORMAT, FormatError, require_format
-from .order import Group, RefusalError
+from .order import MasterGroup, RefusalError
 
 UNREADABLE = "unreadable"
 """What the roles give in place of the text of a state file that exists and cannot be read."""
@@ -141,8 +141,8 @@ def _require_keys(found: Mapping[str, Any]) -> None:
             raise _foreign(f"{key} is not {form}")
 
 
-def go_on(
-    record: Record, maintenance: str, wanted: Sequence[str], groups: Sequence[Group], now: str, give_back: bool
+def resume_or_begin(
+    record: Record, maintenance: str, wanted: Sequence[str], groups: Sequence[MasterGroup], now: str, give_back: bool
 ) -> Record:
     """The record to go on with: the one of an unfinished maintenance, or a new one.
 
@@ -167,3 +167,6 @@ def go_on(
 def finish(record: Record, done: Iterable[str]) -> Record:
     """The record with these hosts added to those that are done."""
     return replace(record, done=tuple(dict.fromkeys([*record.done, *done])))
+
+
+go_on = resume_or_begin

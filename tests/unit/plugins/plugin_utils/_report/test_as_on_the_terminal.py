@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.filter.check_lines import check_lines
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.main import report
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.timeline_svg import CHARACTER_PX, _ticks
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.checks import check_lines
 
 MOVED = {"outcome": "switched", "old_master": {"host": "a", "port": 1}, "new_master": {"host": "b", "port": 2}}
 MADE_AT = "2026-10-05T03:12:45Z"

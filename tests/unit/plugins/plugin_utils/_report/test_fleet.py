@@ -10,13 +10,12 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.fleet import (
-    entry,
-    handed_on_as,
     in_words,
     lines,
     read,
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.main import fleet_report
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.fleet import entry, handed_on_as
 
 OLD, NEW = {"host": "192.0.2.21", "port": 6379}, {"host": "192.0.2.22", "port": 6379}
 

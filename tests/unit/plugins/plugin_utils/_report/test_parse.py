@@ -14,11 +14,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import NOT_SETTLED
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.text import LONGEST_TEXT, clean
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import (
-    LONGEST_TEXT,
     MOST_ENTRIES,
     Health,
-    clean,
     read_run,
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import render

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.redis_ha.sentinel.plugins.filter.report import FilterModule, report
+from ansible_collections.redis_ha.sentinel.plugins.filter.text import FilterModule, report
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import (
     Pages,
@@ -169,7 +169,7 @@ def test_the_filter() -> None:
     assert made["headline"].startswith(f"orders was moved from {OLD} to {NEW}")
     assert "<h1>CHG0031337</h1>" in made["html"]
     assert made["markdown"].startswith("# CHG0031337\n")
-    assert FilterModule().filters() == {"report": report}
+    assert FilterModule().filters()["report"] is report
 
 
 def test_the_filter_refuses_what_is_no_result() -> None:

@@ -9,10 +9,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import STEPS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.results import waive
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.lanes import trace
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.summary import Fact, Words, duration, in_words
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover import waive
 from unit.report_runs import (
     ABORTED,
     COORDINATED,

@@ -8,13 +8,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.filter.drain_course import FilterModule as Course
-from ansible_collections.redis_ha.sentinel.plugins.filter.drain_lines import FilterModule as Lines
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.progress import DrainNarrator
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.drain import flow
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.drain import drain_lines
 
 A, B = "192.0.2.21", "192.0.2.22"
-lines_of = Lines().filters()["drain_lines"]
-course_of = Course().filters()["drain_course"]
 
 
 def master(name: str, outcome: str, **changes: Any) -> dict[str, Any]:
@@ -51,7 +49,7 @@ REFUSED = master("b", "refused", msg="It lags. Wait.", remedy="Wait.")
 
 
 def test_each_that_was_moved_and_each_that_was_not_has_its_line() -> None:
-    assert lines_of(result(master("a", "switched"), REFUSED, master("c", "unchanged"), unknown_hosts=["db-9"])) == [
+    assert drain_lines(result(master("a", "switched"), REFUSED, master("c", "unchanged"), unknown_hosts=["db-9"])) == [
         f"Masters on {A}: told.",
         f"a  {A}:6379 -> {B}:6379  writes stood still for 12.5 ms, nothing lost",
         "b  REFUSED  It lags.",
@@ -68,11 +66,11 @@ def test_the_masters_of_a_host_are_counted_where_its_address_is_an_ipv6_one() ->
         {"host": "FD00::1", "masters": 1, "masters_planned": 0},
         {"host": "fd00::2", "masters": 0, "masters_planned": 1},
     ]
-    assert lines_of(result(moved, hosts=hosts))[-2:] == ["FD00::1: 1 -> 0 masters", "fd00::2: 0 -> 1 masters"]
+    assert drain_lines(result(moved, hosts=hosts))[-2:] == ["FD00::1: 1 -> 0 masters", "fd00::2: 0 -> 1 masters"]
 
 
 def test_a_plan_says_who_would_go_where() -> None:
-    assert lines_of(result(master("a", "planned"), master("b", "planned"))) == [
+    assert drain_lines(result(master("a", "planned"), master("b", "planned"))) == [
         f"Masters on {A}: told.",
         f"a  {A}:6379 -> {B}:6379",
         f"b  {A}:6379 -> {B}:6379",
@@ -84,7 +82,7 @@ def test_a_plan_says_who_would_go_where() -> None:
 def test_a_plan_without_a_new_master_says_what_would_be_done() -> None:
     joined, repaired = (master(name, "planned", planned_master=None) for name in ("a", "b"))
     rows = [{"name": "a", "action": "join"}, {"name": "b", "action": "repair"}]
-    assert lines_of(result(joined, repaired, plan=rows))[1:3] == [
+    assert drain_lines(result(joined, repaired, plan=rows))[1:3] == [
         f"a  {A}:6379 -> wait for the failover in progress",
         f"b  {A}:6379 -> put back what was left",
     ]
@@ -92,15 +90,15 @@ def test_a_plan_without_a_new_master_says_what_would_be_done() -> None:
 
 def test_a_loss_is_not_hidden() -> None:
     lost = master("a", "switched", lossless=False, lossless_reason="it was down", write_gap_ms=None)
-    assert f"a  {A}:6379 -> {B}:6379  LOSS POSSIBLE: it was down" in lines_of(result(lost))
+    assert f"a  {A}:6379 -> {B}:6379  LOSS POSSIBLE: it was down" in drain_lines(result(lost))
 
 
 def test_what_was_put_back_is_told() -> None:
-    assert "a: put back: a priority" in lines_of(result(master("a", "unchanged", repaired=["a priority"])))
+    assert "a: put back: a priority" in drain_lines(result(master("a", "unchanged", repaired=["a priority"])))
 
 
 def test_an_error_of_the_whole_is_its_message() -> None:
-    assert lines_of({"msg": "No server is on x. Name it."}) == ["No server is on x. Name it."]
+    assert drain_lines({"msg": "No server is on x. Name it."}) == ["No server is on x. Name it."]
 
 
 PLANNED = result(master("a", "planned"))
@@ -117,7 +115,7 @@ NOTHING_LEFT = result(master("a", "unchanged"))
 def test_it_stops_where_nothing_can_be_planned_or_where_that_was_asked(
     plan: dict[str, Any], stop_on_failure: bool, stop: bool
 ) -> None:
-    assert course_of(plan, stop_on_failure=stop_on_failure)["stop"] is stop
+    assert flow(plan, stop_on_failure=stop_on_failure)["stop"] is stop
 
 
 RUN_AGAIN = "Run it again: the run finishes what was begun, and moves the rest."
@@ -160,14 +158,14 @@ RUN_AGAIN = "Run it again: the run finishes what was begun, and moves the rest."
 def test_it_fails_where_a_master_is_left(
     plan: dict[str, Any], moved: dict[str, Any], after: dict[str, Any], failure: str
 ) -> None:
-    assert course_of(plan, moved, after)["failure"] == failure
+    assert flow(plan, moved, after)["failure"] == failure
 
 
 def test_the_next_node_of_a_workflow_gets_who_was_moved_and_who_was_not() -> None:
     told = result(
         master("a", "switched"), REFUSED, changed=True, counts={"switched": 1, "refused": 1}, error="masters_left"
     )
-    assert course_of(PLANNED, told)["summary"] == {
+    assert flow(PLANNED, told)["summary"] == {
         "changed": True,
         "counts": {"switched": 1, "refused": 1},
         "left": ["b"],
@@ -184,6 +182,6 @@ def test_each_move_has_its_line_as_soon_as_it_has_ended() -> None:
     ]
     assert [narrator.line(entry) for entry in entries] == [
         f"    0.812 s  1 of 2      a  {A}:6379 -> {B}:6379  writes stood still for 12.5 ms, nothing lost",
-        "    2.034 s  2 of 2      b  REFUSED  It lags.?[2J",
+        "    2.034 s  2 of 2      b  REFUSED  It lags.\\x1b[2J",
     ]
     assert narrator.step == "2 of 2"

@@ -15,9 +15,9 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.main imp
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.summary import duration
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.drill import (
-    closing_lines,
     conclude,
-    course,
+    drill_lines,
+    flow,
     plan_lines,
     planned,
     refusal,
@@ -92,7 +92,7 @@ def test_the_figures_stand_beside_those_of_the_move_back() -> None:
     result = conclude(seen(watch=watched(), stop={"rc": 0}, start={"rc": 0}, back=BACK))
     assert (result["proven"], result["given_back"], result["error"], result["msg"]) == (True, True, None, "")
     assert result["planned"] == {"what": "the move back", "write_gap_ms": 12.1, "lossless": True}
-    told = closing_lines(result)
+    told = drill_lines(result)
     assert told[0] == f"shop: Sentinel moved the master by itself from {OLD} to {NEW}"
     assert any(line.endswith("6,400 ms") for line in told)
     assert any(line.endswith("12 ms, nothing lost") for line in told)
@@ -114,7 +114,7 @@ def test_without_a_move_back_the_newest_move_of_the_history_stands_beside_it() -
 
 
 def test_loss_is_said_with_its_size() -> None:
-    told = "\n".join(closing_lines(conclude(seen(watch=watched(missing_bytes=812)))))
+    told = "\n".join(drill_lines(conclude(seen(watch=watched(missing_bytes=812)))))
     assert "at least 812 bytes of the replication stream" in told
 
 
@@ -179,7 +179,7 @@ def test_of_two_hosts_with_the_address_of_the_master_one_must_be_named() -> None
 
 
 def test_a_drill_that_was_refused_has_stopped_nothing() -> None:
-    result = course(seen(allowed=False, failed=True, cause={"msg": "no"}))["result"]
+    result = flow(seen(allowed=False, failed=True, cause={"msg": "no"}))["result"]
     assert (result["changed"], result["proven"], result["msg"]) == (False, False, "no")
 
 

@@ -10,13 +10,15 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ERRORS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import plan as _plan
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover import NOTHING, course
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover_text import closing_lines, summary
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.conclusion import artifact
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.flow import flow
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import EMPTY_RESULT
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.failover import failover_lines
 
 OLD, NEW = {"host": "192.0.2.21", "port": 6379}, {"host": "192.0.2.22", "port": 6379}
 OLD_TEXT, NEW_TEXT = "192.0.2.21:6379", "192.0.2.22:6379"
 BEFORE = {"snapshot": {"master": OLD_TEXT}, "checks": []}
-WANTED = {"want_precheck": True, "want_postcheck": True, "want_report": True, "request": {"target": "", "avoid": []}}
+WANTED = {"want_precheck": True, "want_postcheck": True, "request": {"target": "", "avoid": []}}
 SWITCHED = {
     "changed": True,
     "outcome": "switched",
@@ -71,7 +73,7 @@ SKIPPED = {"changed": False, "skipped": True}
 
 
 def run(**seen: Any) -> dict[str, Any]:
-    return course({**WANTED, "precheck": BEFORE, **seen})
+    return flow({**WANTED, "precheck": BEFORE, **seen})
 
 
 # ---- what comes next -------------------------------------------------------------------------------------------------
@@ -83,7 +85,6 @@ def run(**seen: Any) -> dict[str, Any]:
         ({}, ["precheck"]),
         ({"want_precheck": False}, ["look"]),
         ({"want_precheck": False, "want_postcheck": False}, ["look"]),
-        ({"want_precheck": False, "want_postcheck": False, "want_report": False}, ["look"]),
         ({"confirm": True}, ["precheck", "plan"]),
         ({"before_tasks": "/x.yml"}, ["precheck", "plan"]),
         ({"before_tasks": "/x.yml", "check_mode": True}, ["precheck"]),
@@ -119,7 +120,11 @@ def test_stages_before(asked: dict[str, Any], stages: list[str]) -> None:
     ],
 )
 def test_stages_after(seen: dict[str, Any], stages: list[str]) -> None:
-    assert run(**seen)["after"] == stages
+    found = run(**seen)
+    files = {"again": "retry", "wait": "wait_for_replicas", "see": "snapshot_after", "afterwards": "postcheck"}
+    assert [step for step, is_needed in found["needs"].items() if is_needed] == [files[stage] for stage in stages]
+    assert found["is_unfinished"] is (stages not in ([], ["afterwards"]))
+    assert found["after"] == stages, "the released key"
 
 
 @pytest.mark.parametrize(
@@ -394,7 +399,7 @@ def test_what_a_failure_makes_of_it(seen: dict[str, Any], outcome: str, error: s
     assert (result["outcome"], result["error"], result["failure"]["stage"]) == (outcome, error, stage)
     assert result["failure"]["msg"] == told
     assert result["failed"] is True
-    assert set(NOTHING) <= set(result), "every key of the module is there"
+    assert set(EMPTY_RESULT) <= set(result), "every key of the module is there"
     assert result["changed"] is (stage in ("failover", "postcheck", "after") and outcome != "refused")
 
 
@@ -466,16 +471,16 @@ def test_a_check_that_was_waived_is_shown_as_that_and_not_as_failed() -> None:
 
 
 def test_the_summary_is_flat() -> None:
-    handed = summary({**NOTHING, **SWITCHED, "write_gap_ms": 11.5}, "mymaster", {"html": "/r.html"})
+    handed = artifact({**EMPTY_RESULT, **SWITCHED, "write_gap_ms": 11.5}, "mymaster", {"html": "/r.html"})
     assert (handed["old_master"], handed["new_master"]) == (OLD_TEXT, NEW_TEXT)
     assert handed["write_gap_ms"] == 11.5
     assert all(not isinstance(value, (list, dict)) for key, value in handed.items() if key != "report_files")
-    assert summary(NOTHING, "mymaster", {})["new_master"] is None
+    assert artifact(EMPTY_RESULT, "mymaster", {})["new_master"] is None
 
 
 def test_the_headline_comes_first_and_loss_before_all_else() -> None:
     result = {
-        **NOTHING,
+        **EMPTY_RESULT,
         **SWITCHED,
         "lossless": False,
         "lossless_reason": "plain loses writes",
@@ -485,7 +490,7 @@ def test_the_headline_comes_first_and_loss_before_all_else() -> None:
         "notes": ["look here"],
         "way_back": "ansible-playbook redis_ha.sentinel.failover -e target=192.0.2.21:6379",
     }
-    assert closing_lines(result, "mymaster", "It was moved.", {"html": "/r.html"}) == [
+    assert failover_lines(result, "mymaster", "It was moved.", {"html": "/r.html"}) == [
         "It was moved.",
         "loss      NOT RULED OUT: plain loses writes",
         "writes    stood still for 12 ms",
@@ -494,12 +499,12 @@ def test_the_headline_comes_first_and_loss_before_all_else() -> None:
         "way back  ansible-playbook redis_ha.sentinel.failover -e target=192.0.2.21:6379",
         "report    /r.html",
     ]
-    assert closing_lines(result, "mymaster", "", {})[0] == f"mymaster: switched: {OLD_TEXT} to {NEW_TEXT}"
+    assert failover_lines(result, "mymaster", "", {})[0] == f"mymaster: switched: {OLD_TEXT} to {NEW_TEXT}"
 
 
 def test_a_plan_shows_its_steps_and_the_longest_write_stop() -> None:
     plan = {"steps": ["fence", {"name": "demote", "text": "demote the old master"}], "worst_case_write_stop_ms": 1100.0}
-    lines = closing_lines({**NOTHING, **PLANNED, "plan": plan}, "mymaster", "A plan.", {})
+    lines = failover_lines({**EMPTY_RESULT, **PLANNED, "plan": plan}, "mymaster", "A plan.", {})
     assert lines == [
         "A plan.",
         "plan      fence",

@@ -10,8 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.redis_ha.sentinel.plugins.filter.history_lines import history_lines
-from ansible_collections.redis_ha.sentinel.plugins.filter.history_text import history_text
+from ansible_collections.redis_ha.sentinel.plugins.filter.text import history_lines, history_text
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import read_history, record, table
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history_file import append
 

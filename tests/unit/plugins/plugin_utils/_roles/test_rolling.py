@@ -11,15 +11,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.filter.rolling_file import rolling_file
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import way_back
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.flow import (
-    course,
     end,
+    flow,
     maintenance_file,
-    plan,
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import read_groups, targets
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record, read_record
 
 HOSTS = {f"redis-{number}": [f"192.0.2.{number}", f"redis-{number}"] for number in range(1, 6)}
@@ -212,7 +211,7 @@ def test_a_machine_with_two_names_is_maintained_under_the_one_that_was_named() -
     hosts = {"cache-2": ["192.0.2.2", "cache-2"], **HOSTS}
     found = plan(asked(MIXED, hosts=hosts, wanted="redis"))
     assert (found["refusal"], set(found["order"])) == ("", set(HOSTS))
-    step = course(at(["redis-2"], hosts=hosts))["step"]
+    step = flow(at(["redis-2"], hosts=hosts))["step"]
     assert (step["refusal"], step["leave"]) == ("", ["192.0.2.2"])
 
 
@@ -295,7 +294,7 @@ def at(batch: Sequence[str], done: Sequence[str] = (), **more: Any) -> dict[str,
 
 
 def test_a_master_goes_to_a_host_that_is_done_so_that_it_moves_once() -> None:
-    step = course(at(["redis-1"], ["redis-3", "redis-4"]))["step"]
+    step = flow(at(["redis-1"], ["redis-3", "redis-4"]))["step"]
     assert step["leave"] == ["192.0.2.1"]
     assert step["master_names"] == ["shop", "cart"]
     assert step["targets"] == {"shop": "192.0.2.3:6379", "cart": "192.0.2.4:6380"}
@@ -311,20 +310,20 @@ def test_a_master_goes_to_a_host_that_is_done_so_that_it_moves_once() -> None:
 def test_a_sentinel_that_may_be_down_is_not_waited_for(min_sentinels: int, batch: str, waited_for: list[int]) -> None:
     sentinels = [sentinel(1, 2, 2), sentinel(2, 2, 2, error="refused"), sentinel(3, 2, 2)]
     look = {"masters": {"shop": {**MIXED["shop"], "sentinels": sentinels}}}
-    step = course(at([batch], look=look, min_sentinels=min_sentinels))["step"]
+    step = flow(at([batch], look=look, min_sentinels=min_sentinels))["step"]
     assert step["expected"]["shop"]["sentinels"] == [f"192.0.2.{number}:26379" for number in waited_for]
 
 
 def test_a_replica_that_was_out_of_sync_before_is_not_waited_for_unless_its_host_is_maintained() -> None:
     look = {"masters": {"shop": master(6379, (1, 2, 3, 4), error="refused")}}
     for host, waited_for in (("redis-3", [1, 2, 3]), ("redis-4", [1, 2, 3, 4])):
-        step = course(at([host], look=look))["step"]
+        step = flow(at([host], look=look))["step"]
         assert step["expected"]["shop"]["nodes"] == [f"192.0.2.{number}:6379" for number in waited_for]
 
 
 def test_hosts_that_are_in_one_batch_by_mistake_are_not_taken_away_together() -> None:
     """`--limit` leaves out hosts, and the next ones take their places in the batches."""
-    found = course(at(["redis-2", "redis-3"], min_replicas=0))
+    found = flow(at(["redis-2", "redis-3"], min_replicas=0))
     assert (
         found["step"]["refusal"]
         == "redis-2 and redis-3 cannot be taken away together: each of them has a node of shop."
@@ -332,7 +331,7 @@ def test_hosts_that_are_in_one_batch_by_mistake_are_not_taken_away_together() ->
 
 
 def test_where_no_host_is_done_the_choice_is_left_to_the_drain() -> None:
-    step = course(at(["redis-1"]))["step"]
+    step = flow(at(["redis-1"]))["step"]
     assert step["master_names"] == ["shop", "cart"]
     assert step["targets"] == {}
 
@@ -402,7 +401,7 @@ STOPPED: dict[str, tuple[dict[str, Any], str, str]] = {
 @pytest.mark.parametrize("case", STOPPED)
 def test_where_it_stops_is_said_with_host_and_reason_and_what_is_left(case: str) -> None:
     more, stage, reason = STOPPED[case]
-    found = course(at(["redis-3"], ["redis-4"], **more))
+    found = flow(at(["redis-3"], ["redis-4"], **more))
     assert found["stop"]["stage"] == stage
     assert reason in found["stop"]["msg"]
     said = found["end"]["msg"]
@@ -414,11 +413,11 @@ def test_where_it_stops_is_said_with_host_and_reason_and_what_is_left(case: str)
 
 def test_a_host_that_went_well_is_done_and_the_last_one_ends_it() -> None:
     drained = {"masters": [{"name": "shop", "outcome": "switched"}, {"name": "cart", "outcome": "unchanged"}]}
-    found = course(at(["redis-3"], ["redis-4"], drain=drained))
+    found = flow(at(["redis-3"], ["redis-4"], drain=drained))
     assert found["stop"] == {"stage": "", "msg": ""}
     assert found["end"]["state"]["done"] == ["redis-4", "redis-3"]
     assert found["end"]["state"]["ended_at"] == ""
-    last = course(at(["redis-1"], ["redis-2", "redis-3", "redis-4", "redis-5"], drain=drained))["end"]["state"]
+    last = flow(at(["redis-1"], ["redis-2", "redis-3", "redis-4", "redis-5"], drain=drained))["end"]["state"]
     assert last["ended_at"] == "", "the masters have not been given back yet"
     assert end(json.dumps(last), NOW)["ended_at"] == NOW
     assert end(state(["redis-1"]), NOW)["ended_at"] == "", "hosts are left"
@@ -426,13 +425,13 @@ def test_a_host_that_went_well_is_done_and_the_last_one_ends_it() -> None:
 
 def test_a_check_afterwards_that_nobody_wanted_stops_nothing() -> None:
     left_out = {"skipped": True, "results": [{"item": "shop", "skipped": True, "changed": False}]}
-    assert course(at(["redis-3"], ["redis-4"], health=left_out))["stop"] == {"stage": "", "msg": ""}
+    assert flow(at(["redis-3"], ["redis-4"], health=left_out))["stop"] == {"stage": "", "msg": ""}
 
 
 def test_the_maintenance_is_one_of_the_roles_own_or_a_file() -> None:
     assert maintenance_file("reboot") == "maintenance_reboot.yml"
-    assert rolling_file("reboot") == "maintenance_reboot.yml"
-    assert rolling_file("patch.yml") == str(Path.cwd() / "patch.yml"), "found from where Ansible was started"
+    assert maintenance_file("reboot") == "maintenance_reboot.yml"
+    assert maintenance_file("patch.yml") == str(Path.cwd() / "patch.yml"), "found from where Ansible was started"
     refused = plan({**asked(MIXED), "missing": ["/etc/patch.yml"]})
     assert refused["refusal"] == "There is no file /etc/patch.yml. Nothing was done."
     assert maintenance_file("/etc/patch.yml") == "/etc/patch.yml"
@@ -442,9 +441,9 @@ def test_the_maintenance_is_one_of_the_roles_own_or_a_file() -> None:
 
 
 def test_what_is_elsewhere_goes_back_and_the_rest_stays() -> None:
-    told = json.loads(state([]))
-    told["masters"] = {"shop": "192.0.2.2:6379", "cart": "192.0.2.1:6380"}
-    found = way_back({"targets": {}, "state": json.dumps(told), "masters": MIXED})
+    result = json.loads(state([]))
+    result["masters"] = {"shop": "192.0.2.2:6379", "cart": "192.0.2.1:6380"}
+    found = way_back({"targets": {}, "state": json.dumps(result), "masters": MIXED})
     assert found["refusal"] == ""
     assert found["drains"] == [{"host": "192.0.2.1", "targets": {"shop": "192.0.2.2:6379"}}]
     assert found["lines"] == ["shop: 192.0.2.1:6379 to 192.0.2.2:6379"]
@@ -498,10 +497,10 @@ def test_an_old_state_file_needs_a_word_and_an_empty_one_is_named():
 
 def test_no_host_is_begun_after_the_window_and_the_one_in_hand_is_finished():
     assert "past not_after" in plan(asked(MIXED, not_after=NOW))["refusal"]
-    late = course(at(["redis-1"], began_at=NOW, not_after=NOW))["end"]
+    late = flow(at(["redis-1"], began_at=NOW, not_after=NOW))["end"]
     assert (late["stage"], late["done"], "visits" in late["state"]) == ("late", [], False)
     drain = {"masters": [{"name": "shop", "outcome": "switched"}]}
-    finished = course(at(["redis-1"], began_at=NOW, not_after="2026-10-05T02:30:00Z", now=LATER, drain=drain))["end"]
+    finished = flow(at(["redis-1"], began_at=NOW, not_after="2026-10-05T02:30:00Z", now=LATER, drain=drain))["end"]
     assert (finished["stage"], finished["done"]) == ("", ["redis-1"])
     stored = read_record(json.dumps(finished["state"]))
     assert ([move["name"] for move in stored.moves], stored.worked_on_at) == (["shop"], LATER)

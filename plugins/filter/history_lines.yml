@@ -1,0 +1,38 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+DOCUMENTATION:
+  name: history_lines
+  author:
+    - The redis_ha.sentinel authors (@redis-ha)
+  version_added: 0.1.0
+  short_description: '[INTERNAL] A history of moves as a table that a person can read'
+  description:
+    - Turns the file that the role P(redis_ha.sentinel.failover#role) writes, one JSON object a line, into a table, the newest move first.
+    - A line that cannot be read is named below the table. A format of a later release is an error.
+  positional: _input
+  extends_documentation_fragment:
+    - redis_ha.sentinel.internal
+  options:
+    _input:
+      description:
+        - Text of the file.
+      type: str
+      required: true
+    master_name:
+      description:
+        - Show the moves of this master only. If empty, those of all.
+      type: str
+      default: ""
+
+EXAMPLES: |
+  - name: Show what was moved
+    ansible.builtin.debug:
+      msg: "{{ lookup('ansible.builtin.file', '/var/log/redis-moves.jsonl') | redis_ha.sentinel.history_lines }}"
+
+RETURN:
+  _value:
+    description: The lines.
+    type: list
+    elements: str

@@ -1,0 +1,31 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+DOCUMENTATION:
+  name: host_addresses
+  author:
+    - The redis_ha.sentinel authors (@redis-ha)
+  version_added: 0.1.0
+  short_description: '[INTERNAL] The addresses of each host of the inventory'
+  description:
+    - Serves the roles that have to know on which host of the inventory a server stands. Takes the variables of all hosts.
+  positional: _input
+  extends_documentation_fragment:
+    - redis_ha.sentinel.internal
+  options:
+    _input:
+      description:
+        - The variables of each host, by its name.
+      type: dict
+      required: true
+
+EXAMPLES: |
+  - name: Show by which addresses each host is known
+    ansible.builtin.debug:
+      msg: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
+
+RETURN:
+  _value:
+    description: Names and addresses of each host, C(redis_ha_address) first, then C(ansible_host), then its name.
+    type: dict

@@ -1,0 +1,91 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+DOCUMENTATION:
+  name: report
+  author:
+    - The redis_ha.sentinel authors (@redis-ha)
+  version_added: 0.1.0
+  short_description: The report on one failover, as HTML and as Markdown
+  description:
+    - Turns what M(redis_ha.sentinel.failover) returned into a report that a change ticket can carry.
+      The role P(redis_ha.sentinel.report#role) writes it to files.
+    - Takes a fixed list of fields from the result, none of which is secret, and escapes them. The HTML is one page that needs nothing from elsewhere, and
+      no script.
+  positional: _input
+  options:
+    _input:
+      description:
+        - What M(redis_ha.sentinel.failover) returned, failed or not. An empty dictionary says that it was not run.
+      type: dict
+      required: true
+    before:
+      description:
+        - What M(redis_ha.sentinel.health_check) returned before.
+      type: dict
+      default: {}
+    after:
+      description:
+        - What M(redis_ha.sentinel.health_check) returned after.
+      type: dict
+      default: {}
+    master_name:
+      description:
+        - Name of the master, as Sentinel knows it. If empty, it is the one that events in the result name.
+      type: str
+      default: ""
+    failure:
+      description:
+        - What went wrong around the failover, for example the message of a task of your own that spoke against it.
+      type: str
+      default: ""
+    operator:
+      description:
+        - Who ran it, as the report shows it.
+      type: str
+      default: ""
+    job:
+      description:
+        - The job of an automation controller in which it ran, as the report shows it.
+      type: str
+      default: ""
+    drill:
+      description:
+        - What the role P(redis_ha.sentinel.drill#role) left in C(drill_result). The report is then on that automatic failover. O(_input) is the
+          planned move that gave the master back, and is shown beside it.
+      type: dict
+      default: {}
+    title:
+      description:
+        - Title of the report. If empty, it is made of the master's name.
+      type: str
+      default: ""
+    made_at:
+      description:
+        - When the report was made, as the report shows it.
+      type: str
+      default: ""
+
+EXAMPLES: |
+  - name: Show what happened in one sentence
+    ansible.builtin.debug:
+      msg: "{{ (result | redis_ha.sentinel.report).headline }}"
+
+RETURN:
+  _value:
+    description: The report.
+    type: dict
+    contains:
+      master_name:
+        description: Name of the master; empty if it is not known.
+        type: str
+      headline:
+        description: What happened, in one sentence.
+        type: str
+      html:
+        description: The page.
+        type: str
+      markdown:
+        description: The same as Markdown, its diagrams in Mermaid.
+        type: str

@@ -1,0 +1,45 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read what tasks and modules have returned.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .text import listed
+
+Result = Mapping[str, Any]
+
+NOT_KNOWN_WHY = "it is not known why"
+
+
+def unless_skipped(result: Any) -> Result:
+    """What a task has returned; empty if it did not run."""
+    return result if isinstance(result, Mapping) and not result.get("skipped") else {}
+
+
+def may_have_lost(outcome: str, lossless: bool | None) -> bool:
+    """Whether acknowledged writes may be lost. After a move that is so unless ``lossless`` is true; without a move, only if it is false."""
+    return not lossless if outcome == "switched" else lossless is False
+
+
+def waive(health: Result, waivers: Any) -> dict[str, Any]:
+    """The result of health_check in which each failed check that somebody has waived has the status ``waived``.
+
+    Args:
+        health: What health_check returned.
+        waivers: The names of the waived checks, as ``listed`` takes them.
+    """
+    if "checks" not in health:
+        return dict(health)
+    names = listed(waivers)
+    checks = [
+        {**check, "status": "waived"} if check["status"] == "critical" and check["name"] in names else check
+        for check in health["checks"]
+    ]
+    return {**health, "checks": checks}

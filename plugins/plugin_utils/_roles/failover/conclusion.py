@@ -1,0 +1,168 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The result of the role failover, however it has ended.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ....module_utils._model.error_table import ERRORS
+from ....module_utils._model.no_log import is_masked
+from ..._common.results import NOT_KNOWN_WHY, Result
+from ..._common.text import address
+from .results import DONE, EMPTY_RESULT, TaskResults, is_late
+from .retry import module_result
+
+CRASH: dict[str, Any] = {
+    "changed": True,
+    "outcome": "unknown",
+    "phase": "failover",
+    "error": "module_failed",
+    "remedy": ERRORS["module_failed"].remedy,
+}
+"""The result of a run in which the module ended without a result."""
+
+
+@dataclass(frozen=True)
+class Conclusion:
+    """The conclusion from a run of the role.
+
+    Attributes:
+        result: The outcome of the whole run, in the form of the module's result.
+        failure: What has failed: ``stage``, ``task``, ``msg``; empty if nothing did.
+    """
+
+    result: dict[str, Any]
+    failure: dict[str, str]
+
+
+def conclude(results: TaskResults, failed: bool) -> Conclusion:
+    """Draw the conclusion from a run of the role.
+
+    Args:
+        results: What was seen.
+        failed: Whether a task has failed. If none has, the result of the module decides.
+    """
+    result = module_result(results)
+    if not failed and (result.get("outcome") in DONE or results.checked_after):
+        if is_late(result):
+            result = {**result, **_in_time_after_all(result, results.finish)}
+        return Conclusion({**EMPTY_RESULT, **result, "failed": False}, {})
+    stage = stage_of(results)
+    messages = _messages(results, result, failed)
+    started = results.plan if stage in ("plan", "confirm", "before") else result
+    concluded = {
+        **EMPTY_RESULT,
+        **started,
+        "failed": True,
+        "msg": messages[-1],
+        **_verdict(stage, results, result),
+    }
+    task = results.task if failed else "Move"
+    return Conclusion(concluded, {"stage": stage, "task": task, "msg": "\n".join(dict.fromkeys(messages))})
+
+
+def stage_of(results: TaskResults) -> str:
+    """The stage in which the role failed: ``precheck``, ``plan``, ``confirm``, ``before``, ``failover``, ``postcheck`` or ``after``."""
+    if results.hook_failed:
+        return "after"
+    if results.move:
+        return "postcheck" if results.checked_after else "failover"
+    if not results.plan:
+        return "precheck"
+    if results.plan.get("outcome") not in DONE:
+        return "plan"
+    return "confirm" if results.confirm and not results.confirmed else "before"
+
+
+def _messages(results: TaskResults, result: Result, failed: bool) -> list[str]:
+    # The module's message about what is left comes first, then the message of the check after the move.
+    message = [str(result["msg"])] if result.get("msg") and (is_late(result) or not failed) else []
+    if failed or not message:
+        message.append(message_of(results.cause, results))
+    return [text.strip() for text in message]
+
+
+def message_of(cause: Result, results: TaskResults) -> str:
+    text = str(cause.get("msg") or NOT_KNOWN_WHY)
+    if results.hook_failed:
+        return f"The failover is {module_result(results).get('outcome')}; failover_after_tasks have failed: {text}"
+    return text
+
+
+def _verdict(stage: str, results: TaskResults, result: Result) -> dict[str, Any]:
+    """What a failure in this stage changes in the result. If the module itself has failed with an outcome, that outcome stands."""
+    return {
+        "precheck": _refused(
+            "precheck",
+            str(results.cause.get("error") or "precheck_failed"),
+            str(results.cause.get("remedy") or "Mend what has failed, or accept it by its name in precheck_waivers."),
+        ),
+        "plan": {}
+        if results.plan.get("outcome")
+        else {**CRASH, "changed": False, "outcome": "refused", "phase": "plan"},
+        "confirm": _refused("confirm", "not_confirmed", "Run it again and type yes, or run it without confirm."),
+        "before": _refused("before", "vetoed", "Look at what failover_before_tasks says, and run it again."),
+        "failover": {} if result.get("outcome") else CRASH,
+        "postcheck": {
+            "outcome": "incomplete" if result.get("outcome") == "switched" else result.get("outcome", "unknown"),
+            "phase": "postcheck",
+            "error": result.get("error") or "postcheck_failed",
+            "remedy": "Mend what is named, then run the check afterwards again; a replica that is only slow needs nothing but time.",
+        },
+        "after": {
+            "phase": "after",
+            "error": "after_tasks_failed",
+            "remedy": "The master is where it should be. Look at what failover_after_tasks says, and do by hand what they were to do.",
+        },
+    }[stage]
+
+
+def _refused(phase: str, error: str, remedy: str) -> dict[str, Any]:
+    return {"changed": False, "outcome": "refused", "phase": phase, "error": error, "remedy": remedy}
+
+
+def _in_time_after_all(result: Result, finish: Result) -> dict[str, Any]:
+    """What changes in a result if the replicas came after the module had run out of time."""
+    replicas = [
+        row if row.get("excused") else {**row, "following": True, "detail": "follows, after some time"}
+        for row in result.get("replicas", ())
+    ]
+    note = (
+        f"the module ran out of time with something left to do: {result.get('msg')} The check afterwards found it done"
+    )
+    return {
+        "outcome": "switched",
+        "error": None,
+        "remedy": None,
+        "seen": {},
+        "replicas": replicas,
+        "repaired": [*result.get("repaired", ()), *finish.get("repaired", ())],
+        "notes": [*result.get("notes", ()), note],
+    }
+
+
+def without_masked_way_back(result: Result) -> dict[str, Any]:
+    """What changes in the result if Ansible has masked a part of the command that moves the master back. Nobody could run that command."""
+    if not is_masked(result.get("way_back")):
+        return {}
+    note = "the way back is not shown, because Ansible masks a part of it that looks like a password"
+    return {"way_back": None, "notes": [*result.get("notes", ()), note]}
+
+
+def artifact(result: Result, master_name: str | None, report_files: Mapping[str, str] | None = None) -> dict[str, Any]:
+    """The result that is handed on to the next job: few values, with addresses as text."""
+    keys = ("changed", "outcome", "error", "remedy", "strategy", "lossless", "write_gap_ms", "started_at", "way_back")
+    return {
+        "master_name": master_name,
+        **{key: result.get(key) for key in (*keys, "agree_ms")},
+        "old_master": address(result.get("old_master")) or None,
+        "new_master": address(result.get("new_master")) or None,
+        "report_files": dict(report_files or {}),
+    }

@@ -1,0 +1,93 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the tasks of the role failover need to know: what the result of the module calls for, and with which values.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from ....module_utils._model.no_log import is_masked
+from ..._common.results import Result, unless_skipped, waive
+from ..._common.text import address
+from .conclusion import conclude, message_of, without_masked_way_back
+from .results import DONE, is_interrupted, is_late, read_results
+from .retry import is_location_in_doubt, module_result, second_request
+
+MOVED = frozenset({"switched", "incomplete"})
+
+AFTER_THE_MOVE = {"retry": "again", "wait_for_replicas": "wait", "snapshot_after": "see", "postcheck": "afterwards"}
+"""What may follow the move -> its name in the released key ``after``."""
+
+
+def flow(seen: Result) -> dict[str, Any]:
+    """Everything that the tasks of the role need to know, derived from what they have seen so far."""
+    results = read_results(seen)
+    now = module_result(results)
+    needed = [] if seen.get("check_mode") else _needed(now, bool(results.again), bool(seen.get("want_postcheck")))
+    concluded = conclude(results, bool(seen.get("failed")))
+    health_now = unless_skipped(seen.get("look_now"))
+    return {
+        "needs": {step: step in needed for step in AFTER_THE_MOVE},
+        "is_unfinished": bool(set(needed) - {"postcheck"}),
+        "confirmed": results.confirmed,
+        "plan_refused": "" if results.plan.get("outcome") in DONE else message_of(results.plan, results),
+        "second_request": second_request(results.request, results.before, health_now),
+        "place_in_doubt": is_location_in_doubt(results.request, results.before, health_now),
+        "put_back": _needs_restore(now, bool((seen.get("wait") or {}).get("settled"))),
+        "baseline": (results.before.get("snapshot") or {}) if now.get("outcome") in MOVED else {},
+        "excused": _excused(now),
+        "new_master": address(now.get("new_master")),
+        "result": {**concluded.result, **without_masked_way_back(concluded.result), "failure": concluded.failure},
+        "seen_before": waive(results.before, seen.get("precheck_waivers")),
+        "seen_after": waive(results.after, seen.get("postcheck_waivers")),
+        **_released_stages(seen, needed, bool(concluded.failure)),
+    }
+
+
+def _needed(now: Result, ran_again: bool, postcheck: bool) -> list[str]:
+    """What the result of the module calls for, of ``AFTER_THE_MOVE``.
+
+    Args:
+        now: The result of the module.
+        ran_again: Whether the module has run twice. It never runs a third time.
+        postcheck: Whether the checks after the move are wanted.
+    """
+    if is_interrupted(now) and not ran_again:
+        return ["retry"]
+    if postcheck and (now.get("outcome") in DONE or is_late(now)):
+        # If the module returned "switched", it has just seen every replica follow. Then there is nothing to wait for.
+        seen_followed = now["outcome"] == "switched" and not ran_again
+        return ["postcheck"] if seen_followed else ["wait_for_replicas", "postcheck"]
+    return ["snapshot_after"] if now.get("outcome", "unknown") in ("incomplete", "unknown") else []
+
+
+def _needs_restore(result: Result, settled: bool) -> bool:
+    """Whether to run the module again, because replicas that came late may have settings that it could not put back before.
+
+    The module needs the address of the new master for that, so Ansible must not have masked it.
+    """
+    named = not is_masked(address(result.get("new_master")))
+    return bool(result.get("outcome") == "incomplete" and settled and named)
+
+
+def _excused(result: Result) -> list[str]:
+    """The replicas that were down before the move and were not waited for, as ``host:port``."""
+    return [address(row) for row in result.get("replicas") or () if row.get("excused")]
+
+
+def _released_stages(seen: Result, needed: Sequence[str], has_failed: bool) -> dict[str, list[str]]:
+    """The keys in which the released filter lists the stages of a run. The role does not read them."""
+    is_real = not seen.get("check_mode")
+    hook = "failure" if has_failed else "after"
+    plans_first = is_real and (seen.get("confirm") or seen.get("before_tasks"))
+    closing = {"history": seen.get("history_file"), hook: seen.get(f"{hook}_tasks")}
+    return {
+        "before": ["precheck" if seen.get("want_precheck") else "look", *(["plan"] if plans_first else [])],
+        "after": [AFTER_THE_MOVE[step] for step in needed],
+        "own_tasks": [stage for stage, is_wanted in closing.items() if is_wanted and is_real],
+    }

@@ -1,0 +1,153 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The plan of the role rolling, before the first host: the order of the hosts, or why the maintenance is refused.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Any
+
+from ....module_utils._input.times import time_s
+from ..._common.results import NOT_KNOWN_WHY, Result
+from ..._common.text import listed
+from .order import (
+    MasterGroup,
+    RefusalError,
+    batches,
+    named_hosts,
+    read_groups,
+    refuse_second_names,
+    these_first,
+    wanted_hosts,
+)
+from .state_file import Record, read_record, resume_or_begin
+
+OLD_AFTER_S = 7 * 86_400
+"""A maintenance may take several nights, or go on in next week's window."""
+
+
+def plan(seen: Result) -> dict[str, Any]:
+    """The order of the hosts, or why there is none.
+
+    Args:
+        seen: ``masters``, ``hosts`` (inventory host -> its addresses), ``groups``, ``wanted``, ``serial``, ``min_replicas``, ``give_back``, ``state`` (text of
+            the state file), ``now``, ``maintenance``, ``missing`` (files of tasks that do not exist), ``health`` (results of health_check),
+            ``waivers``, ``not_after``, ``resume``, ``has_state_file``.
+    """
+    inventory = list(seen["hosts"])
+    nothing: dict[str, Any] = {"refusal": "", "batches": [], "order": [], "serial": [1], "lines": [], "state": {}}
+    try:
+        if not seen.get("maintenance"):
+            raise RefusalError(
+                "Say in rolling_maintenance_tasks what is to be done: restart, reboot, upgrade, or a file of tasks of your own."
+            )
+        if missing := seen.get("missing"):
+            raise RefusalError(f"There is no file {', '.join(missing)}.")
+        named = named_hosts(seen.get("wanted"), seen.get("groups") or {}, inventory)
+        refuse_second_names(seen["masters"], {name: seen["hosts"][name] for name in named or inventory})
+        groups = read_groups(seen["masters"], these_first(named, seen["hosts"]))
+        wanted = wanted_hosts(seen.get("wanted"), named, inventory, groups)
+        record = read_record(seen.get("state"))
+        stored = record
+        record = resume_or_begin(
+            record, str(seen["maintenance"]), wanted, groups, str(seen["now"]), bool(seen.get("give_back"))
+        )
+        said = _about_the_file(seen, record, is_resumed=record is stored)
+        _refuse_late(seen, str(seen["now"]))
+        _refuse_unhealthy(seen)
+        left = [host for host in wanted if host not in record.done]
+        order = batches(groups, left, max(1, int(seen["serial"])), int(seen["min_replicas"]))
+    except RefusalError as refusal:
+        return {**nothing, "refusal": f"{refusal} Nothing was done."}
+    return {
+        **nothing,
+        "batches": order,
+        "order": [host for batch in order for host in batch],
+        "serial": [len(batch) for batch in order] or [1],
+        "lines": [*said, *_plan_lines(groups, order, record)],
+        "state": record.as_result(),
+        "sentinels": sorted({sentinel.address for group in groups for sentinel in group.sentinels}),
+    }
+
+
+def _about_the_file(seen: Result, record: Record, is_resumed: bool) -> list[str]:
+    """The line that says what the state file means for this run.
+
+    Raises:
+        RefusalError: The maintenance was left long ago. Its hosts may have changed since, so the operator must say that it goes on.
+    """
+    if not is_resumed:
+        is_empty = seen.get("has_state_file") and not str(seen.get("state") or "").strip()
+        return ["the state file is empty, so no host counts as done"] if is_empty else []
+    last_s, now_s = time_s(record.worked_on_at), time_s(seen["now"])
+    age_s = None if last_s is None or now_s is None else now_s - last_s
+    age = "at an unknown time" if age_s is None else f"{_rounded(age_s)} ago"
+    said = f"the maintenance that was begun at {record.began_at} and last worked on {age}"
+    if not seen.get("resume") and (age_s is None or age_s > OLD_AFTER_S):
+        raise RefusalError(
+            f"The file rolling_state_file is of {said}. To go on with it, set rolling_resume=true. To maintain every host again, remove the file."
+        )
+    return [f"goes on with {said}"]
+
+
+def _rounded(seconds: float) -> str:
+    size, unit = next((it for it in ((86_400, "days"), (3600, "hours")) if seconds >= 2 * it[0]), (60, "minutes"))
+    return f"{max(seconds, 0) / size:.0f} {unit}"
+
+
+def too_late(seen: Result, now: str) -> str:
+    """Why no host may be begun at this time; empty if the window is open. Both times have one form, so they compare as texts."""
+    not_after = str(seen.get("not_after") or "")
+    return f"it is past not_after ({not_after})" if not_after and now >= not_after else ""
+
+
+def _refuse_late(seen: Result, now: str) -> None:
+    if why := too_late(seen, now):
+        raise RefusalError(f"No host is begun: {why}.")
+
+
+def _refuse_unhealthy(seen: Result) -> None:
+    """Refuse the maintenance if a check of any master has failed and is not waived.
+
+    Raises:
+        RefusalError: Such a check has failed.
+    """
+    waivers = set(listed(seen.get("waivers")))
+    failed = [f"{name}: {text}" for name, text in failed_checks(seen.get("health") or (), waivers)]
+    if failed:
+        raise RefusalError(f"The deployment is not fit: {'; '.join(failed)}.")
+
+
+def failed_checks(health: Iterable[Result], waivers: Iterable[str]) -> list[tuple[str, str]]:
+    """The failed checks that are not waived, each as the name of the master and a text with the check and its detail."""
+    waived = set(waivers)
+    found = []
+    for result in health:
+        if result.get("skipped"):
+            continue  # the check is switched off
+        name = str(result.get("item") or "")
+        if "checks" not in result:
+            found.append((name, str(result.get("msg") or NOT_KNOWN_WHY)))
+        for check in result.get("checks") or ():
+            if check["status"] == "critical" and check["name"] not in waived:
+                found.append((name, f"{check['name']}: {check['detail']}"))
+    return found
+
+
+def _plan_lines(groups: Sequence[MasterGroup], order: Sequence[Sequence[str]], record: Record) -> list[str]:
+    lines = [f"done before: {', '.join(record.done)}"] if record.done else []
+    for number, batch in enumerate(order, 1):
+        for host in batch:
+            masters = sorted(group.name for group in groups if group.master_on([host]))
+            carried = f"leaves {_some(masters)}" if masters else "has no master now"
+            lines.append(f"{number:>3}. {host}: {carried}")
+    return lines or ["every host is done"]
+
+
+def _some(names: Sequence[str], most: int = 8) -> str:
+    more = f" and {len(names) - most} more" if len(names) > most else ""
+    return ", ".join(names[:most]) + more

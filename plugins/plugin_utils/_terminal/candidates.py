@@ -1,0 +1,42 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which replica would be promoted, and why none of the others, as lines for a person.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from .._common.text import address
+
+
+def candidate_lines(planned: Mapping[str, Any], checks: Sequence[Mapping[str, str]]) -> list[str]:
+    """The lines: which replica would be promoted, how long writes would stand still, and why each other replica would not be promoted."""
+    chosen = address(planned.get("new_master")) if planned.get("outcome") == "planned" else ""
+    lines = [f"would be promoted: {chosen}{_write_stop(planned)}"] if chosen else [_nobody(planned)]
+    for check in checks:
+        words = check["detail"].split(" ", 2)
+        if check["name"] == "replica" and len(words) == 3 and words[1] != chosen:
+            lines.append(f"not {words[1]}: {_why_not(words[2])}")
+    return lines + [f"note: {note}" for note in planned.get("notes") or ()]
+
+
+def _why_not(said: str) -> str:
+    if said.startswith("is not fit: "):
+        return said[len("is not fit: ") :]
+    return f"it {said}; likeness to the master comes first, then replica-priority, then the master's own version, then what Sentinel itself prefers"
+
+
+def _write_stop(planned: Mapping[str, Any]) -> str:
+    plan = planned.get("plan") or {}
+    expected, worst = plan.get("expected_write_stop_ms"), plan.get("worst_case_write_stop_ms")
+    said = f"; writes would stand still for about {expected:g} ms" if expected else ""
+    return said + (f", {worst:g} ms at most" if said and worst else "")
+
+
+def _nobody(planned: Mapping[str, Any]) -> str:
+    return f"nobody would be promoted: {planned.get('msg') or 'nothing would be moved'}"

@@ -1,0 +1,66 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The checks of health_check, as lines for a person.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from .table import table
+
+WIDTH = 110
+
+_COLUMNS: tuple[str, ...] = ("setting", "master", "replica", "consequence")
+
+_LABELS = {"failed": "FAILED", "waived": "waived", "warning": "warning"}
+
+
+def check_lines(checks: Sequence[Mapping[str, Any]], waivers: Iterable[str] = ()) -> list[str]:
+    """The lines: the failed checks, the waived ones and the warnings, then the names of all checks that passed."""
+    waived = set(waivers)
+    groups: dict[str, list[Mapping[str, Any]]] = {"failed": [], "waived": [], "warning": [], "fine": []}
+    for check in checks:
+        groups[_group(check, waived)].append(check)
+    lines = [line for group in _LABELS for check in groups[group] for line in _check(_LABELS[group], check)]
+    fine = list(dict.fromkeys(check["name"] for check in groups["fine"]))
+    if fine:
+        lines += _wrapped("ok", f"{len(fine)} checks: {', '.join(fine)}")
+    unused = sorted(waived - {check["name"] for check in groups["waived"]})
+    if unused:
+        lines += _wrapped("note", f"unused waivers: {', '.join(unused)}")
+    return lines
+
+
+def _group(check: Mapping[str, str], waived: set[str]) -> str:
+    if check["status"] == "critical":
+        return "waived" if check["name"] in waived else "failed"
+    return "warning" if check["status"] == "warning" else "fine"
+
+
+def _check(label: str, check: Mapping[str, Any]) -> list[str]:
+    rows = check.get("differences")
+    # The detail of such a check begins with the replica, and then says what the table says.
+    detail = f"{check['detail'].partition(' ')[0]} differs from the master" if rows else check["detail"]
+    lines = _wrapped(label, f"{check['name']}: {detail}") + (_table(rows) if rows else [])
+    return lines + (_wrapped("", f"What to do: {check['remedy']}") if check["remedy"] else [])
+
+
+def _table(rows: Sequence[Mapping[str, str]]) -> list[str]:
+    return table(_COLUMNS, [[row[name] for name in _COLUMNS] for row in rows], " " * 9)
+
+
+def _wrapped(label: str, text: str) -> list[str]:
+    return textwrap.wrap(
+        text,
+        WIDTH,
+        initial_indent=f"{label:<9}",
+        subsequent_indent=" " * 9,
+        break_long_words=False,
+        break_on_hyphens=False,
+    )

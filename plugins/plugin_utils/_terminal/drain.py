@@ -1,0 +1,73 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The result of a drain, as lines for a person.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from .._common.host_match import host_part
+from .._common.results import Result
+
+
+def drain_lines(result: Result) -> list[str]:
+    """The lines for a drain: the headline, each master that is not unchanged, what was put back, and the number of masters on each host."""
+    masters = result.get("masters", [])
+    actions = {row["name"]: row["action"] for row in result.get("plan", [])}
+    lines = [_headline(result)]
+    for master in masters:
+        if master["outcome"] != "unchanged":
+            lines += master_lines(master, actions.get(master["name"], ""))
+    lines += [f"{master['name']}: put back: {it}" for master in masters for it in master["repaired"]]
+    lines += [_host_line(host, masters) for host in result.get("hosts", [])]
+    unknown = result.get("unknown_hosts")
+    return lines + ([f"No server is on {', '.join(unknown)}."] if unknown else [])
+
+
+def _headline(result: Result) -> str:
+    said = str(result.get("msg", ""))
+    return said if not result.get("masters") else said.partition(". ")[0].rstrip(".") + "."
+
+
+def master_lines(master: Result, action: str = "") -> list[str]:
+    """What became of one master, and what to do about it.
+
+    Args:
+        master: Its row in the result.
+        action: What the plan says is to be done with it.
+    """
+    way = f"{master['name']}  {master['old_master']} -> {master['new_master']}"
+    if master["outcome"] == "planned":
+        other = "wait for the failover in progress" if action == "join" else "put back what was left"
+        return [f"{master['name']}  {master['old_master']} -> {master['planned_master'] or other}"]
+    if master["outcome"] == "switched":
+        return [f"{way}  {_write_stop_and_loss(master)}"]
+    lines = [f"{master['name']}  {master['outcome'].upper()}  {_cause(master)}"]
+    return lines + ([f"  What to do: {master['remedy']}"] if master["remedy"] else [])
+
+
+def _cause(master: Result) -> str:
+    return str(master["msg"] or "").removesuffix(str(master["remedy"] or "")).strip()
+
+
+def _write_stop_and_loss(master: Result) -> str:
+    kept = "nothing lost" if master["lossless"] else f"LOSS POSSIBLE: {master['lossless_reason']}"
+    gap_ms = master["write_gap_ms"]
+    return kept if gap_ms is None else f"writes stood still for {gap_ms:g} ms, {kept}"
+
+
+def _host_line(host: Result, masters: Iterable[Result]) -> str:
+    now = host["masters"] + sum(_masters_gained(master, str(host["host"]).lower()) for master in masters)
+    if now == host["masters_planned"] or not any(master["outcome"] in ("switched", "incomplete") for master in masters):
+        return f"{host['host']}: {host['masters']} -> {host['masters_planned']} masters"
+    return f"{host['host']}: {host['masters']} -> {now} masters, {host['masters_planned']} were planned"
+
+
+def _masters_gained(master: Result, host: str) -> int:
+    """By how much the move of this master changes the number of masters on a host: 1, 0 or -1."""
+    there, here = (host_part(str(master[name] or "")) for name in ("old_master", "new_master"))
+    return int(here == host) - int(there == host)

@@ -1,0 +1,50 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The history of moves, as a table for a person.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from .._common.results import Result
+from .._common.text import escaped
+from .table import NO_VALUE, table
+
+HEADER = ("ENDED", "MASTER", "OUTCOME", "FROM", "TO", "WRITES STOOD STILL", "LOST NOTHING", "BY", "ROLE", "DEPLOYMENT")
+
+MOST_WARNINGS = 10
+
+
+def history_lines(moves: Sequence[Result], damage: Sequence[str]) -> list[str]:
+    """A header and a row for each move; then a warning for each line of the file that could not be read."""
+    header, *rows = _without_empty_ends([HEADER, *map(_row, moves)])
+    return (table(header, rows, indent="") if rows else ["No move is on record."]) + _warnings(damage)
+
+
+def _without_empty_ends(rows: list[tuple[str, ...]]) -> list[tuple[str, ...]]:
+    """Leave out the last columns if no line has them. Lines of earlier releases have no role, and only those of a fleet have a deployment."""
+    while len(rows[0]) > HEADER.index("ROLE") and all(row[-1] == NO_VALUE for row in rows[1:]):
+        rows = [row[:-1] for row in rows]
+    return rows
+
+
+def _warnings(damage: Sequence[str]) -> list[str]:
+    more = len(damage) - MOST_WARNINGS
+    shown = [*damage[:MOST_WARNINGS], *([f"{more} more lines cannot be read"] if more > 0 else [])]
+    return [f"Warning: {text}. The table may lack a move." for text in shown]
+
+
+def _row(move: Mapping[str, Any]) -> tuple[str, ...]:
+    gap_ms, lossless = move.get("write_gap_ms"), move.get("lossless")
+    cells = (
+        *(move.get(key) for key in ("ended_at", "master_name", "outcome", "old_master", "new_master")),
+        f"{gap_ms:g} ms" if isinstance(gap_ms, (int, float)) else gap_ms,
+        ("yes" if lossless else "NO PROOF") if isinstance(lossless, bool) else lossless,
+        *(move.get(key) for key in ("by", "role", "deployment")),
+    )
+    return tuple(NO_VALUE if cell is None else escaped(str(cell)) for cell in cells)
