@@ -16,52 +16,73 @@
   ansible.builtin.set_fact:
     failover_plan: {}
     failover_result: {}
-    __failover_look: {}
+    __failover_snapshot_before: {}
     __failover_move: {}
     __failover_first: {}
-    __failover_look_now: {}
-    __failover_place: {}
-    __failover_finish: {}
-    __failover_look_after: {}
+    __failover_snapshot_now: {}
+    __failover_location_check: {}
+    __failover_restore: {}
+    __failover_snapshot_after: {}
     __failover_unwritten: ""
 
+# Steps that a usual run does not need share an include, so that the output has few skipped tasks.
 - name: Move a master in a maintenance window
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   run_once: "{{ failover_run_once | redis_ha.sentinel.switch }}"
   block:
-    - name: Prepare
-      ansible.builtin.include_tasks: "{{ __failover_stage }}.yml"
-      loop: "{{ __failover_course.before }}"
-      loop_control:
-        loop_var: __failover_stage
+    - name: Check before the move
+      ansible.builtin.import_tasks: precheck.yml
+      when: __failover_options.precheck
 
-    # A file that Ansible cannot read ends the whole run at once. After the move, nobody would learn what came of it.
-    - name: Read the operator's own tasks, and run none of them
-      ansible.builtin.include_tasks:
-        file: "{{ item }}"
-        apply:
-          # Ansible then drops the tasks before it looks at anything in them, unless they have the tag "always".
-          tags: [never]
-          when: false
-      loop: "{{ [__failover_options.after_tasks, __failover_options.failure_tasks] | select | unique }}"
+    # If the module is interrupted, only the state before the move tells whether it has moved the master.
+    - name: Take a snapshot instead
+      ansible.builtin.import_tasks: snapshot_before.yml
+      when: not __failover_options.precheck
+
+    - name: Show the plan to a person or a hook
+      ansible.builtin.include_tasks: prepare.yml
+      when: __failover_plans_first or __failover_later_hooks | length > 0
 
     - name: Move
-      ansible.builtin.import_tasks: module.yml
+      ansible.builtin.import_tasks: move.yml
 
-    - name: Check the result
-      ansible.builtin.include_tasks: "{{ __failover_stage }}.yml"
-      loop: "{{ __failover_course.after }}"
-      loop_control:
-        loop_var: __failover_stage
+    - name: Retry, or wait for late replicas
+      ansible.builtin.include_tasks: unfinished.yml
+      when: __failover_flow.is_unfinished
+
+    - name: Check after the move
+      ansible.builtin.import_tasks: postcheck.yml
+      when: __failover_flow.needs.postcheck
 
     - name: Work out the result
       redis_ha.sentinel.keep:
-        value: "{{ __failover_course.result }}"
+        value: "{{ __failover_flow.result }}"
       register: failover_result
   rescue:
     - name: Work out what has failed
-      ansible.builtin.import_tasks: failed.yml
+      ansible.builtin.import_tasks: result_on_failure.yml
   always:
-    - name: Close
-      ansible.builtin.import_tasks: close.yml
+    - name: Write the report
+      ansible.builtin.import_tasks: report.yml
+      when: __failover_options.report
+
+    - name: Write the history, and run the last hook
+      ansible.builtin.include_tasks: history_and_hooks.yml
+      when:
+        - not __failover_guard.check_mode
+        - __failover_options.history_file | length > 0 or __failover_later_hooks | length > 0
+
+    - name: Hand the result on
+      ansible.builtin.set_stats:
+        data:
+          redis_ha_failover: "{{ failover_result | redis_ha.sentinel.failover_summary(__failover_options.master_name, report_files) }}"
+        # With aggregate, Ansible would join the results of two runs into one text.
+        aggregate: false
+        per_host: "{{ not failover_run_once | redis_ha.sentinel.switch }}"
+      when: __failover_options.set_stats
+
+    - name: Say what came of it
+      redis_ha.sentinel.say:
+        lines: "{{ [] if __failover_message else __failover_lines }}"
+        failure: "{{ __failover_message }}"

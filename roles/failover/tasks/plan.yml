@@ -3,7 +3,7 @@
 
 ---
 - name: Plan first
-  ansible.builtin.import_tasks: module.yml
+  ansible.builtin.import_tasks: move.yml
   vars:
     __failover_plan_only: true
 
@@ -19,8 +19,8 @@
 
 - name: Refuse what cannot be planned
   ansible.builtin.fail:
-    msg: "{{ __failover_course.plan_refused }}"
-  when: __failover_course.plan_refused | length > 0
+    msg: "{{ __failover_flow.plan_refused }}"
+  when: __failover_flow.plan_refused | length > 0
 
 - name: Ask a person
   ansible.builtin.include_tasks: confirm.yml
@@ -28,7 +28,7 @@
     - __failover_options.confirm
     - failover_plan.outcome == 'planned'
 
-- name: Run the operator's own tasks before
+- name: Run failover_before_tasks
   ansible.builtin.include_tasks: "{{ __failover_options.before_tasks }}"
   when:
     - __failover_options.before_tasks | length > 0

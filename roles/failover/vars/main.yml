@@ -6,7 +6,10 @@
 __failover_options: "{{ __failover_guard.options }}"
 failover_failure: "{{ failover_result.failure | default({}) }}"
 
-# What the first run of the module is asked for. If that run had no end, tasks/again.yml asks a second run for what is left to do.
+__failover_plans_first: "{{ not __failover_guard.check_mode and (__failover_options.confirm or __failover_options.before_tasks | length > 0) }}"
+__failover_later_hooks: "{{ [__failover_options.after_tasks, __failover_options.failure_tasks] | select | unique }}"
+
+# What the first run of the module is asked for. If that run had no end, tasks/retry.yml asks a second run for what is left to do.
 __failover_ask: "{{ __failover_ask_first }}"
 __failover_ask_first:
   target: "{{ __failover_options.target }}"
@@ -17,38 +20,34 @@ __failover_ask_first:
 __failover_seen:
   request: "{{ __failover_ask_first }}"
   check_mode: "{{ __failover_guard.check_mode }}"
-  want_precheck: "{{ __failover_options.precheck }}"
   want_postcheck: "{{ __failover_options.postcheck }}"
   confirm: "{{ __failover_options.confirm }}"
-  before_tasks: "{{ __failover_options.before_tasks }}"
-  after_tasks: "{{ __failover_options.after_tasks }}"
-  failure_tasks: "{{ __failover_options.failure_tasks }}"
-  history_file: "{{ __failover_options.history_file }}"
   precheck: "{{ precheck_result }}"
   precheck_waivers: "{{ __failover_guard.precheck.waivers }}"
-  look: "{{ __failover_look }}"
+  look: "{{ __failover_snapshot_before }}"
   answer: "{{ __window_answer }}"
   plan: "{{ failover_plan }}"
   first: "{{ __failover_first }}"
   move: "{{ __failover_move }}"
-  look_now: "{{ __failover_look_now }}"
-  place: "{{ __failover_place }}"
-  finish: "{{ __failover_finish }}"
+  look_now: "{{ __failover_snapshot_now }}"
+  place: "{{ __failover_location_check }}"
+  finish: "{{ __failover_restore }}"
   wait: "{{ postcheck_wait }}"
   postcheck: "{{ postcheck_result }}"
   postcheck_waivers: "{{ __failover_guard.postcheck.waivers }}"
-  look_after: "{{ __failover_look_after }}"
+  look_after: "{{ __failover_snapshot_after }}"
   failed: "{{ __failover_failed | default(false) }}"
-  own_tasks: "{{ __failover_own_tasks | default(false) }}"
+  own_tasks: "{{ __failover_hook_failed | default(false) }}"
   cause: "{{ ansible_failed_result | default({}) }}"
   task: "{{ ansible_failed_task.name | default('') }}"
-__failover_course: "{{ __failover_seen | redis_ha.sentinel.failover_course }}"
+__failover_flow: "{{ __failover_seen | redis_ha.sentinel.failover_course }}"
 
-__failover_came: "{{ failover_result | redis_ha.sentinel.failover_lines(__failover_options.master_name, '', {}) | first }}"
+__failover_lines: "{{ failover_result | redis_ha.sentinel.failover_lines(__failover_options.master_name, report_headline, report_files) }}"
+__failover_headline: "{{ failover_result | redis_ha.sentinel.failover_lines(__failover_options.master_name, '', {}) | first }}"
 
 # The message with which the play fails. It is empty if all is well.
-__failover_told: "{{ [failover_failure.msg | default(''), __failover_unwritten, __failover_no_history] | select | join('\n') }}"
-__failover_no_history: "{{ (__failover_came ~ '. ' ~ __window_history.unwritten) if __window_history.unwritten | default('') else '' }}"
+__failover_message: "{{ [failover_failure.msg | default(''), __failover_unwritten, __failover_no_history] | select | join('\n') }}"
+__failover_no_history: "{{ (__failover_headline ~ '. ' ~ __window_history.unwritten) if __window_history.unwritten | default('') else '' }}"
 
 # What the tasks of the role window need.
 __failover_window:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Look first at {{ __failover_options.master_name | default('') | redis_ha.sentinel.printable }}
+- name: Take a snapshot of {{ __failover_options.master_name | default('') | redis_ha.sentinel.printable }}
   redis_ha.sentinel.health_check:
     master_name: "{{ __failover_options.master_name }}"
     phase: before
@@ -11,4 +11,4 @@
   become: false
   vars:
     ansible_python_interpreter: "{{ failover_python_interpreter }}"
-  register: __failover_look
+  register: __failover_snapshot_before

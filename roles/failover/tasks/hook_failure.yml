@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Run the operator's own tasks after a failure
+- name: Run the hook for a failure
   block:
-    - name: Run the operator's own tasks on failure
+    - name: Run failover_failure_tasks
       ansible.builtin.include_tasks: "{{ __failover_options.failure_tasks }}"
   rescue:
     - name: Note that they have failed as well

@@ -4,7 +4,7 @@
 ---
 - name: Work out the result after a failure
   redis_ha.sentinel.keep:
-    value: "{{ __failover_course.result }}"
+    value: "{{ __failover_flow.result }}"
   vars:
     __failover_failed: true
   register: failover_result

@@ -23,15 +23,15 @@
   become: false
   vars:
     ansible_python_interpreter: "{{ failover_python_interpreter }}"
-  register: __failover_look_now
+  register: __failover_snapshot_now
   failed_when: false # The second run looks again, and says what is wrong.
   ignore_errors: true
   ignore_unreachable: true
 
 - name: Finish
-  ansible.builtin.import_tasks: module.yml
+  ansible.builtin.import_tasks: move.yml
   vars:
-    __failover_ask: "{{ __failover_course.second_request }}"
+    __failover_ask: "{{ __failover_flow.second_request }}"
 
 # The second run was asked for the current master, so that it moves nothing. Only the module knows all names of a server and of a host.
 - name: See whether the master is where it should be
@@ -50,15 +50,9 @@
   become: false
   vars:
     ansible_python_interpreter: "{{ failover_python_interpreter }}"
-  register: __failover_place
-  when: __failover_course.place_in_doubt
+  register: __failover_location_check
+  when: __failover_flow.place_in_doubt
   changed_when: false
   failed_when: false # The result of the role says what is wrong.
   ignore_errors: true
   ignore_unreachable: true
-
-- name: Check the result of the second run
-  ansible.builtin.include_tasks: "{{ __failover_next }}.yml"
-  loop: "{{ __failover_course.after }}"
-  loop_control:
-    loop_var: __failover_next

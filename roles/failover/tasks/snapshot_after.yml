@@ -2,17 +2,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: See what has become of {{ __failover_options.master_name | default('') | redis_ha.sentinel.printable }}
+- name: Take another snapshot of {{ __failover_options.master_name | default('') | redis_ha.sentinel.printable }}
   redis_ha.sentinel.health_check:
     master_name: "{{ __failover_options.master_name }}"
     phase: after
-    baseline: "{{ __failover_course.seen_before.snapshot | default(omit) }}"
+    baseline: "{{ __failover_flow.seen_before.snapshot | default(omit) }}"
     patience: 0
   delegate_to: "{{ failover_delegate_to }}"
   become: false
   vars:
     ansible_python_interpreter: "{{ failover_python_interpreter }}"
-  register: __failover_look_after
+  register: __failover_snapshot_after
   failed_when: false # The failure to report is the one that came before.
   ignore_errors: true
   ignore_unreachable: true

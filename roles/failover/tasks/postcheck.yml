@@ -8,8 +8,8 @@
     tasks_from: verify
   vars:
     __postcheck_options: "{{ __failover_guard.postcheck }}"
-    __postcheck_were_down: "{{ __failover_course.excused }}"
-    postcheck_baseline: "{{ __failover_course.baseline }}"
+    __postcheck_were_down: "{{ __failover_flow.excused }}"
+    postcheck_baseline: "{{ __failover_flow.baseline }}"
     postcheck_delegate_to: "{{ failover_delegate_to }}"
     postcheck_run_once: "{{ failover_run_once }}"
     postcheck_python_interpreter: "{{ failover_python_interpreter }}"

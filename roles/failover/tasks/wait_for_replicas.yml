@@ -8,19 +8,19 @@
     tasks_from: wait
   vars:
     __postcheck_options: "{{ __failover_guard.postcheck }}"
-    __postcheck_were_down: "{{ __failover_course.excused }}"
+    __postcheck_were_down: "{{ __failover_flow.excused }}"
     postcheck_delegate_to: "{{ failover_delegate_to }}"
     postcheck_run_once: "{{ failover_run_once }}"
     postcheck_python_interpreter: "{{ failover_python_interpreter }}"
 
-# A replica that comes late may still have settings that the module could not put back while the replica was away. The target is
+# A replica that comes late may still have settings that the module could not restore while the replica was away. The target is
 # the present master, so nothing is moved. If Sentinel has moved the master on meanwhile, nothing is done. The check names what
 # is still left.
-- name: Put back what is left
+- name: Restore what is left
   redis_ha.sentinel.failover:
     master_name: "{{ __failover_options.master_name }}"
-    target: "{{ __failover_course.new_master }}"
-    expected_master: "{{ __failover_course.new_master }}"
+    target: "{{ __failover_flow.new_master }}"
+    expected_master: "{{ __failover_flow.new_master }}"
     min_sentinels: "{{ __failover_options.min_sentinels | default(omit, true) }}"
     strategy: "{{ __failover_options.strategy }}"
     timeout: "{{ __failover_options.timeout }}"
@@ -29,6 +29,6 @@
   become: false
   vars:
     ansible_python_interpreter: "{{ failover_python_interpreter }}"
-  register: __failover_finish
-  failed_when: __failover_finish.error | default('') == 'expected_master_mismatch'
-  when: __failover_course.put_back
+  register: __failover_restore
+  failed_when: __failover_restore.error | default('') == 'expected_master_mismatch'
+  when: __failover_flow.put_back

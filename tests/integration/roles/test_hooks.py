@@ -1,0 +1,36 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A hook of the role `failover` that fails after the move."""
+
+from __future__ import annotations
+
+FAILING = """
+- name: Move the virtual address
+  ansible.builtin.fail:
+    msg: the router does not answer
+"""
+CALLING = """
+- name: Call somebody
+  ansible.builtin.debug:
+"""
+
+
+def test_a_failed_hook_after_the_move_fails_the_run_and_the_move_stands(deployment, workspace, tmp_path):
+    old = deployment.master()
+    (tmp_path / "after.yml").write_text(FAILING)
+    (tmp_path / "failure.yml").write_text(CALLING)
+    given = {
+        "sentinels": deployment.sentinel_addresses[0],
+        "master_name": "mymaster",
+        **{f"failover_{hook}_tasks": str(tmp_path / f"{hook}.yml") for hook in ("after", "failure")},
+        **{f"failover_{part}": False for part in ("precheck", "postcheck", "report")},
+    }
+    run = workspace.run("failover.yml", given)
+    assert deployment.master() is not old
+    assert run.status == "failed", run.stdout
+    assert run.message == "The failover is switched; failover_after_tasks have failed: the router does not answer"
+    exported = run.artifacts["redis_ha_failover"]
+    assert (exported["outcome"], exported["error"]) == ("switched", "after_tasks_failed")
+    assert not run.results("Call somebody")
+    deployment.wait_ready()
