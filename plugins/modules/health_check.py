@@ -212,29 +212,20 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._ansible.answers import OF_HEALTH
 from ..module_utils._ansible.argspec import HEALTH, invalid, master_name
 from ..module_utils._ansible.module import run_module
+from ..module_utils._checks.baseline import Baseline, parse_baseline, unmasked
 from ..module_utils._checks.commands import PROBED_COMMANDS
+from ..module_utils._checks.config_files import role_changers
+from ..module_utils._checks.context import BEFORE, CheckContext, ProbeResults, Thresholds
 from ..module_utils._checks.result import Check
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._client.timeline import Clock
-from ..module_utils._health.before import planned
-from ..module_utils._health.config_files import role_changers
-from ..module_utils._health.context import (
-    BEFORE,
-    Baseline,
-    CheckContext,
-    ProbeResults,
-    Thresholds,
-    parse_baseline,
-    unmasked,
-)
-from ..module_utils._health.probes import run_probes, save_role, save_sentinel_configs
-from ..module_utils._health.registry import examine, is_healthy, may_recover
+from ..module_utils._health.main import examine, is_healthy, may_recover
+from ..module_utils._health.probes import probed_context, save_role, save_sentinel_configs
 from ..module_utils._info.output import deployment_view, require_master
 from ..module_utils._model.formats import BASELINE_FORMAT
 from ..module_utils._model.no_log import is_masked
 from ..module_utils._model.snapshot import Snapshot
-from ..module_utils._plan.plan import MOVE, Plan
 
 LOOK_AGAIN_S = 0.25
 
@@ -259,16 +250,14 @@ def _look(pool: ConnectionPool, params: Mapping[str, Any], baseline: Baseline | 
         max_link_silence_s=params["max_link_silence"],
     )
     known = unmasked(baseline, snapshot) if baseline else None
-    plan = planned(CheckContext(snapshot, ProbeResults(), thresholds, known)) if before else None
-    promoted = plan.new_master if isinstance(plan, Plan) and plan.action == MOVE else None
-    return CheckContext(snapshot, run_probes(pool, snapshot, clock, before, promoted), thresholds, known)
+    return probed_context(pool, snapshot, clock, params["phase"], thresholds, known)
 
 
-def _save_configs(pool: ConnectionPool, phase: str, situation: CheckContext) -> ProbeResults:
+def _save_configs(pool: ConnectionPool, phase: str, context: CheckContext) -> ProbeResults:
     return replace(
-        situation.evidence,
-        config_saves=save_sentinel_configs(pool, situation.snapshot),
-        role_saves=save_role(pool, role_changers(situation, phase)),
+        context.evidence,
+        config_saves=save_sentinel_configs(pool, context.snapshot),
+        role_saves=save_role(pool, role_changers(context, phase)),
     )
 
 
@@ -278,16 +267,16 @@ def check_health(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     baseline = _baseline(params["baseline"])
     give_up_s = clock.now_s() + params["patience"]
     while True:
-        situation = _look(pool, params, baseline, clock)
-        checks = examine(situation, params["phase"])
+        context = _look(pool, params, baseline, clock)
+        checks = examine(context, params["phase"])
         if not may_recover(checks) or clock.now_s() >= give_up_s:
             break
         clock.sleep(LOOK_AGAIN_S)
     writes = params["check_config_writable"] and not module.check_mode
     if writes:
-        situation = replace(situation, evidence=_save_configs(pool, params["phase"], situation))
-        checks = examine(situation, params["phase"])
-    return {"changed": writes, **_result(checks, situation.snapshot, clock)}
+        context = replace(context, evidence=_save_configs(pool, params["phase"], context))
+        checks = examine(context, params["phase"])
+    return {"changed": writes, **_result(checks, context.snapshot, clock)}
 
 
 def _result(checks: list[Check], snapshot: Snapshot, clock: Clock) -> dict[str, Any]:

@@ -22,7 +22,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import redis_py_to_install
 
 from lab import Deployment
-from lab.modules import modules_that_run, quick_starts, run_module
+from lab.modules import modules_that_run, run_module
 
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = modules_that_run()
@@ -33,12 +33,6 @@ COMMON = {"changed", "failed", "msg", "exception", "diff", "invocation", "warnin
 # Where one of these fields is a dictionary, its keys are names, and the documentation describes its values.
 BY_NAME = {"masters"}
 NAME = "mymaster"
-
-
-@pytest.fixture(scope="module", autouse=True)
-def modules_begin_quickly() -> Iterator[None]:
-    with quick_starts():
-        yield
 
 
 def module(name: str) -> ModuleType:

@@ -5,9 +5,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+import re
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import CHECKS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.spec import CheckSpec
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.error_table import SECTIONS, Row, Section
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -43,7 +46,35 @@ def errors_page() -> str:
     return page("errors.md.in", "plugins/module_utils/_model/error_table.py", sections=sections)
 
 
-PAGES = {"docs/errors.md": errors_page}
+def _checks(chosen: Callable[[CheckSpec], object]) -> list[CheckSpec]:
+    return sorted(filter(chosen, CHECKS.values()), key=lambda it: it.before or it.after)
+
+
+def _check_names(chosen: Callable[[CheckSpec], object]) -> str:
+    names = (re.sub(r"^takeover_\w+", "takeover_*", it.name) for it in _checks(chosen))
+    return ", ".join(f"`{name}`" for name in dict.fromkeys(names))
+
+
+def _check_table(chosen: Callable[[CheckSpec], object]) -> str:
+    rows = ((f"`{it.name}`", ", ".join(it.statuses), it.text) for it in _checks(chosen))
+    return table(("check", "may be", "what it checks"), rows)
+
+
+def checks_page() -> str:
+    return page(
+        "checks.md.in",
+        "each @CheckSpec in plugins/module_utils/_checks",
+        required=_check_names(lambda it: it.required),
+        waivable=_check_names(lambda it: it.waivable_in_move),
+        disturbed=_check_names(lambda it: it.disturbed_by_failover),
+        only_for_fence=_check_names(lambda it: it.only_for_fence),
+        both=_check_table(lambda it: it.before and it.after),
+        before=_check_table(lambda it: not it.after),
+        after=_check_table(lambda it: not it.before),
+    )
+
+
+PAGES = {"docs/errors.md": errors_page, "docs/checks.md": checks_page}
 
 
 if __name__ == "__main__":

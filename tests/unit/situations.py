@@ -9,17 +9,16 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.baseline import Baseline, parse_baseline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import (
     AFTER,
     BEFORE,
-    Baseline,
     CheckContext,
     ProbeResults,
     Thresholds,
-    parse_baseline,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot

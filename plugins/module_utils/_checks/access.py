@@ -1,19 +1,25 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Checks for servers that cannot be reached, or that refuse a login or a command.
+"""Servers that cannot be asked: the cause, the remedy, and the check ``nodes_reachable``.
 
-This module is private to the collection redis_ha.sentinel.
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from .._model.address import Address
-from .._model.snapshot import NodeView, SentinelView, Snapshot
-from .result import CRITICAL, OK, Check
+from .._model.snapshot import Snapshot
+from .context import CheckContext
+from .permissions import FOR_COORDINATED as FOR_COORDINATED
+from .permissions import check_failover_permitted as check_failover_permitted
+from .permissions import sentinel_user_check as sentinel_user_check
+from .replication_login import by_certificate as by_certificate
+from .replication_login import failed_logins as failed_logins
+from .result import CRITICAL, WARNING, Check, counted, finding, ok
+from .spec import CheckSpec
 
 IS_A_DATA_NODE = "this is a data node, not a Sentinel"
 
@@ -40,9 +46,8 @@ DEAD_MASTER = (
 """What to do about a master that does not answer. It would come back as a master, with old data or none."""
 
 RESET = "SENTINEL RESET on one Sentinel after the other, at least 30 s apart, never during a failover"
-FORGET_REPLACED = f"Let the Sentinels forget the old run ids of those that came back: {RESET}."
 
-FOR_COORDINATED = ", which strategy coordinated needs"
+FORGET_REPLACED = f"Let the Sentinels forget the old run ids of those that came back: {RESET}."
 
 CONNECTIONS_TO_A_NODE = 3
 """A run needs one connection for questions and orders, one for its lock, and one to try a login."""
@@ -88,63 +93,20 @@ def node_check(snapshot: Snapshot, address: Address, error: str, error_code: str
     )
 
 
-def check_failover_permitted(snapshot: Snapshot, leaders: Iterable[SentinelView]) -> list[Check]:
-    """The collection's user may send SENTINEL FAILOVER to at least one Sentinel that could lead."""
-    views = list(leaders)
-    refused = [view for view in views if view.failover_refused]
-    if views and len(refused) == len(views):
-        return [
-            Check(
-                "sentinel_not_permitted",
-                CRITICAL,
-                "; ".join(
-                    f"Sentinel {view.address} refuses SENTINEL FAILOVER: {view.failover_refused}" for view in refused
-                ),
-                "Give the collection's user +sentinel|failover on the Sentinels (docs/permissions.md).",
-            )
-        ]
-    return [Check("failover_permitted", OK, "SENTINEL FAILOVER is permitted")]
-
-
-def sentinel_user_check(address: Address, user: str, refused: Sequence[str], when: str = "") -> Check:
-    """The failed check for commands that Sentinel's user may not send to a node. ``when`` says in which failovers it needs them, if not in all."""
-    rules = " ".join(f"+{command.lower().replace(' ', '|')}" for command in refused)
-    return Check(
-        "sentinel_user",
-        CRITICAL,
-        f"on {address} the user {user} of the Sentinels may not send {', '.join(refused)}{when}",
-        f"ACL SETUSER {user} {rules} on every node, and save it. Sentinel itself does not show what it was refused.",
-    )
-
-
-def by_certificate(follower: NodeView | None, leader: NodeView | None) -> bool:
-    """Whether a node would log in to another one with its certificate alone. Nobody else has its key, so that login cannot be tried."""
-    if follower is None or leader is None or follower.master_auth_set is not False:
-        return False
-    return follower.setting("tls-replication") == "yes" and leader.setting("tls-auth-clients-user") not in ("", "off")
-
-
-def failed_logins(snapshot: Snapshot, logins: Mapping[tuple[Address, Address], str | None]) -> list[Check]:
-    """The failed check ``replication_login`` for each node that could not log in to a node that it may have to follow.
-
-    A replica notices a wrong ``masterauth`` only when it connects anew.
-    """
-    failed: dict[Address, dict[Address, str]] = {}
-    for (follower, leader), text in logins.items():
-        if text and not by_certificate(snapshot.node(follower), snapshot.node(leader)):
-            failed.setdefault(follower, {})[leader] = text
-    return [_login_check(snapshot, follower, texts) for follower, texts in failed.items()]
-
-
-def _login_check(snapshot: Snapshot, follower: Address, texts: Mapping[Address, str]) -> Check:
-    node = snapshot.node(follower)
-    part = "the master" if snapshot.same(follower, snapshot.master_address) else "a replica"
-    without = node is not None and node.master_auth_set is False
-    lacks = "it has no masterauth" if without else "with its masteruser and masterauth"
-    said = "; ".join(f"{leader}: {text}" for leader, text in texts.items())
-    return Check(
-        "replication_login",
-        "critical",
-        f"{follower} ({part}) could not follow a new master, {lacks} ({said})",
-        "CONFIG SET masterauth (and masteruser) to what a replica needs, on every node, the master too, and CONFIG REWRITE.",
-    )
+@CheckSpec(
+    "nodes_reachable",
+    "Every node answers. A warning for one that did not answer in the baseline either.",
+    after=150,
+    may_recover=True,
+)
+def check_nodes_reachable(context: CheckContext) -> list[Check]:
+    checks = []
+    for node in context.snapshot.nodes:
+        if not node.reachable:
+            before = context.before(node.address)
+            check = node_check(context.snapshot, node.address, node.error, node.error_code)
+            if before is not None and not before.reachable:
+                checks.append(finding(WARNING, f"{check.detail} (as in the baseline)", check.remedy))
+            else:
+                checks.append(check)
+    return checks or [ok(f"all {counted(len(context.snapshot.nodes), 'node')} answer")]

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Sequence
 
 from .._model.address import Address
 from .._model.snapshot import NodeView, Snapshot
-from .result import Check
+from .result import Check, refusal
 
 RENAMED_REMEDY = (
     "These commands are renamed or disabled on it (rename-command). If they are renamed, set their new names in renamed_commands, and see that "
@@ -80,9 +80,8 @@ def out_of_memory(node: NodeView, part: str) -> Check:
     """The failed check for a node that refuses transactions for lack of memory."""
     used = node.info.get("used_memory", "")
     enough = f"{int(used) * 5 // 4}" if used.isdecimal() else "<more than it uses>"
-    return Check(
+    return refusal(
         "node_out_of_memory",
-        "critical",
         f"{node.address} ({part}) is above its maxmemory and evicts nothing, so it refuses the transactions of a move",
         f"Delete keys, or give it room: CONFIG SET maxmemory {enough}. The replica to promote needs as much.",
     )
@@ -98,9 +97,8 @@ def command_checks(node: NodeView, commands: Sequence[str], part: str) -> list[C
     said = "; ".join(f"{name}: {text}" for name, text in refused.items())
     permission = any("NOPERM" in text for text in refused.values())
     return [
-        Check(
+        refusal(
             "node_not_permitted" if permission else "command_unavailable",
-            "critical",
             f"{node.address} ({part}) refuses {', '.join(refused)} ({said})",
             "Give the collection's user these permissions (docs/permissions.md)." if permission else RENAMED_REMEDY,
         )

@@ -15,7 +15,7 @@ from typing import NamedTuple
 from .._model.address import Address
 from .._model.profile import Profile
 from .._model.snapshot import NodeView
-from .result import Check
+from .result import Check, Status
 
 LONGEST_TEXT = 120
 MOST_NAMED = 5
@@ -86,7 +86,7 @@ def described(differences: Sequence[Difference]) -> str:
     return "; ".join([*map(str, differences[:MOST_NAMED]), *([f"and {more} more"] if more > 0 else [])])
 
 
-def as_check(replica: Address, differences: Sequence[Difference], status: str, way_out: str = "") -> Check:
+def as_check(replica: Address, differences: Sequence[Difference], status: Status, way_out: str = "") -> Check:
     """The check for differences of one replica that belong to one check. ``way_out`` says how to move all the same."""
     remedies = dict.fromkeys(it.remedy for it in differences[:MOST_NAMED])
     return Check(

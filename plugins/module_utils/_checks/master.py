@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a move requires of the master, and that there is only one.
+"""Whether the master can be demoted, and whether there is only one.
 
-This module is private to the collection redis_ha.sentinel.
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -12,41 +12,25 @@ from .._model.address import Address
 from .._model.identity import holds_data, own_nodes, written_apart
 from .._model.snapshot import NodeView, Snapshot
 from .access import CONNECTIONS_TO_A_NODE, access_check, node_check
-from .result import CRITICAL, OK, Check
+from .context import CheckContext
+from .result import CRITICAL, Check, counted, finding, joined, ok, refusal
+from .spec import CheckSpec
 
 MINIMUM_SERVER = (6, 0, 0)
 
 
-def expected_mismatch(said: str, expected: Address | None, remedy: str = "") -> Check:
-    """The failed check for a master that is not the one that the caller expects.
-
-    Args:
-        said: Which node is the master, as part of a sentence.
-        expected: The master that the caller expects.
-        remedy: What the caller can do besides looking at the deployment.
-    """
-    return Check(
-        "expected_master_mismatch",
-        CRITICAL,
-        f"{said}, not {expected} as expected",
-        f"Somebody moved the master: look at the deployment again before you go on. {remedy}".strip(),
-    )
-
-
-def has_restarted_as_replica(snapshot: Snapshot, master: NodeView) -> bool:
-    """Whether the node that the Sentinels name was a master, and came back as a replica of one of its own replicas.
-
-    That happens if its configuration file or its command line names that replica as its master. It may have come back without its data. A master that
-    an interrupted run has demoted has run for longer than the link of that replica has been down.
-    """
-    followed = snapshot.node(master.role.master) if master.role is not None else None
-    if followed is None or followed.is_master or followed.replication is None:
-        return False
-    if master.uptime_s is None or followed.uptime_s is None:
-        return False
-    down_s = followed.replication.link_down_s
-    # A replica that has restarted, too, has had no link yet. Then servers tell a nonsensical time. The whole seconds of two servers may differ by one.
-    return master.uptime_s <= down_s + 1 <= followed.uptime_s + 1
+@CheckSpec(
+    "master_role",
+    "The master answers, is the only one, runs 6.0 or later, is in no `FAILOVER`, and would be read-only once demoted. No other node has"
+    " data that it may lack.",
+    before=150,
+    codes=("last_copy", "master_is_replica"),
+    may_recover=True,
+    disturbed_by_failover=True,
+    only_for_fence=True,
+).of_snapshot
+def check_master_role(snapshot: Snapshot) -> list[Check]:
+    return check_last_copies(snapshot) or check_master_node(snapshot)
 
 
 def check_master_node(snapshot: Snapshot) -> list[Check]:
@@ -73,48 +57,50 @@ def check_master_node(snapshot: Snapshot) -> list[Check]:
                 "accept_loss=true. If none of them can be promoted any more, send REPLICAOF NO ONE to the one with the greatest offset, and run again. "
                 "If nobody does anything, Sentinel promotes one 20 to 30 s after down-after-milliseconds, if that is at least 4000."
             )
-        checks.append(Check("master_is_replica", CRITICAL, detail, remedy))
+        checks.append(refusal("master_is_replica", detail, remedy))
         return checks
     if node.compatible_version < MINIMUM_SERVER:
         checks.append(
-            Check(
+            refusal(
                 "server_too_old",
-                CRITICAL,
                 f"{address} runs {'.'.join(map(str, node.version))}, 6.0 is the oldest that can be moved without loss",
                 "Upgrade it.",
             )
         )
     if replication.failover_state != "no-failover":
         checks.append(
-            Check(
+            refusal(
                 "node_failover_in_progress",
-                CRITICAL,
                 f"{address} is in a FAILOVER of its own: {replication.failover_state}",
                 "Wait for it to end, or end it with FAILOVER ABORT on that node.",
             )
         )
     if node.config.get("replica-read-only", "yes") != "yes":
         checks.append(
-            Check(
+            refusal(
                 "replica_writable",
-                CRITICAL,
                 f"{address} has replica-read-only no: once demoted, it would go on accepting writes, which are then lost",
                 "CONFIG SET replica-read-only yes on it.",
             )
         )
     checks += check_second_masters(snapshot, node)
-    return checks or [Check("master_role", OK, f"{address} is a master")]
+    return checks or [ok(f"{address} is a master")]
 
 
-def check_connections(node: NodeView, part: str) -> list[Check]:
-    """A node has room for the connections that a run needs beside the open one. No check if the node does not tell (before 6.2)."""
-    limit, used = (node.info.get(name, "") for name in ("maxclients", "connected_clients"))
-    if not (limit.isdigit() and used.isdigit()) or int(limit) - int(used) >= CONNECTIONS_TO_A_NODE - 1:
-        return []
-    left = max(0, int(limit) - int(used))
-    return [
-        access_check("node", node.address, f"{part} has {left} of {limit} connections left (maxclients)", "clients")
-    ]
+def has_restarted_as_replica(snapshot: Snapshot, master: NodeView) -> bool:
+    """Whether the node that the Sentinels name was a master, and came back as a replica of one of its own replicas.
+
+    That happens if its configuration file or its command line names that replica as its master. It may have come back without its data. A master that
+    an interrupted run has demoted has run for longer than the link of that replica has been down.
+    """
+    followed = snapshot.node(master.role.master) if master.role is not None else None
+    if followed is None or followed.is_master or followed.replication is None:
+        return False
+    if master.uptime_s is None or followed.uptime_s is None:
+        return False
+    down_s = followed.replication.link_down_s
+    # A replica that has restarted, too, has had no link yet. Then servers tell a nonsensical time. The whole seconds of two servers may differ by one.
+    return master.uptime_s <= down_s + 1 <= followed.uptime_s + 1
 
 
 def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
@@ -146,7 +132,7 @@ def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
                 "It was started without replicaof, and holds no data. Sentinel makes it a replica within about 20 s: wait, and look again with "
                 "topology_info."
             )
-        checks.append(Check("two_masters", CRITICAL, said, remedy))
+        checks.append(refusal("two_masters", said, remedy))
     return checks
 
 
@@ -168,12 +154,74 @@ def check_last_copies(snapshot: Snapshot) -> list[Check]:
     """The failed check for each node that may have the last copy of the data. A move would overwrite it."""
     master = snapshot.master_address
     return [
-        Check(
+        refusal(
             "last_copy",
-            CRITICAL,
             f"{address} follows itself, and has data that the master {master} may lack",
             f"Send SAVE to {address} at once, and copy its dump file to another folder: after failover-timeout, Sentinel makes it copy {master}. "
             f"Then every write that only {address} has is lost. If the data of {master} are complete, make {address} follow it with REPLICAOF.",
         )
         for address in last_copies(snapshot)
+    ]
+
+
+def check_connections(node: NodeView, part: str) -> list[Check]:
+    """A node has room for the connections that a run needs beside the open one. No check if the node does not tell (before 6.2)."""
+    limit, used = (node.info.get(name, "") for name in ("maxclients", "connected_clients"))
+    if not (limit.isdigit() and used.isdigit()) or int(limit) - int(used) >= CONNECTIONS_TO_A_NODE - 1:
+        return []
+    left = max(0, int(limit) - int(used))
+    return [
+        access_check("node", node.address, f"{part} has {left} of {limit} connections left (maxclients)", "clients")
+    ]
+
+
+def expected_mismatch(said: str, expected: Address | None, remedy: str = "") -> Check:
+    """The failed check for a master that is not the one that the caller expects.
+
+    Args:
+        said: Which node is the master, as part of a sentence.
+        expected: The master that the caller expects.
+        remedy: What the caller can do besides looking at the deployment.
+    """
+    return refusal(
+        "expected_master_mismatch",
+        f"{said}, not {expected} as expected",
+        f"Somebody moved the master: look at the deployment again before you go on. {remedy}".strip(),
+    )
+
+
+@CheckSpec(
+    "one_master",
+    "Exactly one node is a master, and the Sentinels report it.",
+    after=160,
+    statuses=(CRITICAL,),
+    may_recover=True,
+)
+def check_one_master(context: CheckContext) -> list[Check]:
+    masters = [node.address for node in context.nodes if node.is_master]
+    named = context.snapshot.master_address
+    if len(masters) == 1 and context.snapshot.same(masters[0], named):
+        return [ok(f"{masters[0]} is the only master among {counted(len(context.nodes), 'node')}")]
+    if not masters:
+        return [
+            finding(
+                CRITICAL,
+                f"no node says that it is a master; the Sentinels name {named or 'different ones'}",
+                "Run redis_ha.sentinel.failover again: it finishes what was interrupted. Sentinel itself needs about half a minute.",
+            )
+        ]
+    if len(masters) == 1:
+        return [
+            finding(
+                CRITICAL,
+                f"{masters[0]} says that it is the master; the Sentinels name {named or 'different ones'}",
+                "Wait ten seconds and look again. If they still differ, run redis_ha.sentinel.failover with expected_master.",
+            )
+        ]
+    return [
+        finding(
+            CRITICAL,
+            f"{joined(masters)} all say that they are masters; the Sentinels name {named or 'different ones'}",
+            "Sentinel demotes those that it does not name within about 20 s: wait and look again. What is written to them meanwhile is lost.",
+        )
     ]

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Checks for servers that belong to another deployment, or stand under two names or addresses.
+"""Servers that belong to another deployment, or stand under two names or addresses.
 
-This module is private to the collection redis_ha.sentinel.
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -13,9 +13,20 @@ from collections.abc import Iterable
 from .._model.address import Address
 from .._model.identity import OtherName, duplicate_addresses, foreign_nodes, other_names
 from .._model.snapshot import Snapshot
-from .result import CRITICAL, OK, Check, joined
+from .result import Check, joined, ok, refusal
+from .spec import CheckSpec, Required
 
 
+@CheckSpec(
+    "other_names",
+    "No server is monitored under [another name](design.md#a-master-with-several-names-is-not-moved), or by a Sentinel that the others"
+    " do not know. If `CLIENT LIST` shows one, the check listens to hellos for up to 2.5 s.",
+    before=120,
+    after=120,
+    codes=("other_names",),
+    required=Required.TO_MOVE,
+    disturbed_by_failover=True,
+).of_snapshot
 def check_other_names(snapshot: Snapshot) -> list[Check]:
     """No Sentinel watches a server of this deployment under another name, or without the other Sentinels knowing it.
 
@@ -25,9 +36,7 @@ def check_other_names(snapshot: Snapshot) -> list[Check]:
     names = other_names(snapshot)
     if not names:
         return [
-            Check(
-                "other_names",
-                OK,
+            ok(
                 f"no Sentinel is seen to watch its servers under another name than {snapshot.master_name}",
             )
         ]
@@ -44,7 +53,7 @@ def check_other_names(snapshot: Snapshot) -> list[Check]:
             "Find out under which name these Sentinels watch it (SENTINEL MASTERS there, or permit the collection's user SUBSCRIBE to __sentinel__:hello on the"
             f" nodes). Then let only Sentinels that know each other as Sentinels of {snapshot.master_name} watch it."
         )
-    return [Check("other_names", CRITICAL, "; ".join(_other_names_said(snapshot, names)), remedy)]
+    return [refusal("other_names", "; ".join(_other_names_said(snapshot, names)), remedy)]
 
 
 def _finish_first(snapshot: Snapshot) -> str:
@@ -85,11 +94,20 @@ def _other_names_said(snapshot: Snapshot, names: Iterable[OtherName]) -> list[st
     return texts
 
 
+@CheckSpec(
+    "foreign_nodes",
+    "Every listed node follows a node of this deployment, or shares its replication id. Sentinel would make any other a replica,"
+    " which empties it.",
+    before=130,
+    after=130,
+    codes=("foreign_node",),
+    required=Required.TO_MOVE,
+    disturbed_by_failover=True,
+).of_snapshot
 def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
-    """Every node in the tables of the Sentinels belongs to this deployment."""
     foreign = foreign_nodes(snapshot)
     if not foreign:
-        return [Check("foreign_node", OK, "every node that answers belongs to this deployment")]
+        return [ok("every node that answers belongs to this deployment")]
     said = []
     for node in foreign:
         replication = node.replication
@@ -101,9 +119,8 @@ def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
     master = snapshot.node(snapshot.master_address)
     ours = f", {master.replication.replid[:8]}..." if master is not None and master.replication is not None else ""
     return [
-        Check(
+        refusal(
             "foreign_node",
-            CRITICAL,
             f"the Sentinels list nodes under {snapshot.master_name} (master {snapshot.master_address}{ours}) that belong to another deployment: "
             f"{'; '.join(said)}",
             "If the data of such a node matter, act now: Sentinel makes it a replica of our master, which empties it: a master 10 to 20 s after it was listed, "
@@ -114,16 +131,23 @@ def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
     ]
 
 
+@CheckSpec(
+    "one_address",
+    "No Sentinel lists one run id at several addresses.",
+    before=140,
+    after=140,
+    codes=("one_address",),
+    required=Required.TO_MOVE,
+    disturbed_by_failover=True,
+).of_snapshot
 def check_duplicate_addresses(snapshot: Snapshot) -> list[Check]:
-    """No Sentinel takes one server for two."""
     found = duplicate_addresses(snapshot)
     if not found:
-        return [Check("one_address", OK, "every server is known at one address")]
+        return [ok("every server is known at one address")]
     said = dict.fromkeys(f"{joined(it.addresses)} are one server, and Sentinel takes it for several" for it in found)
     return [
-        Check(
+        refusal(
             "one_address",
-            CRITICAL,
             "; ".join(said),
             "Let it announce one address for good (replica-announce-ip, replica-announce-port; CONFIG REWRITE). Then, while no failover is going on and every "
             f"replica is up and attached, SENTINEL RESET {snapshot.master_name} on one Sentinel after the other, at least 30 s apart: each lists again only "

@@ -3,18 +3,64 @@
 
 """Whether ``min-replicas-to-write`` lets a master take writes, now and after a move.
 
-This module is private to the collection redis_ha.sentinel.
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 
 from .._model.address import Address
 from .._model.identity import own_nodes
 from .._model.snapshot import NodeView, Snapshot
+from .context import AFTER, CheckContext
+from .eligibility import assess_replicas
 from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
-from .result import CRITICAL, Check
+from .result import WARNING, Check, ok, refusal
+from .spec import CheckSpec
+
+
+@CheckSpec(
+    "min_replicas",
+    "`min-replicas-to-write` is met, and would be met after a promotion. A warning if only some replicas could not meet it.",
+    before=320,
+    after=320,
+    codes=("min_replicas",),
+    may_recover=True,
+    disturbed_by_failover=True,
+)
+def check_min_replicas(context: CheckContext) -> list[Check]:
+    checks = _check_writes_now(context.master)
+    if context.phase == AFTER:
+        return [] if context.master is None else checks or [ok("min-replicas-to-write is met")]
+    candidates = [it for it in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes) if it.electable]
+    if short := [text for replica in candidates if (text := too_few_after(context.snapshot, replica.address))]:
+        unmet = would_refuse_writes(short)
+        checks.append(unmet if len(short) == len(candidates) else replace(unmet, status=WARNING))
+    return checks or [ok("min-replicas-to-write is met, and can be met after a move")]
+
+
+def check_writes_after(snapshot: Snapshot, target: Address) -> list[Check]:
+    """The master takes writes, and the replica to promote will take them: each has as many replicas as its ``min-replicas-to-write`` demands."""
+    checks = _check_writes_now(snapshot.node(snapshot.master_address))
+    short = too_few_after(snapshot, target)
+    return [*checks, would_refuse_writes([short])] if short else checks
+
+
+def _check_writes_now(master: NodeView | None) -> list[Check]:
+    if master is None or not master.reachable:
+        return []
+    good, wanted = master.info.get("min_slaves_good_slaves", ""), wanted_replicas(master)
+    if not good.isdigit() or int(good) >= wanted:
+        return []
+    return [
+        refusal(
+            "min_replicas",
+            f"the master {master.address} refuses writes: {good} of the {wanted} replicas that min-replicas-to-write demands are in step",
+            "Mend or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
+        )
+    ]
 
 
 def wanted_replicas(node: NodeView) -> int:
@@ -23,32 +69,6 @@ def wanted_replicas(node: NodeView) -> int:
     if count >= FENCE_MIN_REPLICAS:
         count, lag = count - FENCE_MIN_REPLICAS, lag - FENCE_MAX_LAG if lag >= FENCE_MAX_LAG else lag
     return count if lag > 0 else 0
-
-
-def good_replicas(node: NodeView) -> int | None:
-    value = node.info.get("min_slaves_good_slaves", "")
-    return int(value) if value.isdigit() else None
-
-
-def refuses_writes(master: NodeView, good: int, wanted: int) -> Check:
-    return Check(
-        "min_replicas",
-        CRITICAL,
-        f"the master {master.address} refuses writes: {good} of the {wanted} replicas that min-replicas-to-write demands are in step",
-        "Mend or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
-    )
-
-
-def check_writes_after(snapshot: Snapshot, target: Address) -> list[Check]:
-    """The master takes writes, and the replica to promote will take them: each has as many replicas as its ``min-replicas-to-write`` demands."""
-    checks = []
-    master = snapshot.node(snapshot.master_address)
-    if master is not None and master.reachable:
-        good, wanted = good_replicas(master), wanted_replicas(master)
-        if good is not None and good < wanted:
-            checks.append(refuses_writes(master, good, wanted))
-    short = too_few_after(snapshot, target)
-    return [*checks, would_refuse_writes([short])] if short else checks
 
 
 def too_few_after(snapshot: Snapshot, promoted: Address) -> str:
@@ -73,9 +93,8 @@ def followers_after(snapshot: Snapshot, promoted: NodeView) -> list[NodeView]:
 
 def would_refuse_writes(short: Iterable[str]) -> Check:
     """The failed check for replicas whose own ``min-replicas-to-write`` could not be met."""
-    return Check(
+    return refusal(
         "min_replicas",
-        CRITICAL,
         f"once promoted, it would refuse writes, because its min-replicas-to-write could not be met: {'; '.join(short)}",
         "Mend or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node, and CONFIG REWRITE.",
     )

@@ -1,19 +1,24 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Checks that there are replicas, and that Sentinel shows them.
+"""Whether there are replicas, and whether the Sentinels list them.
 
-This module is private to the collection redis_ha.sentinel.
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
+from .._model.address import Address
 from .._model.identity import unlisted_replicas
-from .._model.snapshot import Snapshot
+from .._model.replies import ReplicaEntry
+from .._model.snapshot import Snapshot, once_per_snapshot
+from .access import RESET
+from .context import CheckContext
 from .eligibility import Eligibility, assess_replicas
-from .result import CRITICAL, OK, Check, joined
+from .result import WARNING, Check, counted, finding, joined, ok, refusal
+from .spec import CheckSpec
 
 _SHOW_IT = (
     "CONFIG SET replica-announced yes and CONFIG REWRITE on the replica to promote, and wait until Sentinel lists it, at most ten seconds. A new replica is "
@@ -21,14 +26,112 @@ _SHOW_IT = (
 )
 
 
+def check_replicas_exist(snapshot: Snapshot) -> list[Check]:
+    """The master has a replica."""
+    if any(view.replicas for view in snapshot.informed_sentinels):
+        return [ok("there are replicas")]
+    unlisted = unlisted_replicas(snapshot)
+    if unlisted:
+        return [
+            refusal(
+                "no_replica",
+                f"no Sentinel lists a replica of {snapshot.master_name}, but these are attached to the master: "
+                + joined(node.address for node in unlisted),
+                _SHOW_IT,
+            )
+        ]
+    return [
+        refusal(
+            "no_replica",
+            f"no Sentinel knows a replica of {snapshot.master_name}: there is nothing to promote",
+            "Attach a replica (an empty server, with replicaof in its configuration) and wait until Sentinel lists it, at most ten seconds.",
+        )
+    ]
+
+
+@CheckSpec(
+    "known_replicas",
+    "All Sentinels list the same replicas: each that is attached, and none that is dead.",
+    before=220,
+    after=220,
+    statuses=(WARNING,),
+    may_recover=True,
+)
+def check_known_replicas(context: CheckContext) -> list[Check]:
+    snapshot = context.snapshot
+    entries = replica_entries(snapshot)
+    checks = []
+    for identity, rows in entries.items():
+        shown = next(iter(rows.values())).address
+        if snapshot.same(identity, snapshot.master_address):
+            continue
+        missing = [view.address for view in snapshot.informed_sentinels if view.address not in rows]
+        if missing and not context.failover_leaders:
+            checks.append(
+                finding(
+                    WARNING,
+                    f"Sentinel {joined(missing)} does not know replica {shown}, others do",
+                    "Wait ten seconds: Sentinel reads its replicas off the master's INFO. If that does not help, that replica is not attached to the master.",
+                )
+            )
+        node = snapshot.node(shown)
+        if (node is None or not node.reachable) and all(entry.down for entry in rows.values()):
+            checks.append(
+                finding(
+                    WARNING,
+                    f"replica {shown} is dead, and the Sentinels still list it",
+                    f"Start it. If it is gone for good, let the Sentinels forget it: {RESET}.",
+                )
+            )
+    checks += _unlisted(context, entries)
+    count = sum(not snapshot.same(identity, snapshot.master_address) for identity in entries)
+    return checks or [ok(f"every Sentinel lists the same {counted(count, 'replica')}")]
+
+
+@once_per_snapshot
+def replica_entries(snapshot: Snapshot) -> dict[Address, dict[Address, ReplicaEntry]]:
+    """The rows of each replica in the tables of the Sentinels, by the identity of the replica and by Sentinel."""
+    entries: dict[Address, dict[Address, ReplicaEntry]] = {}
+    for view in snapshot.informed_sentinels:
+        for entry in view.replicas:
+            entries.setdefault(snapshot.identity(entry.address), {})[view.address] = entry
+    return entries
+
+
+def _unlisted(context: CheckContext, entries: Mapping[Address, object]) -> list[Check]:
+    master = context.master
+    if master is None or master.replication is None or context.failover_leaders:
+        return []
+    return [
+        finding(
+            WARNING,
+            f"{attached.address} is attached to the master, and no Sentinel lists it",
+            "If it is new, wait ten seconds. Otherwise it says replica-announced no: Sentinel could promote it, but does not show it.",
+        )
+        for attached in master.replication.attached
+        # A program that only reads the stream of changes attaches with port 0.
+        if attached.address.port and context.snapshot.identity(attached.address) not in entries
+    ]
+
+
+@CheckSpec(
+    "hidden_replicas",
+    "A replica that no Sentinel lists (`replica-announced no`, from Redis 6.2.2 on) is caught up or has priority 0."
+    " Sentinel may promote it, too.",
+    before=300,
+    may_recover=True,
+    disturbed_by_failover=True,
+)
+def _check_hidden(context: CheckContext) -> list[Check]:
+    return check_hidden_replicas(context.snapshot, context.thresholds.max_lag_bytes)
+
+
 def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]:
     """No hidden replica that Sentinel could promote is behind the master. Nobody could see whether Sentinel has noticed a raised priority."""
     behind = [it for it in assess_replicas(snapshot, max_lag_bytes) if it.hidden and it.electable and not it.in_step]
     if not behind:
         return [
-            Check(
-                "hidden_replica",
-                OK,
+            ok(
                 "every replica that Sentinel does not show has everything, or cannot be promoted",
             )
         ]
@@ -38,35 +141,9 @@ def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]
 def hidden_check(replicas: Iterable[Eligibility], what: str) -> Check:
     """The failed check for replicas that Sentinel does not show (``replica-announced no``, or new)."""
     listed = list(replicas)
-    return Check(
+    return refusal(
         "hidden_replica",
-        CRITICAL,
         "; ".join(f"{it.address} {what}" + (f" ({it.why_not})" if it.why_not else "") for it in listed),
         "Sentinel lists a new replica within ten seconds: wait. If it does not, CONFIG SET replica-announced yes on the replica, and wait until every Sentinel "
         "lists it (at most ten seconds). Or CONFIG SET replica-priority 0 on it, so that Sentinel never promotes it, and wait ten seconds. Then run again.",
     )
-
-
-def check_replicas_exist(snapshot: Snapshot) -> list[Check]:
-    """The master has a replica."""
-    if any(view.replicas for view in snapshot.informed_sentinels):
-        return [Check("has_replica", OK, "there are replicas")]
-    unlisted = unlisted_replicas(snapshot)
-    if unlisted:
-        return [
-            Check(
-                "no_replica",
-                CRITICAL,
-                f"no Sentinel lists a replica of {snapshot.master_name}, but these are attached to the master: "
-                + joined(node.address for node in unlisted),
-                _SHOW_IT,
-            )
-        ]
-    return [
-        Check(
-            "no_replica",
-            CRITICAL,
-            f"no Sentinel knows a replica of {snapshot.master_name}: there is nothing to promote",
-            "Attach a replica (an empty server, with replicaof in its configuration) and wait until Sentinel lists it, at most ten seconds.",
-        )
-    ]

@@ -1,54 +1,83 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The result of one check: ok, warning or critical, with a reason and a remedy.
+"""The finding of a check: ok, warning or critical, with a reason and a remedy.
 
-This module is private to the collection redis_ha.sentinel.
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from enum import Enum
 from typing import Any
 
+from .._model.error_table import ERRORS
 from .._model.errors import RefusedError
 
-OK = "ok"
-WARNING = "warning"
-CRITICAL = "critical"
+
+class Status(str, Enum):
+    """How a check has ended."""
+
+    OK = "ok"
+    WARNING = "warning"
+    CRITICAL = "critical"
+
+    def __str__(self) -> str:
+        """The plain value. Without this, Python 3.9 and 3.11 format a member differently."""
+        return str(self.value)
+
+
+OK, WARNING, CRITICAL = Status.OK, Status.WARNING, Status.CRITICAL
 
 
 @dataclass(frozen=True)
 class Check:
-    """One named check.
+    """One finding.
 
     Attributes:
-        name: What was looked at; also the error code when it fails.
-        status: ``ok``, ``warning`` or ``critical``.
+        name: The error code with which it refuses a move, if it has one. ``health_check`` puts the name of the check here.
+        status: How bad it is.
         detail: What was found, and where.
         remedy: What to do about it; empty if nothing is wrong.
         differences: The rows of a table: setting, master, replica, consequence. Only checks that compare have some.
     """
 
     name: str
-    status: str
+    status: Status | str
     detail: str
     remedy: str = ""
     differences: tuple[Mapping[str, str], ...] = field(default=(), hash=False)
 
     def as_result(self) -> dict[str, Any]:
+        """The finding as plain values. Ansible refuses an enum in a result."""
         table = {"differences": [dict(row) for row in self.differences]} if self.differences else {}
-        return {"name": self.name, "status": self.status, "detail": self.detail, "remedy": self.remedy, **table}
+        return {"name": self.name, "status": str(self.status), "detail": self.detail, "remedy": self.remedy, **table}
+
+
+def ok(detail: str) -> Check:
+    return Check("", OK, detail)
+
+
+def not_known(reason: str) -> Check:
+    """The finding if no server shows what a check looks for. A check never fails for lack of knowledge."""
+    return ok(f"not known: {reason}")
+
+
+def finding(status: Status, detail: str, remedy: str) -> Check:
+    """Something that is wrong, and has no error code."""
+    return Check("", status, detail, remedy)
+
+
+def refusal(code: str, detail: str, remedy: str = "") -> Check:
+    """A critical finding that refuses a move. Without ``remedy`` it has that of the code's row in ``error_table.py``."""
+    return Check(code, CRITICAL, detail, remedy or ERRORS[code].remedy)
 
 
 def critical(checks: Iterable[Check]) -> list[Check]:
     """The checks that failed."""
     return [check for check in checks if check.status == CRITICAL]
-
-
-def joined(addresses: Iterable[object]) -> str:
-    return ", ".join(str(address) for address in addresses)
 
 
 def refuse(checks: Sequence[Check]) -> RefusedError:
@@ -61,3 +90,13 @@ def refuse(checks: Sequence[Check]) -> RefusedError:
         phase="check",
         seen={"reasons": [check.as_result() for check in checks]},
     )
+
+
+def joined(items: Iterable[object]) -> str:
+    """Join several things with commas."""
+    return ", ".join(str(item) for item in items)
+
+
+def counted(number: int, noun: str) -> str:
+    """A number with its noun, for example ``2 replicas``."""
+    return f"{number} {noun}" if number == 1 else f"{number} {noun}s"

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a move requires of the Sentinels.
+"""Whether the Sentinels answer, agree, see the master and know each other.
 
-This module is private to the collection redis_ha.sentinel.
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -13,7 +13,62 @@ from .._model.identity import equal_ids, is_name
 from .._model.replies import PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
 from .access import DEAD_MASTER, FORGET_REPLACED, RESET, access_check
-from .result import CRITICAL, OK, WARNING, Check, joined
+from .context import CheckContext
+from .result import WARNING, Check, counted, critical, finding, joined, ok, refusal
+from .spec import CheckSpec, Required
+
+HELLO_MAX_AGE_MS = 10_000
+"""How old the last hello of a Sentinel may be. Each Sentinel publishes one every 2 s on the nodes."""
+
+DOWN_FLAGS = frozenset({"s_down", "o_down", "disconnected"})
+
+CALLED_DOWN = frozenset({"s_down", "o_down"})
+"""Flags by which a Sentinel calls a server down. ``disconnected`` alone means only that the Sentinel reconnects, as after each failover."""
+
+
+@CheckSpec(
+    "sentinels_reachable",
+    "Every known Sentinel answers. Critical below `min_sentinels` (default: all). Before Redis 7.0, one that came back with"
+    " a new run id is missed under its old one.",
+    before=10,
+    after=10,
+)
+def _check_reachable(context: CheckContext) -> list[Check]:
+    return check_sentinels_reachable(context.snapshot, context.thresholds.min_sentinels)
+
+
+def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]:
+    """At least ``min_sentinels`` (all that are known, if it is ``None``) answer."""
+    missing = [view for view in snapshot.sentinels if not view.reachable]
+    answering = len(snapshot.reachable_sentinels)
+    wanted = sentinels_wanted(snapshot, min_sentinels)
+    if not missing and answering >= wanted:
+        return [ok(f"all {answering} Sentinels answer")]
+    reasons = [_why_missing(view) for view in missing]
+    if answering == 0:
+        return reasons
+    if answering >= wanted:
+        return [finding(WARNING, reason.detail, reason.remedy) for reason in reasons]
+    known = len(snapshot.sentinels)
+    if wanted > known:
+        return [
+            refusal(
+                "sentinels_missing",
+                f"min_sentinels is {wanted}, and only {known} Sentinels are known",
+                f"Set min_sentinels to {known} or less. If there should be more, see that they run and watch this master.",
+            )
+        ]
+    if missing and all(view.error_code != "unreachable" or view.replaced for view in missing):
+        return reasons
+    return [
+        refusal(
+            "sentinels_missing",
+            f"{answering} of the {known} known Sentinels answer, {wanted} are wanted; "
+            + "; ".join(reason.detail for reason in reasons),
+            "Start the others, or open the way to them; behind NAT or a container network set address_map. If one is gone for good, let "
+            f"Sentinel forget it ({RESET}), or set min_sentinels to accept that fewer answer.",
+        )
+    ]
 
 
 def sentinels_wanted(snapshot: Snapshot, min_sentinels: int | None) -> int:
@@ -24,47 +79,27 @@ def sentinels_wanted(snapshot: Snapshot, min_sentinels: int | None) -> int:
 def _why_missing(view: SentinelView) -> Check:
     if not view.replaced:
         return access_check("sentinel", view.address, view.error, view.error_code)
-    return Check(
+    return refusal(
         "sentinels_missing",
-        CRITICAL,
         f"a Sentinel on {view.address.host} came back with another run id, and the others still count the old one (they list it with port 0)",
         f"{FORGET_REPLACED} Until then, set min_sentinels to the number of those that run.",
     )
 
 
-def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]:
-    """At least ``min_sentinels`` (all that are known, if it is ``None``) answer."""
-    missing = [view for view in snapshot.sentinels if not view.reachable]
-    answering = len(snapshot.reachable_sentinels)
-    wanted = sentinels_wanted(snapshot, min_sentinels)
-    if not missing and answering >= wanted:
-        return [Check("sentinels_reachable", OK, f"all {answering} Sentinels answer")]
-    reasons = [_why_missing(view) for view in missing]
-    if answering == 0:
-        return reasons
-    if answering >= wanted:
-        return [Check("sentinels_reachable", WARNING, reason.detail, reason.remedy) for reason in reasons]
-    known = len(snapshot.sentinels)
-    if wanted > known:
-        return [
-            Check(
-                "sentinels_missing",
-                CRITICAL,
-                f"min_sentinels is {wanted}, and only {known} Sentinels are known",
-                f"Set min_sentinels to {known} or less. If there should be more, see that they run and watch this master.",
-            )
-        ]
-    if missing and all(view.error_code != "unreachable" or view.replaced for view in missing):
-        return reasons
-    return [
-        Check(
-            "sentinels_missing",
-            CRITICAL,
-            f"{answering} of the {known} known Sentinels answer, {wanted} are wanted; "
-            + "; ".join(reason.detail for reason in reasons),
-            "Start the others, or open the way to them; behind NAT or a container network set address_map. If one is gone for good, let "
-            f"Sentinel forget it ({RESET}), or set min_sentinels to accept that fewer answer.",
-        )
+@CheckSpec(
+    "sentinels_agree",
+    "All Sentinels report one master with one configuration epoch. Different epochs heal within seconds; two masters of one epoch never do.",
+    before=20,
+    after=20,
+    codes=("master_unknown", "sentinels_disagree"),
+    required=Required.ALWAYS,
+    may_recover=True,
+    disturbed_by_failover=True,
+).of_snapshot
+def _check_known_and_agreed(snapshot: Snapshot) -> list[Check]:
+    epochs = {view.master.config_epoch for view in snapshot.informed_sentinels if view.master}
+    return critical([*check_master_known(snapshot), *check_sentinels_agree(snapshot)]) or [
+        ok(f"all name {snapshot.master_address}, configuration epoch {joined(sorted(epochs))}")
     ]
 
 
@@ -72,20 +107,18 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
     """Every Sentinel that answers knows a master of this name."""
     ignorant = [view.address for view in snapshot.reachable_sentinels if view.master is None]
     if not ignorant:
-        return [Check("master_known", OK, f"every Sentinel knows {snapshot.master_name}")]
+        return [ok(f"every Sentinel knows {snapshot.master_name}")]
     if not snapshot.informed_sentinels:
         return [
-            Check(
+            refusal(
                 "master_unknown",
-                CRITICAL,
                 f"no master named {snapshot.master_name!r} at Sentinel {joined(ignorant)}",
                 "Use a name that `redis_ha.sentinel.topology_info` lists, or ask the Sentinels that watch this master.",
             )
         ]
     return [
-        Check(
+        refusal(
             "sentinels_disagree",
-            CRITICAL,
             f"Sentinel {joined(ignorant)} knows no master named {snapshot.master_name!r}, the others do",
             "Configure it there (SENTINEL MONITOR), or name only Sentinels that watch this master.",
         )
@@ -101,13 +134,11 @@ def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
         if view.master
     }
     if len(opinions) <= 1:
-        return [Check("sentinels_agree", OK, f"all name {snapshot.master_address}")]
+        return [ok(f"all name {snapshot.master_address}")]
     said = "; ".join(
         f"{view.address} says {view.current} of epoch {view.master.config_epoch}" for view in views if view.master
     )
-    return [
-        Check("sentinels_disagree", CRITICAL, f"the Sentinels disagree: {said}", _why_they_disagree(snapshot, opinions))
-    ]
+    return [refusal("sentinels_disagree", f"the Sentinels disagree: {said}", _why_they_disagree(snapshot, opinions))]
 
 
 def unresolved(host: str) -> str:
@@ -155,56 +186,21 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
     )
 
 
-def check_sentinel_ids(snapshot: Snapshot) -> list[Check]:
-    """No two Sentinels have the same run id. They would count as one, and each would take the other for itself."""
-    found = equal_ids(snapshot)
-    if not found:
-        return [Check("sentinel_ids", OK, "every Sentinel has a run id of its own")]
-    return [
-        Check(
-            "sentinel_ids",
-            CRITICAL,
-            "; ".join(
-                f"Sentinel {joined(addresses)} have the same run id ({run_id[:8]}...)"
-                for run_id, addresses in found.items()
-            ),
-            "A sentinel.conf was copied. On all but one of these Sentinels: stop it, remove the line `sentinel myid` from its file, and start it. "
-            "It then makes up "
-            "its own id, and the others meet it within seconds.",
-        )
-    ]
-
-
-def check_tilt(snapshot: Snapshot) -> list[Check]:
-    """No Sentinel is in TILT. A Sentinel in TILT answers an order with +OK, and then does nothing for 30 s."""
-    tilted = [view.address for view in snapshot.reachable_sentinels if view.tilt]
-    if not tilted:
-        return [Check("no_tilt", OK, "no Sentinel is in TILT")]
-    return [
-        Check(
-            "tilt",
-            CRITICAL,
-            f"Sentinel {joined(tilted)} is in TILT: its clock jumped, or its process stood still for two seconds",
-            "Wait 30 s: it leaves TILT by itself. If TILT comes back, look for an overloaded or suspended host.",
-        )
-    ]
-
-
-HELLO_MAX_AGE_MS = 10_000
-"""How old the last hello of a Sentinel may be. Each Sentinel publishes one every 2 s on the nodes."""
-
-DOWN_FLAGS = frozenset({"s_down", "o_down", "disconnected"})
-
-CALLED_DOWN = frozenset({"s_down", "o_down"})
-"""Flags by which a Sentinel calls a server down. ``disconnected`` alone means only that the Sentinel reconnects, as after each failover."""
-
-
+@CheckSpec(
+    "master_seen",
+    "Every Sentinel reaches the master. One that alone sees it down is cut off, or has a wrong `auth-pass`.",
+    before=30,
+    after=30,
+    codes=("master_seen",),
+    required=Required.FOR_NO_LOSS,
+    may_recover=True,
+    disturbed_by_failover=True,
+).of_snapshot
 def check_master_seen(snapshot: Snapshot) -> list[Check]:
-    """Every Sentinel reaches the master."""
     views = snapshot.informed_sentinels
     blind = [view for view in views if view.master and view.master.flags & CALLED_DOWN]
     if not blind:
-        return [Check("master_seen", OK, "every Sentinel reaches the master")]
+        return [ok("every Sentinel reaches the master")]
     said = "; ".join(
         f"Sentinel {view.address} sees the master {view.master.address} as {joined(sorted(view.master.flags & DOWN_FLAGS))}"
         for view in blind
@@ -214,49 +210,52 @@ def check_master_seen(snapshot: Snapshot) -> list[Check]:
         remedy = f"If the master runs, mend the network between it and the Sentinels. {DEAD_MASTER}"
     else:
         remedy = "The others reach it, so this Sentinel is cut off: mend its network, or its auth-user and auth-pass (SENTINEL SET)."
-    return [Check("master_seen", CRITICAL, said, remedy)]
+    return [refusal("master_seen", said, remedy)]
 
 
-def check_quorum(snapshot: Snapshot) -> list[Check]:
-    """Every Sentinel sees quorum and majority (CKQUORUM)."""
-    bad = [view for view in snapshot.informed_sentinels if not view.quorum_ok]
-    if not bad:
-        return [Check("quorum", OK, "every Sentinel sees quorum and majority")]
+@CheckSpec(
+    "sentinel_settings",
+    "Quorum, `down-after-milliseconds`, `failover-timeout` and `parallel-syncs` are the same everywhere.",
+    before=40,
+    statuses=(WARNING,),
+)
+def check_sentinel_settings(context: CheckContext) -> list[Check]:
+    differing = []
+    for label, field_name in (
+        ("quorum", "quorum"),
+        ("down-after-milliseconds", "down_after_ms"),
+        ("failover-timeout", "failover_timeout_ms"),
+        ("parallel-syncs", "parallel_syncs"),
+    ):
+        values = {view.address: getattr(view.master, field_name) for view in context.snapshot.informed_sentinels}
+        if len(set(values.values())) > 1:
+            differing.append(f"{label} is " + joined(f"{value} at {address}" for address, value in values.items()))
+    if not differing:
+        return [ok("all Sentinels have the same quorum, timeouts and parallel-syncs")]
     return [
-        Check(
-            "no_quorum",
-            CRITICAL,
-            "; ".join(f"Sentinel {view.address}: {view.quorum_detail}{_quorum_facts(snapshot, view)}" for view in bad),
-            " ".join(dict.fromkeys(_why_no_quorum(snapshot, view) for view in bad)),
+        finding(
+            WARNING,
+            "the Sentinels are set differently: " + "; ".join(differing),
+            f"SENTINEL SET {context.snapshot.master_name} on those that differ. Sentinels do not pass their settings on.",
         )
     ]
 
 
-def _quorum_facts(snapshot: Snapshot, view: SentinelView) -> str:
-    if _sees_master_down_alone(snapshot, view):
-        return " (it sees the master down, but others reach it)"
-    if view.master is not None and view.master.quorum > len(snapshot.sentinels):
-        return f" (the quorum is {view.master.quorum}, and there are {len(snapshot.sentinels)} Sentinels)"
-    return ""
-
-
-def _sees_master_down_alone(snapshot: Snapshot, view: SentinelView) -> bool:
-    others = [other.master for other in snapshot.informed_sentinels if other is not view and other.master]
-    return bool(view.master and view.master.flags & CALLED_DOWN) and any(not it.flags & CALLED_DOWN for it in others)
-
-
-def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
-    count = len(snapshot.sentinels)
-    if _sees_master_down_alone(snapshot, view):
-        return (
-            f"Only Sentinel {view.address} cannot log in to the master, or cannot reach it. So it does not meet the other Sentinels there. Look at its "
-            f"auth-user and auth-pass (SENTINEL SET {snapshot.master_name} auth-pass), then at its network."
-        )
-    if view.master is not None and view.master.quorum > count:
-        return f"No number of votes reaches that quorum: SENTINEL SET {snapshot.master_name} quorum {count // 2 + 1} on every Sentinel, or add Sentinels."
-    if {other.replaced for other in snapshot.sentinels if not other.reachable} == {True}:
-        return FORGET_REPLACED
-    return "Start the Sentinels that are down, or mend the network between them: without a majority the other Sentinels could not heal a failure."
+@CheckSpec(
+    "known_sentinels",
+    "Each Sentinel knows and reaches every other, and has heard its hello within 10 s. A warning for a dead one: it still counts"
+    " towards the majority.",
+    before=60,
+    after=60,
+    codes=("sentinels_apart",),
+    required=Required.FOR_NO_LOSS,
+    may_recover=True,
+    disturbed_by_failover=True,
+).of_snapshot
+def check_known_sentinels(snapshot: Snapshot) -> list[Check]:
+    checks = [*critical(check_sentinels_meet(snapshot)), *_dead_peers(snapshot)]
+    known = len(snapshot.reachable_sentinels)
+    return checks or [ok(f"{counted(known, 'Sentinel')}, each knows and reaches the others")]
 
 
 def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
@@ -270,7 +269,8 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
             if entry is None:
                 if _is_announced(snapshot, other):
                     checks.append(
-                        _meet_check(
+                        refusal(
+                            "sentinels_apart",
                             f"Sentinel {view.address} does not know Sentinel {other.address}",
                             "They meet through the nodes within seconds. If they do not: mend the network between this Sentinel and the nodes, "
                             "and check that its user may PUBLISH and SUBSCRIBE there.",
@@ -278,24 +278,22 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                     )
             elif entry.flags & CALLED_DOWN:
                 checks.append(
-                    _meet_check(
+                    refusal(
+                        "sentinels_apart",
                         f"Sentinel {view.address} does not reach Sentinel {other.address} ({joined(sorted(entry.flags & DOWN_FLAGS))}), which answers here",
                         "Mend the network between the two, or their passwords (sentinel-user, sentinel-pass).",
                     )
                 )
             elif entry.last_hello_ms > HELLO_MAX_AGE_MS:
                 checks.append(
-                    _meet_check(
+                    refusal(
+                        "sentinels_apart",
                         f"Sentinel {view.address} has heard no hello of Sentinel {other.address} for {entry.last_hello_ms} ms",
                         f"If Sentinel {other.address} was started just now, wait some seconds. Otherwise it can send neither to the nodes nor to the other "
                         "Sentinels: mend its network, or what it logs in with (auth-user, auth-pass, sentinel-user, sentinel-pass).",
                     )
                 )
-    return checks or [Check("sentinels_meet", OK, "each Sentinel knows and reaches the others")]
-
-
-def _meet_check(detail: str, remedy: str) -> Check:
-    return Check("sentinels_apart", CRITICAL, detail, remedy)
+    return checks or [ok("each Sentinel knows and reaches the others")]
 
 
 def _entry_of(snapshot: Snapshot, view: SentinelView, other: SentinelView) -> PeerEntry | None:
@@ -311,3 +309,52 @@ def _is_announced(snapshot: Snapshot, other: SentinelView) -> bool:
     return bool(other.run_id) or any(
         snapshot.same(entry.address, other.address) for view in snapshot.informed_sentinels for entry in view.peers
     )
+
+
+def _dead_peers(snapshot: Snapshot) -> list[Check]:
+    # ``sentinels_reachable`` names those that were replaced. Nobody can start them.
+    unreachable = {snapshot.identity(it.address) for it in snapshot.present_sentinels if not it.reachable}
+    silent_ms: dict[Address, int] = {}
+    for view in snapshot.informed_sentinels:
+        for entry in view.peers:
+            if entry.down and snapshot.identity(entry.address) in unreachable:
+                silent_ms[entry.address] = max(entry.last_hello_ms, silent_ms.get(entry.address, 0))
+    if not silent_ms:
+        return []
+    known = len(snapshot.sentinels)
+    said = joined(f"{address} (silent for {silence // 1000} s)" for address, silence in sorted(silent_ms.items()))
+    return [
+        finding(
+            WARNING,
+            f"Sentinel {said} is dead and still counts: the majority is {known // 2 + 1} of {known}",
+            f"Start it. If it is gone for good, let the others forget it: {RESET}.",
+        )
+    ]
+
+
+@CheckSpec(
+    "sentinel_ids",
+    "No two Sentinels have one run id, as happens if a `sentinel.conf` is copied.",
+    before=110,
+    after=110,
+    codes=("sentinel_ids",),
+    required=Required.TO_MOVE,
+    disturbed_by_failover=True,
+).of_snapshot
+def check_sentinel_ids(snapshot: Snapshot) -> list[Check]:
+    """No two Sentinels have the same run id. They would count as one, and each would take the other for itself."""
+    found = equal_ids(snapshot)
+    if not found:
+        return [ok("every Sentinel has a run id of its own")]
+    return [
+        refusal(
+            "sentinel_ids",
+            "; ".join(
+                f"Sentinel {joined(addresses)} have the same run id ({run_id[:8]}...)"
+                for run_id, addresses in found.items()
+            ),
+            "A sentinel.conf was copied. On all but one of these Sentinels: stop it, remove the line `sentinel myid` from its file, and start it. "
+            "It then makes up "
+            "its own id, and the others meet it within seconds.",
+        )
+    ]

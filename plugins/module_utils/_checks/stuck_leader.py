@@ -14,7 +14,7 @@ from collections.abc import Mapping, Sequence
 from .._model.address import Address
 from .._model.replies import MasterEntry
 from .._model.snapshot import Snapshot
-from .result import CRITICAL, Check
+from .result import Check, refusal
 
 
 def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry, Address | None]]) -> Check | None:
@@ -29,9 +29,8 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
             continue
         others = {it: row for it, (row, _master) in replies.items() if snapshot.same(row.address, master)}
         if _are_too_few(list(others.values())):
-            return Check(
+            return refusal(
                 "no_failover",
-                CRITICAL,
                 f"No node takes writes: the new master {master} is down, and Sentinel {leader} stays in the state reconf_slaves until it is back."
                 " Without this Sentinel the others are too few to replace it",
                 f"Waiting does not help, and do not start it yet: the replicas would copy what it had saved last. Send SENTINEL FAILOVER {entry.name}"

@@ -9,21 +9,70 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
-from typing import NamedTuple
+from functools import partial
+from typing import Callable, NamedTuple
 
 from .._model.address import Address
 from .._model.snapshot import Snapshot
-from .compare_data import compare_data
-from .compare_settings import compare_modules, compare_replication, compare_settings
-from .compare_users import compare_users
+from .context import CheckContext, once_per_context
 from .difference import Difference, Pair, Weight, as_check, described
-from .names import MODULES, SETTINGS, TAKEOVER_CHECKS, USERS
-from .result import CRITICAL, Check
+from .eligibility import assess_replicas
+from .result import CRITICAL, WARNING, Check, not_known, ok
+from .spec import CheckSpec
+from .takeover_data import DATA, compare_data
+from .takeover_modules import MODULES, compare_modules
+from .takeover_replication import REPLICATION, compare_replication
+from .takeover_settings import SETTINGS, compare_settings
+from .takeover_users import USERS, compare_users
 
-COMPARISONS = (compare_data, compare_users, compare_replication, compare_modules, compare_settings)
 
-NEEDED = {USERS: ("users", "ACL LIST"), MODULES: ("modules", "MODULE LIST"), SETTINGS: ("settings", "CONFIG GET")}
-"""Check -> the part of a profile that it compares, and the command that shows it."""
+class Aspect(NamedTuple):
+    """What one of the checks ``takeover_*`` compares.
+
+    Attributes:
+        compare: Finds the differences.
+        text: What docs/checks.md says of the check.
+        alike: Its detail if there is no difference.
+        needs: The part of a profile that it compares, and the command that shows it, if that can be refused.
+    """
+
+    compare: Callable[[Pair], Iterable[Difference]]
+    text: str
+    alike: str
+    needs: tuple[str, str] | None = None
+
+
+ASPECTS = {
+    DATA: Aspect(
+        compare_data,
+        "Each replica has [the master's data](#the-comparison-with-the-master), and no keys of its own. A warning for scripts that only the master has.",
+        "nothing shows that a replica has other data than the master",
+    ),
+    USERS: Aspect(
+        compare_users,
+        "Each replica has the master's users, passwords and rules. `ACL SETUSER` is not replicated.",
+        "the replicas have the users of the master",
+        ("users", "ACL LIST"),
+    ),
+    REPLICATION: Aspect(
+        compare_replication,
+        "The master could follow each replica: `tls-replication` fits its port, and before Redis 7.0 neither has `replica-serve-stale-data no`.",
+        "the master could follow each replica",
+    ),
+    MODULES: Aspect(
+        compare_modules,
+        "Each replica has the master's modules. Critical for one in use.",
+        "the replicas have the modules of the master",
+        ("modules", "MODULE LIST"),
+    ),
+    SETTINGS: Aspect(
+        compare_settings,
+        "Each replica has the master's settings. Critical for a limit below the master's present load.",
+        "the replicas have the settings of the master",
+        ("settings", "CONFIG GET"),
+    ),
+}
+"""The name of each check, which is also the code of its refusal -> what it compares."""
 
 
 class Comparison(NamedTuple):
@@ -67,7 +116,7 @@ class Comparison(NamedTuple):
 
 def by_check(differences: Collection[Difference]) -> list[list[Difference]]:
     """The differences of each check that has some."""
-    return [rows for name in TAKEOVER_CHECKS if (rows := [it for it in differences if it.check == name])]
+    return [rows for name in ASPECTS if (rows := [it for it in differences if it.check == name])]
 
 
 def way_out(differences: list[Difference]) -> str:
@@ -85,7 +134,7 @@ def compare(snapshot: Snapshot, address: Address) -> Comparison:
     if not master.is_master or replica.is_master or snapshot.master_is_down:
         return Comparison(address)
     pair = Pair(master, replica, master.profile, replica.profile)
-    found = sorted((it for function in COMPARISONS for it in function(pair)), key=lambda it: -it.weight)
+    found = sorted((it for aspect in ASPECTS.values() for it in aspect.compare(pair)), key=lambda it: -it.weight)
     # A setting that two comparisons name stands once, with the greater weight.
     heaviest: dict[str, Difference] = {}
     for difference in found:
@@ -94,6 +143,48 @@ def compare(snapshot: Snapshot, address: Address) -> Comparison:
 
 
 def _unread(pair: Pair) -> Iterable[tuple[str, str]]:
-    for name, (part, command) in NEEDED.items():
+    for name, (part, command) in ((name, it.needs) for name, it in ASPECTS.items() if it.needs):
         if getattr(pair.of_master, part) is None or getattr(pair.of_replica, part) is None:
             yield name, f"the {part} were not compared, because {command} is refused (docs/permissions.md)"
+
+
+@once_per_context
+def _compare_all(context: CheckContext) -> tuple[list[Comparison], list[Check]]:
+    """The comparisons that could be made, and their findings. These are critical only if no replica will do, and only for the one that lacks the least."""
+    replicas = [it for it in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes) if it.priority != 0]
+    compared = {it.address: compare(context.snapshot, it.address) for it in replicas}
+    best = min((compared[it.address] for it in replicas if it.fit), key=lambda it: it.harm, default=None)
+    found = [check for it in compared.values() for check in _checks(it, it is best)]
+    return [it for it in compared.values() if it.made], found
+
+
+def _checks(comparison: Comparison, is_best: bool) -> list[Check]:
+    return [
+        as_check(comparison.address, rows, CRITICAL, way_out(rows))
+        if is_best and rows[0].weight >= Weight.CRITICAL
+        else as_check(comparison.address, rows, WARNING)
+        for rows in by_check(comparison.differences)
+    ]
+
+
+def _check_aspect(name: str, context: CheckContext) -> list[Check]:
+    made, found = _compare_all(context)
+    if own := [check for check in found if check.name == name]:
+        return own
+    if not made:
+        return [not_known("no replica could be compared with the master")]
+    unread = next((why for it in made for check, why in it.unread if check == name), "")
+    return [not_known(unread) if unread else ok(ASPECTS[name].alike)]
+
+
+def _declare_aspects() -> None:
+    # Once one of these checks is critical, they have said of every replica why it is not promoted.
+    codes = (*ASPECTS, "no_suitable_replica")
+    for place, (name, aspect) in enumerate(ASPECTS.items(), 250):
+        spec = CheckSpec(
+            name, aspect.text, before=place, codes=codes, waivable_in_move=True, disturbed_by_failover=True
+        )
+        spec(partial(_check_aspect, name))
+
+
+_declare_aspects()

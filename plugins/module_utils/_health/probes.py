@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
+from .._checks.baseline import Baseline
+from .._checks.context import BEFORE, CheckContext, ProbeResults, Thresholds
 from .._client.logins import coordination_refused, dry_run, full_sync_refused, possible_links, try_logins
 from .._client.pool import ConnectionPool
 from .._client.timeline import Clock
@@ -20,7 +22,8 @@ from .._model.identity import own_nodes
 from .._model.refusals import Refusals, parse_refusals
 from .._model.replies import ClientRow, Replication, parse_client_list, parse_info, parse_replication
 from .._model.snapshot import NodeView, Snapshot
-from .context import ProbeResults
+from .._plan.plan import MOVE, Plan
+from .main import planned
 
 MISSING_KEY = "redis_ha.sentinel:no-such-key"
 """A key that does not exist. PFCOUNT with this key changes nothing, but a pause of writes holds it up."""
@@ -48,6 +51,21 @@ SENTINEL_COMMANDS: dict[str, tuple[object, ...]] = {
 FAILOVER_ABORT: dict[str, tuple[object, ...]] = {"FAILOVER": ("FAILOVER", "ABORT")}
 NEEDS_FAILOVER_ABORT = (9, 0, 0)
 """Sentinel of Valkey 9.0.0 sends FAILOVER ABORT with every change of role. Version 9.0.1 does so only if a failover hangs."""
+
+
+def probed_context(
+    pool: ConnectionPool,
+    snapshot: Snapshot,
+    clock: Clock,
+    phase: str,
+    thresholds: Thresholds,
+    baseline: Baseline | None = None,
+) -> CheckContext:
+    """All that the checks of a phase look at: the snapshot, and the results of the probes."""
+    context = CheckContext(snapshot, ProbeResults(), thresholds, baseline)
+    plan = planned(context) if phase == BEFORE else None
+    promoted = plan.new_master if isinstance(plan, Plan) and plan.action == MOVE else None
+    return replace(context, evidence=run_probes(pool, snapshot, clock, phase == BEFORE, promoted))
 
 
 def run_probes(

@@ -10,10 +10,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.access import (
-    access_check,
-    check_failover_permitted,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.access import access_check
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.eligibility import assess_replicas
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import (
     fenced_nodes,
@@ -21,15 +18,16 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers 
     plain_priority,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.master import check_master_node
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.permissions import check_failover_permitted
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.quorum import check_quorum
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.replicas import check_replicas_exist
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check, critical
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.sentinels import (
     check_master_known,
-    check_quorum,
     check_sentinels_agree,
     check_sentinels_reachable,
-    check_tilt,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.tilt import check_tilt
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import NEVER_MS, Role, parse_master_entry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
 from unit.builders import L0, OM, R, S, master_entry, master_node, replica_entry, replica_node, sentinel_view, snapshot

@@ -6,13 +6,12 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import BEFORE
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import CRITICAL
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.before import planned
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import BEFORE
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine, planned
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.strategies import is_down
-from unit.plugins.module_utils._health.test_registry import TABLE
+from unit.plugins.module_utils._health.test_main import TABLE
 from unit.situations import Case
 
 SITUATIONS = [case for case in TABLE if case.phase == BEFORE]

@@ -12,13 +12,13 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.filter.check_lines import check_lines
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.access import node_check
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import CheckContext
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.difference import Weight
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.eligibility import assess_replicas
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.names import CHECK_NAMES
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover import Comparison, compare
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.profile import profile_of
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import CheckContext
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError, ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
@@ -310,7 +310,7 @@ def test_the_pre_check_fails_on_what_the_move_refuses_and_on_nothing_that_a_waiv
         decide(seen, Request(NAME))
     checks = examine(CheckContext(seen), "before")
     assert [it.name for it in checks if it.status == "critical"] == [refused.value.code] == ["takeover_modules"]
-    assert {it.name for it in checks} <= set(CHECK_NAMES)
+    assert {it.name for it in checks} <= set(CHECKS)
     assert decide(seen, Request(NAME, waivers=("takeover_modules",))).new_master == S
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import Baseline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.baseline import Baseline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.refusals import Refusals
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import AttachedReplica, ClientRow

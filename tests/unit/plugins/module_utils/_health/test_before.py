@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.config_files import role_changers
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import AFTER, BEFORE, CheckContext
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.config_files import role_changers
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import AFTER, BEFORE, CheckContext
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from unit.builders import OM, R, S, master_entry, master_node, replica_entry, replica_node
 from unit.situations import Case, after, before, follower, new_master, nodes, nodes_after, unreachable, views
 

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import CheckContext
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import CheckContext
 from unit.builders import OM, R, S, master_node, replica_node
 from unit.plugins.module_utils._checks.test_takeover import APP, DENIED, Node, told
 from unit.situations import Case, before, unreachable, views

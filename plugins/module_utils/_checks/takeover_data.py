@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compares the data of a replica with those of the master, as far as ``INFO`` shows them. Equal offsets do not mean equal data.
+"""The check ``takeover_data``: the data of a replica beside those of the master, as far as ``INFO`` shows them. Equal offsets do not mean equal data.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -13,7 +13,8 @@ from collections.abc import Iterator
 from .._model.profile import keys_by_database
 from .difference import Difference, Pair, Weight, counter
 from .eligibility import skipped_writes
-from .names import DATA
+
+DATA = "takeover_data"
 
 LEAST_BYTES_OF_A_KEY = 7
 """What the shortest key adds to the replication stream."""

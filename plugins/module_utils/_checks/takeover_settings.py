@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compares the settings and the modules of a replica with those of the master, and whether the master could follow it.
+"""The check ``takeover_settings``: the settings of a replica beside those of the master.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -15,27 +15,14 @@ from .._model.snapshot import NodeView
 from .difference import Difference, Pair, Weight, counter, shown
 from .eligibility import NEARLY_FULL, NO_EVICTION
 from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
-from .names import MODULES, REPLICATION, SETTINGS
 from .settings_table import HIDDEN, MATTERS, MAY_DIFFER, NEEDS_RESTART, ON_OR_OFF, consequence_within_a_version
+
+SETTINGS = "takeover_settings"
 
 FENCED_BY = {"min-replicas-to-write": FENCE_MIN_REPLICAS, "min-replicas-max-lag": FENCE_MAX_LAG}
 
 NEEDED_TO_FOLLOW = ("masterauth", "masteruser", "tls-replication")
 """Settings that a master works without. Taken from a replica, they would cut its link."""
-
-BUILT_IN_MODULES = frozenset({"vectorset", "lua"})
-"""Modules that come with some versions of the server."""
-
-COMMANDS_OF_MODULES = {
-    "rejson": ("json.",),
-    "bf": ("bf.", "cf.", "cms.", "topk.", "tdigest."),
-    "search": ("ft.",),
-    "searchlight": ("ft.",),
-    "timeseries": ("ts.",),
-    "vectorset": ("vadd", "vsim"),
-}
-"""How the commands of a module begin, if not with its name and a dot."""
-SAME_COMMANDS = {"rejson": "json", "json": "rejson", "search": "searchlight", "searchlight": "search"}
 
 
 def compare_settings(pair: Pair) -> Iterator[Difference]:
@@ -152,64 +139,3 @@ def _as_called(node: NodeView, name: str) -> str:
     if node.compatible_version >= (7, 0, 0):
         return name
     return "lua-time-limit" if name == "busy-reply-threshold" else name.replace("listpack", "ziplist")
-
-
-def compare_replication(pair: Pair) -> Iterator[Difference]:
-    """Why the master could not follow this replica."""
-    master, replica = pair.master.address, pair.replica.address
-    uses_tls, follows_by_tls = pair.values("tls-replication")
-    # A replica announces its tls-port if it has tls-replication, unless replica-announce-port names the other one.
-    ports = {pair.values("port")[1]: "no", pair.values("tls-port")[1]: "yes"}
-    needed = ports.get(str(replica.port), follows_by_tls) or "no"
-    if pair.of_master.settings and pair.of_replica.settings and (uses_tls or "no") != needed:
-        yield Difference(
-            REPLICATION,
-            Weight.CRITICAL,
-            "tls-replication",
-            shown(uses_tls or "no"),
-            shown(follows_by_tls or "no"),
-            f"the old master could not follow it, because its port {replica.port} speaks {'only' if needed == 'yes' else 'no'} TLS",
-            f"On {master}: CONFIG SET tls-replication {shown(needed)}, and CONFIG REWRITE.",
-        )
-    serves = pair.values("replica-serve-stale-data")
-    # Before 7.0 a demoted master drops its replicas. Until the promotion no node has a link, and one with this setting answers PSYNC with MASTERDOWN.
-    if "no" in serves and pair.master.compatible_version < (7, 0, 0):
-        strict = (address for address, value in zip((master, replica), serves) if value == "no")
-        yield Difference(
-            REPLICATION,
-            # Redis 6.0 connects only once a second, which is usually after the promotion.
-            Weight.CRITICAL if pair.master.compatible_version >= (6, 2, 0) else Weight.HARMFUL,
-            "replica-serve-stale-data",
-            shown(serves[0]),
-            shown(serves[1]),
-            "before Redis 7.0 a node with no refuses its replicas during the move, and they may need full synchronisations",
-            " ".join(f"On {it}, for the time of the move: CONFIG SET replica-serve-stale-data yes." for it in strict),
-        )
-
-
-def compare_modules(pair: Pair) -> Iterator[Difference]:
-    """The modules that only one of the nodes has, or that have different versions."""
-    ours, theirs = pair.of_master.modules, pair.of_replica.modules
-    if ours is None or theirs is None:
-        return
-    for name in sorted({*ours, *theirs}):
-        weight, consequence = _module_weighed(pair, name, ours.get(name), theirs.get(name), {*ours} ^ {*theirs})
-        if weight is not None:
-            on_master, on_replica = (f"version {shown(it[name])}" if name in it else "missing" for it in (ours, theirs))
-            remedy = f"Load the same modules on {pair.replica.address} as on the master (loadmodule)."
-            yield Difference(MODULES, weight, f"module {shown(name)}", on_master, on_replica, consequence, remedy)
-
-
-def _module_weighed(
-    pair: Pair, name: str, master: str | None, replica: str | None, lonely: set[str]
-) -> tuple[Weight | None, str]:
-    if master == replica or SAME_COMMANDS.get(name) in lonely:
-        return None, ""
-    beginnings = COMMANDS_OF_MODULES.get(name, (f"{name}.",))
-    if replica is None and any(command.startswith(beginnings) for command in pair.of_master.commands):
-        return Weight.CRITICAL, "its commands would be unknown, and the master has run some"
-    if not pair.same_series and (name in BUILT_IN_MODULES or name not in lonely):
-        return None, ""
-    if replica is None:
-        return Weight.HARMFUL, "its commands would be unknown"
-    return Weight.SLIGHT, "the old master might not understand what the new one replicates"

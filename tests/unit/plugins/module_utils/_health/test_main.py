@@ -6,23 +6,20 @@
 from __future__ import annotations
 
 import json
-import re
 from dataclasses import replace
-from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible.module_utils.common.parameters import remove_values
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.baseline import parse_baseline, unmasked
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import parse_baseline, unmasked
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.registry import examine, is_healthy, may_recover
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine, is_healthy, may_recover
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_client_list
 from unit.builders import L0, L1, L2, OM, R, S, master_node, replica_node, sentinel_view, snapshot
 from unit.plugins.module_utils._health import test_after, test_before, test_sentinels, test_takeover
 from unit.situations import Case, after, before, dead, nodes, unreachable, views
-
-DOCUMENTATION = Path(__file__).resolve().parents[5] / "docs" / "checks.md"
 
 TABLE = [
     *test_sentinels.CASES,
@@ -32,12 +29,6 @@ TABLE = [
     *test_takeover.CASES,
     *test_after.CASES,
 ]
-
-
-def documented() -> dict[str, set[str]]:
-    """The statuses that each check can have, as docs/checks.md lists them."""
-    rows = re.findall(r"^\| `(\w+)` \|.*?\| ([^|]*) \|[^|]*\|$", DOCUMENTATION.read_text(), re.MULTILINE)
-    return {name: {"ok", *re.findall(r"warning|critical", statuses)} for name, statuses in rows}
 
 
 def in_the_table() -> dict[str, set[str]]:
@@ -55,14 +46,14 @@ def test_the_healthy_deployment_is_healthy() -> None:
         assert is_healthy(checks)
 
 
-def test_every_status_of_every_check_is_in_the_table_and_in_the_documentation() -> None:
-    assert documented() == in_the_table()
+def test_every_status_of_every_check_is_declared_and_has_a_case() -> None:
+    assert {name: {"ok", *spec.statuses} for name, spec in CHECKS.items()} == in_the_table()
 
 
-def test_every_check_is_documented() -> None:
+def test_every_check_runs() -> None:
     saved: dict[str, Any] = {"config_saves": {L0: "", L1: "", L2: ""}, "role_saves": {OM: "", R: ""}}
     checks = [*examine(before(**saved), "before"), *examine(after(**saved), "after")]
-    assert {check.name for check in checks} == set(documented())
+    assert {check.name for check in checks} == set(CHECKS)
 
 
 def test_a_warning_is_no_reason_to_call_it_unhealthy() -> None:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compares the users of a replica with those of the master. Passwords are compared by their fingerprints, and never shown.
+"""The check ``takeover_users``: the users of a replica beside those of the master. Passwords are compared by their fingerprints, and never shown.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -12,7 +12,8 @@ from collections.abc import Iterable, Iterator
 
 from .._model.profile import User
 from .difference import Difference, Pair, Weight, shown
-from .names import USERS
+
+USERS = "takeover_users"
 
 RULES_AS_GIVEN = (7, 2, 0)
 """From this version on, a server shows the rules for commands as they were given. Older ones make up rules from the commands of their version."""

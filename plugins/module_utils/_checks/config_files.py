@@ -1,0 +1,120 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether Sentinels and nodes can save their configuration.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.address import Address
+from .context import AFTER, CheckContext
+from .markers import fenced_nodes, overridden_nodes
+from .result import CRITICAL, WARNING, Check, counted, finding, joined, not_known, ok
+from .spec import CheckSpec
+
+FIRST_WITH_SAVE_ERRORS = (7, 0, 0)
+"""Older Sentinels say that they saved their configuration whether they did or not."""
+
+
+@CheckSpec(
+    "sentinel_config_writable",
+    "Each Sentinel can save its configuration. Needs `check_config_writable`.",
+    before=90,
+    after=90,
+    statuses=(CRITICAL,),
+)
+def check_sentinel_config_writable(context: CheckContext) -> list[Check]:
+    if not context.evidence.config_saves:
+        return []
+    failed = {address: text for address, text in context.evidence.config_saves.items() if text}
+    if failed:
+        return [
+            finding(
+                CRITICAL,
+                f"Sentinel {address} cannot save its configuration: {text}",
+                "Look for a full disk, and at the owner and the permissions of its file and of the folder, which it must be able to write to. "
+                "Until it can save, it forgets at a restart which node is the master.",
+            )
+            for address, text in failed.items()
+        ]
+    silent = [
+        view.address
+        for view in context.snapshot.informed_sentinels
+        if view.version < FIRST_WITH_SAVE_ERRORS and view.address in context.evidence.config_saves
+    ]
+    if silent:
+        return [not_known(f"before Redis 7.0 a Sentinel answers OK even if it could not save ({joined(silent)})")]
+    return [ok("every Sentinel saved its configuration")]
+
+
+@CheckSpec(
+    "config_file",
+    "Every node has a configuration file. Otherwise a restart undoes its role.",
+    before=380,
+    statuses=(WARNING,),
+)
+def check_config_files(context: CheckContext) -> list[Check]:
+    without = [node.address for node in context.nodes if "config_file" in node.info and not node.info["config_file"]]
+    if not without:
+        return [ok("every node that answers was started with a configuration file")]
+    return [
+        finding(
+            WARNING,
+            f"{joined(without)} was started without a configuration file: its role cannot be saved",
+            "Start it with a file that it can write to. Otherwise it comes back from each restart in its first role, and Sentinel needs about 20 s to correct "
+            "that.",
+        )
+    ]
+
+
+@CheckSpec(
+    "node_config_writable",
+    "Each node whose role may change, or has changed, can write its configuration file. Needs `check_config_writable`.",
+    before=390,
+    after=210,
+    statuses=(CRITICAL,),
+)
+def check_node_config_writable(context: CheckContext) -> list[Check]:
+    saves = {
+        address: text
+        for address, text in context.evidence.role_saves.items()
+        if not context.snapshot.same(address, context.old_master)
+    }
+    if not saves:
+        return []
+    failed = {address: text for address, text in saves.items() if text}
+    if not failed:
+        return [ok(f"{counted(len(saves), 'node')} saved their configuration")]
+    return [
+        finding(
+            CRITICAL,
+            f"{address} cannot save its configuration: {text}",
+            "Look for a full disk, and at the owner and the permissions of its file and of the folder, which it must be able to write to. "
+            "Until it can save, "
+            "a restart gives it back the role that it had before the move.",
+        )
+        for address, text in failed.items()
+    ]
+
+
+def role_changers(context: CheckContext, phase: str) -> list[Address]:
+    """The nodes whose configuration files are to be written: those whose role may change, or has changed.
+
+    A node that was started without a file is left out; it has a check of its own. So is a node with settings that an interrupted run left,
+    because a file must not keep them. So is an old master that is still a master.
+    """
+    left = {*overridden_nodes(context.snapshot), *fenced_nodes(context.snapshot)}
+    nodes = [node for node in context.nodes if node.address not in left and node.info.get("config_file")]
+    if phase == AFTER:
+        changed = [
+            address
+            for address in (context.old_master, context.snapshot.master_address)
+            if address and context.old_master
+        ]
+        nodes = [node for node in nodes if any(context.snapshot.same(node.address, address) for address in changed)]
+        nodes = [
+            node for node in nodes if not (node.is_master and context.snapshot.same(node.address, context.old_master))
+        ]
+    return [node.address for node in nodes]

@@ -1,0 +1,154 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a check may look at, and the limits that it applies.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import wraps
+from typing import Callable, NamedTuple, TypeVar
+
+from .._model.address import Address
+from .._model.identity import own_nodes
+from .._model.refusals import Refusals
+from .._model.replies import ClientRow, Replication
+from .._model.snapshot import NodeView, SentinelView, Snapshot
+from .baseline import Baseline, NodeBefore
+from .result import Check
+
+BEFORE = "before"
+AFTER = "after"
+
+Found = TypeVar("Found")
+
+
+@dataclass(frozen=True)
+class ProbeResults:
+    """What was asked beyond a snapshot. A missing key was not asked. ``None`` means that the answer is not known.
+
+    Attributes:
+        held: For each node: what shows that a pause holds writes; empty if none does.
+        logins: For each follower and the node to follow: why the follower could not log in; empty if it could.
+        sentinel_refused: For each node: the users as which Sentinels log in there, each with the commands that it may not send.
+        config_saves: For each Sentinel: why it could not save its configuration; empty if it could.
+        role_saves: For each node whose role may change or has changed: why CONFIG REWRITE failed; empty if it did not.
+        clients: For each node: its connections. Only after a move.
+        refusals: For each node: what it has refused by the end of the second look. Only after a move.
+        later: A second look at the replication of each node.
+        write_rate_bytes_s: How fast the master's offset grew between the two looks.
+        clocks_ahead_ms: For each replica: by how much its clock is at least ahead of the master's. It is negative for a clock that is behind.
+        coordination_refused: For each node and user of the Sentinels: the commands of a coordinated failover that it may not send.
+        full_sync_refused: For each node: the users of replicas that could not get a full synchronisation from it.
+    """
+
+    held: Mapping[Address, str | None] = field(default_factory=dict)
+    logins: Mapping[tuple[Address, Address], str | None] = field(default_factory=dict)
+    sentinel_refused: Mapping[Address, Mapping[str, tuple[str, ...]] | None] = field(default_factory=dict)
+    config_saves: Mapping[Address, str] = field(default_factory=dict)
+    role_saves: Mapping[Address, str] = field(default_factory=dict)
+    clients: Mapping[Address, tuple[ClientRow, ...] | None] = field(default_factory=dict)
+    refusals: Mapping[Address, Refusals] = field(default_factory=dict)
+    later: Mapping[Address, Replication] = field(default_factory=dict)
+    write_rate_bytes_s: float | None = None
+    clocks_ahead_ms: Mapping[Address, int | None] = field(default_factory=dict)
+    coordination_refused: Mapping[tuple[Address, str], tuple[str, ...]] = field(default_factory=dict)
+    full_sync_refused: Mapping[Address, tuple[str, ...]] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Thresholds:
+    """The limits that the checks apply: options of ``health_check``."""
+
+    min_sentinels: int | None = None
+    min_fit_replicas: int = 1
+    max_lag_bytes: int = 10 * 1024 * 1024
+    max_info_age_s: float = 30.0
+    max_link_silence_s: float = 30.0
+
+
+class Forecast(NamedTuple):
+    """What the module ``failover`` would do, without further options.
+
+    Attributes:
+        would: The action, to end the sentence "the module would"; empty if it would refuse.
+        strategy: The strategy of the move; empty if there is none.
+        reasons: Why it would refuse. Each has ``name``, ``detail`` and ``remedy``.
+    """
+
+    would: str = ""
+    strategy: str = ""
+    reasons: Sequence[Mapping[str, str]] = ()
+
+
+@dataclass(frozen=True)
+class CheckContext:
+    """All that a check may look at.
+
+    Attributes:
+        snapshot: What every server replied.
+        evidence: What was asked beyond that.
+        thresholds: The caller's limits.
+        baseline: An earlier snapshot, if the caller gave one.
+        phase: ``before`` or ``after``.
+        forecast: What a move would do. Only before a move.
+        earlier: The findings of the checks that have run so far.
+    """
+
+    snapshot: Snapshot
+    evidence: ProbeResults = field(default_factory=ProbeResults)
+    thresholds: Thresholds = field(default_factory=Thresholds)
+    baseline: Baseline | None = None
+    phase: str = BEFORE
+    forecast: Forecast = field(default_factory=Forecast)
+    earlier: Sequence[Check] = ()
+
+    @property
+    def master(self) -> NodeView | None:
+        """The node that all Sentinels name, if it can be asked."""
+        return self._asked(self.snapshot.master_address)
+
+    @property
+    def nodes(self) -> tuple[NodeView, ...]:
+        """The nodes of this deployment that can be asked."""
+        return tuple(node for node in own_nodes(self.snapshot) if node.reachable)
+
+    @property
+    def failover_leaders(self) -> list[SentinelView]:
+        """Sentinels that lead a failover now."""
+        return [view for view in self.snapshot.informed_sentinels if view.master and view.master.failover_in_progress]
+
+    @property
+    def old_master(self) -> Address | None:
+        """The master of the baseline, spelled as in the present snapshot; ``None`` if it is still the master."""
+        before = self.baseline.master if self.baseline else None
+        if before is None or self.snapshot.same(before, self.snapshot.master_address):
+            return None
+        node = self.snapshot.node(before)
+        return node.address if node else before
+
+    def before(self, address: Address) -> NodeBefore | None:
+        """What the baseline says of a node."""
+        nodes = self.baseline.nodes if self.baseline else ()
+        return next((node for node in nodes if self.snapshot.same(node.address, address)), None)
+
+    def _asked(self, address: Address | None) -> NodeView | None:
+        node = self.snapshot.node(address)
+        return node if node is not None and node.reachable else None
+
+
+def once_per_context(find: Callable[[CheckContext], Found]) -> Callable[[CheckContext], Found]:
+    """Keep what a function finds with its context, for work that several checks share."""
+
+    @wraps(find)
+    def kept(context: CheckContext) -> Found:
+        cache: dict[str, Found] = vars(context)
+        if find.__qualname__ not in cache:
+            cache[find.__qualname__] = find(context)
+        return cache[find.__qualname__]
+
+    return kept

@@ -1,0 +1,55 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether a Sentinel or a node is in the middle of a failover.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .context import BEFORE, CheckContext
+from .result import CRITICAL, WARNING, Check, Status, critical, finding, ok
+from .spec import CheckSpec
+from .stuck_leader import stuck_leader_in
+
+
+@CheckSpec(
+    "no_failover",
+    "No failover is in progress. Before a move it is usually a warning: the module joins it.",
+    before=80,
+    after=80,
+    may_recover=True,
+)
+def check_no_failover(context: CheckContext) -> list[Check]:
+    if context.phase == BEFORE:
+        return _led_by_a_sentinel(
+            context, WARNING, "redis_ha.sentinel.failover joins it and waits for its end; or wait until it is over."
+        )
+    hanging = [
+        finding(
+            CRITICAL,
+            f"{node.address} is in a FAILOVER of its own: {node.replication.failover_state}",
+            "Wait for it to end, or end it with FAILOVER ABORT on that node.",
+        )
+        for node in context.nodes
+        if node.replication is not None and node.replication.failover_state != "no-failover"
+    ]
+    remedy = (
+        "Wait for its end: it lasts until every replica was told to follow the new master, at most failover-timeout."
+    )
+    checks = [*_led_by_a_sentinel(context, CRITICAL, remedy), *hanging]
+    return critical(checks) or checks
+
+
+def _led_by_a_sentinel(context: CheckContext, status: Status, remedy: str) -> list[Check]:
+    if not context.failover_leaders:
+        return [ok("no failover is in progress")]
+    if stuck := stuck_leader_in(context.snapshot):
+        return [stuck]
+    said = "; ".join(
+        f"Sentinel {view.address} leads a failover ({view.master.failover_state or 'in progress'})"
+        for view in context.failover_leaders
+        if view.master
+    )
+    return [finding(status, said, remedy)]

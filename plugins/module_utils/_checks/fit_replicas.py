@@ -1,0 +1,252 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether each replica, and enough of them, could be promoted: what a move requires (``eligibility.py``), and what only the probes show.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+
+from .._model.address import Address
+from .._model.identity import own_nodes
+from .._model.replies import NEVER_MS
+from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
+from .access import access_check
+from .context import CheckContext, once_per_context
+from .eligibility import REPLICA_REMEDIES, Eligibility, assess_replicas, evicts_less, skipped_writes
+from .replicas import check_replicas_exist, replica_entries
+from .result import CRITICAL, WARNING, Check, Status, counted, critical, finding, joined, ok
+from .spec import CheckSpec
+
+RECONNECT_S = 2.0
+"""How long Sentinel takes to lead one replica, or as many at once as parallel-syncs allows, to the new master."""
+
+_HEALTH_REMEDIES = {
+    "target_silent": "Look at the network between it and the master, and at the master's load.",
+    "target_paused": "CLIENT UNPAUSE on it, or wait until the pause ends by itself: as long as it lasts the replica applies nothing.",
+    "less_memory": "Set its maxmemory to the master's.",
+    "no_eviction": "Give it the maxmemory-policy of the master.",
+    "older_version": "Upgrade it first, or promote another one: replicas are upgraded before their master.",
+    "newer_version": "This is right during an upgrade. Upgrade the others soon: they may be unable to read a full synchronisation of a newer version.",
+    "incomplete": "Its log has the errors. Mend the cause: a module or command that only the master has, or an older version. Then let it copy "
+    "everything: stop it, remove its data files, start it as a replica.",
+    "writable": "CONFIG SET replica-read-only yes on it, and see that nobody wrote to it.",
+    "unannounced": "CONFIG SET replica-announced yes on it, or set its replica-priority to 0.",
+    "full_resync": "Raise repl-backlog-size on every node; a full synchronisation loses nothing, but takes time and memory.",
+}
+
+
+@CheckSpec(
+    "fit_replicas",
+    "At least `min_fit_replicas` are eligible for promotion.",
+    before=230,
+    codes=("no_suitable_replica", "no_replica"),
+    may_recover=True,
+    disturbed_by_failover=True,
+)
+def check_fit_replicas(context: CheckContext) -> list[Check]:
+    if nobody := critical(check_replicas_exist(context.snapshot)):
+        return nobody
+    replicas = assess(context)
+    unfit = sorted((replica for replica in replicas if not replica.fit), key=lambda replica: str(replica.address))
+    fit, wanted = len(replicas) - len(unfit), context.thresholds.min_fit_replicas
+    count = f"{fit} of {counted(len(replicas), 'replica')} {'is' if fit == 1 else 'are'} fit"
+    if fit >= wanted:
+        return [ok(count)]
+    reasons = "; ".join(f"{replica.address}: {_texts(replica.reasons)}" for replica in unfit)
+    remedies = dict.fromkeys(
+        _replica_remedy(replica.address, code) for replica in unfit for code, _text in replica.reasons
+    )
+    detail = f"{count}, {wanted} {'is' if wanted == 1 else 'are'} wanted" + (f" ({reasons})" if reasons else "")
+    return [finding(CRITICAL, detail, " ".join(remedies) or "Attach more replicas, or lower min_fit_replicas.")]
+
+
+@CheckSpec(
+    "replica",
+    "One for each replica. Not eligible: down, a master, priority 0, link down, chained, loading, synchronising, paused, too small,"
+    " unable to take writes, or beyond `max_lag_bytes`, `max_info_age` or `max_link_silence`. Eligible with a warning: writable, skipped commands,"
+    " other version, less `maxmemory`, `noeviction`, hidden, backlog too small.",
+    before=240,
+    statuses=(WARNING,),
+    may_recover=True,
+)
+def check_each_replica(context: CheckContext) -> list[Check]:
+    return (
+        [] if critical(check_replicas_exist(context.snapshot)) else [replica.as_check() for replica in assess(context)]
+    )
+
+
+@dataclass(frozen=True)
+class ReplicaHealth:
+    """One replica: why it could not be promoted, and what would be worse after its promotion.
+
+    Attributes:
+        eligibility: How the failover itself assesses it.
+        reasons: Why it is not fit, as (code, text).
+        reservations: What speaks against it although it is fit, as (code, text).
+        info_age_ms: The age of the oldest INFO that a Sentinel has of it.
+    """
+
+    eligibility: Eligibility
+    reasons: tuple[tuple[str, str], ...]
+    reservations: tuple[tuple[str, str], ...]
+    info_age_ms: int
+
+    @property
+    def address(self) -> Address:
+        return self.eligibility.address
+
+    @property
+    def fit(self) -> bool:
+        return not self.reasons
+
+    def as_check(self) -> Check:
+        if self.reasons:
+            reasons = self.reasons + self.reservations
+            return self._check(WARNING, f"replica {self.address} is not fit: {_texts(reasons)}", reasons)
+        if self.reservations:
+            return self._check(
+                WARNING, f"replica {self.address} is fit, but: {_texts(self.reservations)}", self.reservations
+            )
+        lag = "lag not known" if self.eligibility.lag_bytes < 0 else f"{self.eligibility.lag_bytes} bytes behind"
+        facts = (
+            f"link up, {lag}, priority {self.eligibility.priority}, seen by Sentinel {self.info_age_ms} ms ago or less"
+        )
+        return ok(f"replica {self.address} is fit: {facts}")
+
+    def _check(self, status: Status, detail: str, reasons: Sequence[tuple[str, str]]) -> Check:
+        remedies = dict.fromkeys(_replica_remedy(self.address, code) for code, _text in reasons)
+        return finding(status, detail, " ".join(remedies))
+
+
+def _texts(reasons: Iterable[tuple[str, str]]) -> str:
+    return "; ".join(text for _code, text in reasons)
+
+
+def _replica_remedy(address: Address, code: str) -> str:
+    if code.startswith("node_"):
+        return access_check("node", address, "", code[len("node_") :]).remedy
+    return _HEALTH_REMEDIES.get(code) or REPLICA_REMEDIES.get(code, "")
+
+
+@once_per_context
+def assess(context: CheckContext) -> list[ReplicaHealth]:
+    """Assess every replica of this deployment."""
+    return [
+        _assess(context, eligibility)
+        for eligibility in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes)
+    ]
+
+
+def _assess(context: CheckContext, eligibility: Eligibility) -> ReplicaHealth:
+    node = context.snapshot.node(eligibility.address)
+    rows = replica_entries(context.snapshot).get(context.snapshot.identity(eligibility.address), {})
+    age_ms = max((entry.info_age_ms for entry in rows.values()), default=NEVER_MS)
+    reasons = list(eligibility.reasons)
+    codes = {code for code, _text in reasons}
+    if age_ms > context.thresholds.max_info_age_s * 1000 and not codes & {"target_stale", "target_down"}:
+        age = "never" if age_ms >= NEVER_MS else f"{age_ms} ms ago"
+        reasons.append(("target_stale", f"a Sentinel had its last INFO {age}"))
+    reservations: list[tuple[str, str]] = []
+    if any(not entry.announced for entry in rows.values()):
+        reservations.append(("unannounced", "it says replica-announced no: applications do not see it"))
+    if node is None or not node.reachable:
+        error, code = (node.error, node.error_code) if node else ("nobody asked it", "unreachable")
+        reasons.append((f"node_{code}", f"it cannot be asked: {error}"))
+    else:
+        reasons += _own_objections(context, node)
+        reservations += _reservations(context, node)
+    return ReplicaHealth(eligibility, tuple(reasons), tuple(reservations), age_ms)
+
+
+def _own_objections(context: CheckContext, node: NodeView) -> list[tuple[str, str]]:
+    reasons = []
+    held = context.evidence.held.get(node.address)
+    if held:
+        reasons.append(("target_paused", f"writes are held on it: {held}"))
+    silence_s = int(node.info.get("master_last_io_seconds_ago", "-1"))
+    if silence_s > context.thresholds.max_link_silence_s:
+        reasons.append(("target_silent", f"it has heard nothing from the master for {silence_s} s"))
+    return reasons
+
+
+def _reservations(context: CheckContext, node: NodeView) -> list[tuple[str, str]]:
+    master, replication = context.master, node.replication
+    reservations = []
+    if replication is not None and not replication.is_master and not replication.read_only:
+        reservations.append(("writable", "it says replica-read-only no: it may hold what the master does not"))
+    if skipped := skipped_writes(node):
+        reservations.append(("incomplete", f"{skipped}: it may lack writes"))
+    if master is None:
+        return reservations
+    if not node.same_series(master):
+        code = "older_version" if node.older_than(master) else "newer_version"
+        reservations.append(
+            (
+                code,
+                f"it runs {node.product} {node.dotted_version}, the master {master.product} {master.dotted_version}",
+            )
+        )
+    limit, masters_limit = node.number("maxmemory"), master.number("maxmemory")
+    if limit and masters_limit is not None and (masters_limit == 0 or limit < masters_limit):
+        reservations.append(
+            ("less_memory", f"its maxmemory is {limit} bytes, the master's is {masters_limit or 'not limited'}")
+        )
+    if limit and evicts_less(node, master):
+        policy = master.info["maxmemory_policy"]
+        reservations.append(("no_eviction", f"its maxmemory-policy is noeviction, the master's is {policy}"))
+    reservations += _backlog_reservations(context, node, master)
+    return reservations
+
+
+@once_per_snapshot
+def _answering(snapshot: Snapshot) -> tuple[tuple[NodeView, ...], int]:
+    """The nodes of this deployment that can be asked, and the lowest offset that a replica among them has applied."""
+    nodes = tuple(node for node in own_nodes(snapshot) if node.reachable)
+    return nodes, min((it.replication.applied_offset for it in nodes if it.replication and not it.is_master), default=0)
+
+
+def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeView) -> list[tuple[str, str]]:
+    """Why other replicas may need a full synchronisation once this replica is the master."""
+    replication = node.replication
+    if replication is None or replication.is_master or not replication.link_up:
+        return []
+    if not replication.backlog_active:
+        return [("full_resync", "it keeps no backlog: the others would need a full synchronisation with it")]
+    nodes, lowest_offset = _answering(context.snapshot)
+    too_old = [
+        other.address
+        for other in (nodes if lowest_offset + 1 < replication.backlog_first_offset else ())
+        if other.replication is not None
+        and other is not node
+        and not other.is_master
+        and other.replication.link_up
+        and other.replication.replid == replication.replid
+        and other.replication.applied_offset + 1 < replication.backlog_first_offset
+    ]
+    reservations = []
+    if too_old:
+        reservations.append(
+            (
+                "full_resync",
+                f"its backlog begins at offset {replication.backlog_first_offset}, too late for {joined(too_old)}: that would need a full synchronisation",
+            )
+        )
+    rate = context.evidence.write_rate_bytes_s
+    followers = len(nodes) - 2
+    at_once = min(
+        (view.master.parallel_syncs for view in context.snapshot.informed_sentinels if view.master), default=1
+    )
+    needed = int((rate or 0) * RECONNECT_S * (1 + -(-followers // max(1, at_once))))
+    if replication.backlog_size and needed > replication.backlog_size:
+        reservations.append(
+            (
+                "full_resync",
+                f"its backlog holds {replication.backlog_size} bytes, and {needed} may be written until the last replica follows ({rate:.0f} bytes/s now)",
+            )
+        )
+    return reservations

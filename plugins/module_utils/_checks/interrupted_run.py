@@ -1,0 +1,90 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What an interrupted run may have left on the nodes: its fence, raised priorities, a pause.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .context import BEFORE, CheckContext
+from .markers import fenced_nodes, overridden_nodes
+from .result import CRITICAL, WARNING, Check, Status, finding, joined, not_known, ok
+from .spec import CheckSpec
+
+
+def _status(context: CheckContext) -> Status:
+    """Before a move it is only a warning, because the module restores it."""
+    return WARNING if context.phase == BEFORE else CRITICAL
+
+
+def _who_restores(context: CheckContext, action: str) -> str:
+    if context.phase == BEFORE:
+        return "The next run of redis_ha.sentinel.failover puts this right."
+    return f"Run redis_ha.sentinel.failover again: the run {action}."
+
+
+@CheckSpec(
+    "no_fence",
+    "No interrupted run left its fence. Before a move a warning: the module lifts it.",
+    before=400,
+    after=400,
+)
+def check_no_fence(context: CheckContext) -> list[Check]:
+    fenced = fenced_nodes(context.snapshot)
+    if not fenced:
+        unread = [node.address for node in context.nodes if node.number("min-replicas-to-write") is None]
+        if unread:
+            return [not_known(f"CONFIG GET is not permitted on {joined(unread)}")]
+        return [ok("no node refuses writes by a fence that an interrupted run left")]
+    return [
+        finding(
+            _status(context),
+            f"{address} refuses writes, because an interrupted run left its fence",
+            f"{_who_restores(context, 'lifts the fence')} By hand: CONFIG SET min-replicas-max-lag {lag} and"
+            f" CONFIG SET min-replicas-to-write {count}, then CONFIG REWRITE.",
+        )
+        for address, (count, lag) in fenced.items()
+    ]
+
+
+@CheckSpec(
+    "no_steering",
+    "No interrupted run left raised priorities. Before a move a warning: the module restores them.",
+    before=410,
+    after=410,
+)
+def check_no_steering(context: CheckContext) -> list[Check]:
+    steered = overridden_nodes(context.snapshot)
+    if not steered:
+        return [ok("no node has a priority that an interrupted run left")]
+    return [
+        finding(
+            _status(context),
+            f"{address} has the raised replica-priority of an interrupted run",
+            f"{_who_restores(context, 'puts the priority back')} By hand: CONFIG SET replica-priority {priority}, then CONFIG REWRITE.",
+        )
+        for address, priority in steered.items()
+    ]
+
+
+@CheckSpec("no_pause", "No node's writes are paused. Before a move a warning.", before=420, after=420, may_recover=True)
+def check_no_pause(context: CheckContext) -> list[Check]:
+    held = context.evidence.held
+    paused = {address: text for address, text in held.items() if text}
+    if paused:
+        return [
+            finding(
+                _status(context),
+                f"a pause holds writes on {address}: {text}",
+                "Another run may be at work: wait two seconds and look again. If the pause is still there, CLIENT UNPAUSE on this node.",
+            )
+            for address, text in paused.items()
+        ]
+    unknown = [address for address, text in held.items() if text is None]
+    if unknown:
+        return [
+            not_known(f"{joined(unknown)} permits neither PFCOUNT nor CLIENT LIST, and does not show a pause by itself")
+        ]
+    return [ok("no node that answers holds writes")]

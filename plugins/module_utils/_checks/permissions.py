@@ -1,0 +1,144 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether the collection's user and Sentinel's user may send what a move needs.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from .._model.address import Address
+from .._model.request import COORDINATED
+from .._model.snapshot import SentinelView, Snapshot
+from .commands import (
+    OLD_MASTER_COMMANDS,
+    PAUSE_COMMANDS,
+    RENAMED_REMEDY,
+    SETTING_COMMANDS,
+    is_out_of_memory,
+    out_of_memory,
+)
+from .context import CheckContext
+from .result import CRITICAL, WARNING, Check, finding, joined, not_known, ok, refusal
+from .spec import CheckSpec
+
+FOR_COORDINATED = ", which strategy coordinated needs"
+
+
+@CheckSpec(
+    "sentinel_permissions",
+    "The collection's user [may send](permissions.md) `SENTINEL FAILOVER`. Critical if no Sentinel permits it.",
+    before=100,
+)
+def check_sentinel_permissions(context: CheckContext) -> list[Check]:
+    views = context.snapshot.informed_sentinels
+    refused = [view for view in views if view.failover_refused]
+    if not refused:
+        return [ok("SENTINEL FAILOVER is permitted")]
+    return [
+        finding(
+            CRITICAL if len(refused) == len(views) else WARNING,
+            "; ".join(
+                f"Sentinel {view.address} refuses SENTINEL FAILOVER: {view.failover_refused}" for view in refused
+            ),
+            "Give the collection's user +sentinel|failover on the Sentinels (docs/permissions.md).",
+        )
+    ]
+
+
+def check_failover_permitted(snapshot: Snapshot, leaders: Iterable[SentinelView]) -> list[Check]:
+    """The collection's user may send SENTINEL FAILOVER to at least one Sentinel that could lead."""
+    views = list(leaders)
+    refused = [view for view in views if view.failover_refused]
+    if views and len(refused) == len(views):
+        return [
+            refusal(
+                "sentinel_not_permitted",
+                "; ".join(
+                    f"Sentinel {view.address} refuses SENTINEL FAILOVER: {view.failover_refused}" for view in refused
+                ),
+                "Give the collection's user +sentinel|failover on the Sentinels (docs/permissions.md).",
+            )
+        ]
+    return [ok("SENTINEL FAILOVER is permitted")]
+
+
+@CheckSpec(
+    "node_permissions",
+    "The collection's user may send what a move needs. Critical on the master. Up to Redis 7.2, a master above `maxmemory` with"
+    " `noeviction` refuses every transaction.",
+    before=330,
+    codes=("node_not_permitted", "command_unavailable", "node_out_of_memory"),
+    only_for_fence=True,
+)
+def check_node_permissions(context: CheckContext) -> list[Check]:
+    checks = []
+    for node in context.nodes:
+        is_master = context.snapshot.same(node.address, context.snapshot.master_address)
+        fence = PAUSE_COMMANDS if node.may_be_paused else SETTING_COMMANDS
+        needed = (*OLD_MASTER_COMMANDS, *fence) if is_master else SETTING_COMMANDS
+        refused = {name: text for name, text in node.refused.items() if name in needed or name == "MULTI"}
+        if is_out_of_memory(refused.values()):
+            full = out_of_memory(node, "the master" if is_master else "a replica")
+            checks.append(replace(full, status=CRITICAL if is_master else WARNING))
+        elif refused:
+            denied = any(text.startswith("NOPERM") for text in refused.values())
+            why = "; ".join(f"{name}: {text}" for name, text in refused.items())
+            checks.append(
+                finding(
+                    CRITICAL if is_master else WARNING,
+                    f"{'the master' if is_master else 'replica'} {node.address} refuses {joined(refused)} ({why})",
+                    "Give the collection's user these permissions (docs/permissions.md)." if denied else RENAMED_REMEDY,
+                )
+            )
+    return checks or [ok("the collection's user may do what a failover needs on every node that answers")]
+
+
+@CheckSpec(
+    "sentinel_user",
+    "Sentinel's user may monitor each node and change its role; Sentinel itself does not show what it was refused. A warning if only"
+    " `coordinated` needs it, and the move would not use that.",
+    before=340,
+)
+def check_sentinel_user(context: CheckContext) -> list[Check]:
+    found = context.evidence.sentinel_refused
+    checks = [
+        sentinel_user_check(address, user, refused)
+        for address, users in found.items()
+        for user, refused in (users or {}).items()
+        if refused
+    ] or _coordination_checks(context)
+    if checks:
+        return checks
+    unseen = sorted(address for address, users in found.items() if not users)
+    if unseen or not found:
+        return [
+            not_known(
+                f"the permissions of Sentinel's user on {joined(unseen) or 'the nodes'} cannot be read (ACL DRYRUN from Redis 7.0 on, CLIENT LIST)",
+            )
+        ]
+    users = sorted({user for known in found.values() for user in known or ()})
+    return [ok(f"Sentinel's user ({joined(users)}) may change the role of every node")]
+
+
+def _coordination_checks(context: CheckContext) -> list[Check]:
+    """What Sentinel's user lacks for the strategy ``coordinated``. It is critical only if the module would take that strategy by itself."""
+    status = CRITICAL if context.forecast.strategy == COORDINATED else WARNING
+    return [
+        replace(sentinel_user_check(*where, commands, FOR_COORDINATED), status=status)
+        for where, commands in context.evidence.coordination_refused.items()
+    ]
+
+
+def sentinel_user_check(address: Address, user: str, refused: Sequence[str], when: str = "") -> Check:
+    """The failed check for commands that Sentinel's user may not send to a node. ``when`` says in which failovers it needs them, if not in all."""
+    rules = " ".join(f"+{command.lower().replace(' ', '|')}" for command in refused)
+    return refusal(
+        "sentinel_user",
+        f"on {address} the user {user} of the Sentinels may not send {', '.join(refused)}{when}",
+        f"ACL SETUSER {user} {rules} on every node, and save it. Sentinel itself does not show what it was refused.",
+    )

@@ -1,0 +1,65 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether the Sentinels have quorum and majority, and why not.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.snapshot import SentinelView, Snapshot
+from .access import FORGET_REPLACED
+from .result import Check, ok, refusal
+from .sentinels import CALLED_DOWN
+from .spec import CheckSpec, Required
+
+
+@CheckSpec(
+    "quorum",
+    "Each Sentinel sees quorum and majority (`CKQUORUM`).",
+    before=50,
+    after=50,
+    codes=("no_quorum",),
+    required=Required.ALWAYS,
+    may_recover=True,
+    disturbed_by_failover=True,
+).of_snapshot
+def check_quorum(snapshot: Snapshot) -> list[Check]:
+    bad = [view for view in snapshot.informed_sentinels if not view.quorum_ok]
+    if not bad:
+        return [ok("every Sentinel sees quorum and majority")]
+    return [
+        refusal(
+            "no_quorum",
+            "; ".join(f"Sentinel {view.address}: {view.quorum_detail}{_quorum_facts(snapshot, view)}" for view in bad),
+            " ".join(dict.fromkeys(_why_no_quorum(snapshot, view) for view in bad)),
+        )
+    ]
+
+
+def _quorum_facts(snapshot: Snapshot, view: SentinelView) -> str:
+    if _sees_master_down_alone(snapshot, view):
+        return " (it sees the master down, but others reach it)"
+    if view.master is not None and view.master.quorum > len(snapshot.sentinels):
+        return f" (the quorum is {view.master.quorum}, and there are {len(snapshot.sentinels)} Sentinels)"
+    return ""
+
+
+def _sees_master_down_alone(snapshot: Snapshot, view: SentinelView) -> bool:
+    others = [other.master for other in snapshot.informed_sentinels if other is not view and other.master]
+    return bool(view.master and view.master.flags & CALLED_DOWN) and any(not it.flags & CALLED_DOWN for it in others)
+
+
+def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
+    count = len(snapshot.sentinels)
+    if _sees_master_down_alone(snapshot, view):
+        return (
+            f"Only Sentinel {view.address} cannot log in to the master, or cannot reach it. So it does not meet the other Sentinels there. Look at its "
+            f"auth-user and auth-pass (SENTINEL SET {snapshot.master_name} auth-pass), then at its network."
+        )
+    if view.master is not None and view.master.quorum > count:
+        return f"No number of votes reaches that quorum: SENTINEL SET {snapshot.master_name} quorum {count // 2 + 1} on every Sentinel, or add Sentinels."
+    if {other.replaced for other in snapshot.sentinels if not other.reachable} == {True}:
+        return FORGET_REPLACED
+    return "Start the Sentinels that are down, or mend the network between them: without a majority the other Sentinels could not heal a failure."

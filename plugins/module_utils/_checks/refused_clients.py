@@ -1,0 +1,54 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether clients have stayed with a node that is a replica now.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.refusals import MAY_WRITE, clients_in_words, parse_refusals, writers
+from .._model.snapshot import NodeView
+from .context import CheckContext
+from .result import WARNING, Check, finding, joined, not_known, ok
+from .spec import CheckSpec
+
+STILL_THERE_S = 10
+"""A connection whose write was refused counts for so long after its last command."""
+
+
+@CheckSpec(
+    "refused_clients",
+    "No client [still sends writes to a replica](clients.md#clients-that-stay-at-the-old-master).",
+    after=250,
+    statuses=(WARNING,),
+)
+def check_refused_clients(context: CheckContext) -> list[Check]:
+    replicas = [
+        node for node in context.nodes if node.replication and not node.is_master and node.replication.read_only
+    ]
+    checks = [
+        finding(
+            WARNING,
+            f"the replica {node.address} refuses {refused}",
+            f"Lead these clients to the master. If they come through a proxy that has noticed the move by now, send CLIENT KILL TYPE normal to"
+            f" {node.address}. docs/clients.md has settings for libraries and for HAProxy.",
+        )
+        for node in replicas
+        if (refused := _refused_writes(context, node))
+    ]
+    unasked = [node.address for node in replicas if context.evidence.clients.get(node.address) is None]
+    if checks or not unasked:
+        return checks or [ok("no client sends writes to a replica")]
+    return [not_known(f"{joined(unasked)} did not list their clients")]
+
+
+def _refused_writes(context: CheckContext, replica: NodeView) -> str:
+    """Whose writes a replica refuses. Empty if nothing shows that it refuses any."""
+    now = context.evidence.refusals.get(replica.address)
+    count = now.since(parse_refusals(replica.info)).writes if now is not None else None
+    rows = [row for row in context.evidence.clients.get(replica.address) or () if row.idle_s <= STILL_THERE_S]
+    if found := writers(rows, MAY_WRITE if count else ()):
+        return f"the writes of {clients_in_words(found)}"
+    return f"writes ({count} during this check) of clients that its list does not show" if count else ""

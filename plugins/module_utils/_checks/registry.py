@@ -1,0 +1,84 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""All checks, in their order. Each is declared on its function, in the file of its subject (see ``spec.py``).
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.snapshot import Snapshot
+from . import (
+    access,
+    clocks,
+    config_files,
+    failover_in_progress,
+    fit_replicas,
+    interrupted_run,
+    master,
+    membership,
+    min_replicas,
+    move_possible,
+    permissions,
+    quorum,
+    refused_clients,
+    replica_follows,
+    replicas,
+    replication_login,
+    sentinels,
+    since_baseline,
+    takeover,
+    tilt,
+    write_pause,
+)
+from .context import AFTER, CheckContext
+from .result import Check, critical
+from .spec import DECLARED, Declared, Required
+
+SUBJECTS = (
+    access,
+    clocks,
+    config_files,
+    failover_in_progress,
+    fit_replicas,
+    interrupted_run,
+    master,
+    membership,
+    min_replicas,
+    move_possible,
+    permissions,
+    quorum,
+    refused_clients,
+    replica_follows,
+    replicas,
+    replication_login,
+    sentinels,
+    since_baseline,
+    takeover,
+    tilt,
+    write_pause,
+)
+"""The files that declare checks. Ansible packs only what an import statement names."""
+
+CHECKS = {name: it.spec for name, it in sorted(DECLARED.items())}
+"""Every check, by name."""
+
+
+def in_phase(phase: str) -> list[Declared]:
+    """The checks of ``before`` or ``after``, in the order of the result."""
+    places = {name: spec.after if phase == AFTER else spec.before for name, spec in CHECKS.items()}
+    return [DECLARED[name] for name in sorted(places, key=places.__getitem__) if places[name]]
+
+
+def unmet(snapshot: Snapshot, *required: Required) -> list[Check]:
+    """The critical findings of the checks that a move requires, each named by its error code, in the order in which they refuse it."""
+    context = CheckContext(snapshot)
+    in_order = sorted(DECLARED.values(), key=lambda it: it.spec.refuses_at or it.spec.before)
+    return critical(
+        check
+        for kind in required
+        for spec, function in in_order
+        if spec.required is kind
+        for check in function(context)
+    )

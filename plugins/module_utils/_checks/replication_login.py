@@ -1,0 +1,80 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether the nodes could log in to a new master.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from .._model.address import Address
+from .._model.snapshot import NodeView, Snapshot
+from .context import CheckContext
+from .result import WARNING, Check, finding, joined, not_known, ok, refusal
+from .spec import CheckSpec
+
+
+@CheckSpec(
+    "replication_login",
+    "Every node can log in to each replica that may be promoted, with its own `masteruser` and `masterauth`. A warning if the user lacks"
+    " `+sync` for Valkey's dual-channel replication.",
+    before=310,
+    codes=("masterauth_missing",),
+)
+def check_replication_login(context: CheckContext) -> list[Check]:
+    logins = context.evidence.logins
+    if failed := failed_logins(context.snapshot, logins):
+        return failed
+    if refused := context.evidence.full_sync_refused:
+        return [_full_sync_check(address, users) for address, users in refused.items()]
+    certified = sorted({pair[0] for pair in logins if by_certificate(*map(context.snapshot.node, pair))})
+    if certified:
+        return [not_known(f"the login of {joined(certified)} by certificate cannot be tried")]
+    unknown = sorted({follower for (follower, _leader), text in logins.items() if text is None})
+    if unknown or not logins:
+        reason = f"masterauth of {joined(unknown)} cannot be read or tried" if unknown else "no replica could be asked"
+        return [not_known(reason)]
+    return [ok("every node can log in, as a replica, to each replica that may be promoted")]
+
+
+def _full_sync_check(address: Address, users: Sequence[str]) -> Check:
+    return finding(
+        WARNING,
+        f"on {address} the user {joined(users)} may not send SYNC: with dual-channel-replication-enabled, a full synchronisation with it would fail",
+        f"On every node: {'; '.join(f'ACL SETUSER {user} +sync' for user in users)}, and save it.",
+    )
+
+
+def by_certificate(follower: NodeView | None, leader: NodeView | None) -> bool:
+    """Whether a node would log in to another one with its certificate alone. Nobody else has its key, so that login cannot be tried."""
+    if follower is None or leader is None or follower.master_auth_set is not False:
+        return False
+    return follower.setting("tls-replication") == "yes" and leader.setting("tls-auth-clients-user") not in ("", "off")
+
+
+def failed_logins(snapshot: Snapshot, logins: Mapping[tuple[Address, Address], str | None]) -> list[Check]:
+    """The failed check ``replication_login`` for each node that could not log in to a node that it may have to follow.
+
+    A replica notices a wrong ``masterauth`` only when it connects anew.
+    """
+    failed: dict[Address, dict[Address, str]] = {}
+    for (follower, leader), text in logins.items():
+        if text and not by_certificate(snapshot.node(follower), snapshot.node(leader)):
+            failed.setdefault(follower, {})[leader] = text
+    return [_login_check(snapshot, follower, texts) for follower, texts in failed.items()]
+
+
+def _login_check(snapshot: Snapshot, follower: Address, texts: Mapping[Address, str]) -> Check:
+    node = snapshot.node(follower)
+    part = "the master" if snapshot.same(follower, snapshot.master_address) else "a replica"
+    without = node is not None and node.master_auth_set is False
+    lacks = "it has no masterauth" if without else "with its masteruser and masterauth"
+    said = "; ".join(f"{leader}: {text}" for leader, text in texts.items())
+    return refusal(
+        "replication_login",
+        f"{follower} ({part}) could not follow a new master, {lacks} ({said})",
+        "CONFIG SET masterauth (and masteruser) to what a replica needs, on every node, the master too, and CONFIG REWRITE.",
+    )

@@ -1,0 +1,214 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What has changed since the baseline: the master, its history of writes, the old master's role, the priorities.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from .access import node_check
+from .context import CheckContext
+from .markers import plain_priority
+from .result import CRITICAL, WARNING, Check, finding, joined, not_known, ok
+from .spec import CheckSpec
+
+
+@CheckSpec(
+    "baseline_read",
+    "Every server of the baseline is identified. Ansible masks addresses that contain a password; those are matched by run id, or not compared.",
+    after=170,
+    statuses=(WARNING,),
+)
+def check_baseline_read(context: CheckContext) -> list[Check]:
+    if context.baseline is None:
+        return []
+    if not context.baseline.unread:
+        return [ok("the baseline can be read")]
+    return [
+        finding(
+            WARNING,
+            f"Ansible has masked text in the baseline that looks like a password, so {joined(context.baseline.unread)} cannot be identified",
+            "What depends on it is not compared. This happens if a password is a part of a host's name: choose a longer password.",
+        )
+    ]
+
+
+@CheckSpec(
+    "master_moved",
+    "Another node than in the baseline is master, with a higher configuration epoch. Critical if the epoch is not higher: Sentinel did not move it.",
+    after=180,
+)
+def check_master_moved(context: CheckContext) -> list[Check]:
+    if context.baseline is None or context.snapshot.master_address is None:
+        return []
+    epoch = max((view.master.config_epoch for view in context.snapshot.informed_sentinels if view.master), default=0)
+    now, before = context.snapshot.master_address, context.baseline.master
+    if before is None:
+        return [not_known("the baseline does not tell which node was the master")]
+    if context.old_master is None:
+        return [
+            finding(
+                WARNING,
+                f"{now} was the master in the baseline, too (configuration epoch {context.baseline.config_epoch}, now {epoch})",
+                "If it was to be moved: the result of redis_ha.sentinel.failover says why it was not.",
+            )
+        ]
+    if epoch > context.baseline.config_epoch:
+        return [
+            ok(
+                f"from {before} to {now}, configuration epoch from {context.baseline.config_epoch} to {epoch}",
+            )
+        ]
+    return [
+        finding(
+            CRITICAL,
+            f"from {before} to {now}, but the configuration epoch is {epoch} as before ({context.baseline.config_epoch}): Sentinel did not move it",
+            "Somebody configured the Sentinels anew by hand, or one was restored from an old file. Look at all of them with topology_info.",
+        )
+    ]
+
+
+@CheckSpec(
+    "history_kept",
+    "The new master took over at or after the old one's offset in the baseline. If not, writes are lost.",
+    after=190,
+    statuses=(CRITICAL,),
+)
+def check_history_kept(context: CheckContext) -> list[Check]:
+    master = context.master
+    old = context.before(context.old_master) if context.old_master else None
+    if old is None or master is None or master.replication is None or old.offset is None or not old.replid:
+        return []
+    replication = master.replication
+    if old.replid == replication.replid:
+        kept = replication.offset
+    elif old.replid == replication.replid2:
+        kept = replication.second_offset - 1
+    else:
+        return [
+            not_known(
+                f"{master.address} remembers one earlier history, and that is not the one of {old.address}: the master was moved again since, "
+                "or restarted",
+            )
+        ]
+    if kept >= old.offset:
+        return [
+            ok(
+                f"{master.address} took over at offset {kept}, and {old.address} was at {old.offset} in the baseline",
+            )
+        ]
+    return [
+        finding(
+            CRITICAL,
+            f"{master.address} took over at offset {kept}, and {old.address} had been at {old.offset} in the baseline already: the writes between are lost",
+            "If the old master does not follow the new one yet, stop it before it is overwritten, and recover what it holds.",
+        )
+    ]
+
+
+@CheckSpec(
+    "old_master",
+    "The baseline's master answers, is a replica, and can save that role. A warning if it has no configuration file.",
+    after=200,
+    may_recover=True,
+)
+def check_old_master(context: CheckContext) -> list[Check]:
+    if context.old_master is None:
+        return []
+    node = context.snapshot.node(context.old_master)
+    if node is None or not node.reachable:
+        error, code = (node.error, node.error_code) if node else ("no Sentinel lists it", "")
+        check = node_check(context.snapshot, context.old_master, error, code)
+        return [replace(check, detail=f"the old master cannot be asked: {check.detail}")]
+    if node.is_master:
+        return [
+            finding(
+                CRITICAL,
+                f"the old master {node.address} still says that it is a master",
+                "Sentinel demotes it within about 20 s. If it does not: REPLICAOF the new master and CONFIG REWRITE on it. What is written to it "
+                "meanwhile is lost.",
+            )
+        ]
+    saved = context.evidence.role_saves.get(node.address)
+    if saved:
+        return [
+            finding(
+                CRITICAL,
+                f"the old master {node.address} cannot save its role: {saved}",
+                "Look for a full disk, and at the owner and the permissions of its file and of the folder. Until then, a restart makes it a master.",
+            )
+        ]
+    if saved == "":
+        return [ok(f"{node.address} is a replica, and its configuration file says so")]
+    if node.info.get("config_file") == "":
+        return [
+            finding(
+                WARNING,
+                f"the old master {node.address} is a replica, but was started without a configuration file: after a restart it is a master again",
+                "Start it with a file that it can write to. Otherwise Sentinel needs about 20 s after each restart to make it a replica again.",
+            )
+        ]
+    return [
+        ok(
+            f"{node.address} is a replica; no server tells whether its configuration file says so (check_config_writable writes it)",
+        )
+    ]
+
+
+@CheckSpec(
+    "resynchronised",
+    "The new master has served no full synchronisation since the baseline. It counts them, but not for whom.",
+    after=260,
+    statuses=(WARNING,),
+)
+def check_resynchronised(context: CheckContext) -> list[Check]:
+    master = context.master
+    before = context.before(master.address) if master is not None and context.old_master else None
+    if master is None or before is None:
+        return []
+    if not before.run_id or before.run_id != master.run_id or before.full_resyncs is None:
+        return [not_known(f"{master.address} was restarted since the baseline, or could not be asked then")]
+    full, partial = master.sync_counters
+    full -= before.full_resyncs
+    partial -= before.partial_resyncs or 0
+    said = f"since the baseline {master.address} served {partial} partial and {full} full synchronisations"
+    if full <= 0:
+        return [ok(said)]
+    return [
+        finding(
+            WARNING,
+            said,
+            "Nothing is lost. If no replica was restarted meanwhile, raise repl-backlog-size on every node, so that a partial one is enough next time.",
+        )
+    ]
+
+
+@CheckSpec(
+    "priorities_restored", "Every node has the `replica-priority` of the baseline.", after=330, statuses=(WARNING,)
+)
+def check_priorities_restored(context: CheckContext) -> list[Check]:
+    if context.baseline is None:
+        return []
+    changed = []
+    for node in context.nodes:
+        before = context.before(node.address)
+        now = node.replication.priority if node.replication else -1
+        if before is None or before.priority is None or now < 0:
+            continue
+        then = plain_priority(before.priority)
+        if plain_priority(now) != then:
+            changed.append((node.address, then, plain_priority(now)))
+    if not changed:
+        return [ok("every node has the replica-priority of the baseline")]
+    return [
+        finding(
+            WARNING,
+            f"{address} has replica-priority {now}, in the baseline it had {then}",
+            f"If nobody meant to change it: CONFIG SET replica-priority {then}, then CONFIG REWRITE on it.",
+        )
+        for address, then, now in changed
+    ]

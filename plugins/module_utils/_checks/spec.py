@@ -1,0 +1,90 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""How a check is declared: ``@CheckSpec(...)`` on its function says all that the modules, the roles and docs/checks.md know of it.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import Callable, NamedTuple
+
+from .._model.snapshot import Snapshot
+from .context import CheckContext
+from .result import CRITICAL, WARNING, Check, Status
+
+OfContext = Callable[[CheckContext], "list[Check]"]
+"""A check returns several findings if it looks at each replica or finds several faults, and none if there is nothing to look at."""
+OfSnapshot = Callable[[Snapshot], "list[Check]"]
+
+
+class Required(Enum):
+    """Which runs of ``failover`` and ``drain`` a critical finding refuses."""
+
+    ALWAYS = auto()
+    """Every run, even one that leaves the master where it is."""
+    TO_MOVE = auto()
+    """Every run that would move the master."""
+    FOR_NO_LOSS = auto()
+    """The same, unless the master is down or the strategy is ``plain``."""
+
+
+@dataclass(frozen=True)
+class CheckSpec:
+    """One check. Use it as a decorator, or its method ``of_snapshot``. Then run ``make generate``.
+
+    Attributes:
+        name: Its name in results and waivers, whatever its status.
+        text: What it checks, and its limits, in Markdown.
+        before: Its place among the checks before a move, the lowest first; 0 if it does not run then.
+        after: The same after a move.
+        statuses: What it can be besides ``ok``.
+        codes: The error codes that refuse a move for what this check finds. ``move_possible`` does not repeat them.
+        required: Which runs make this check themselves, with nothing but a snapshot. Its critical findings must then be made by ``refusal``.
+        refuses_at: Its place among the reasons of a refusal, if that is not ``before``.
+        waivable_in_move: Whether the move itself honours a waiver. The roles' pre-check and post-check do so for every check.
+        may_recover: Whether it may become ``ok`` by itself within seconds, so that it is retried.
+        disturbed_by_failover: Whether it may fail only because a failover is in progress.
+        only_for_fence: Whether a move without a fence does not need it.
+    """
+
+    name: str
+    text: str
+    before: int = 0
+    after: int = 0
+    statuses: tuple[Status, ...] = (WARNING, CRITICAL)
+    codes: tuple[str, ...] = ()
+    required: Required | None = None
+    refuses_at: int = 0
+    waivable_in_move: bool = False
+    may_recover: bool = False
+    disturbed_by_failover: bool = False
+    only_for_fence: bool = False
+
+    def __call__(self, function: OfContext) -> OfContext:
+        """Declare a function as this check.
+
+        Raises:
+            ValueError: Another check has this name.
+        """
+        if self.name in DECLARED:
+            raise ValueError(f"two checks are named {self.name}")
+        DECLARED[self.name] = Declared(self, function)
+        return function
+
+    def of_snapshot(self, function: OfSnapshot) -> OfSnapshot:
+        """Declare a function that needs only the snapshot as this check."""
+        self(lambda context: function(context.snapshot))
+        return function
+
+
+class Declared(NamedTuple):
+    spec: CheckSpec
+    function: OfContext
+
+
+DECLARED: dict[str, Declared] = {}
+"""The checks of the files that are loaded, by name. ``registry.py`` loads all."""

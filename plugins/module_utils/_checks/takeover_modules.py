@@ -1,0 +1,58 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The check ``takeover_modules``: the modules of a replica beside those of the master.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from .difference import Difference, Pair, Weight, shown
+
+MODULES = "takeover_modules"
+
+BUILT_IN_MODULES = frozenset({"vectorset", "lua"})
+"""Modules that come with some versions of the server."""
+
+COMMANDS_OF_MODULES = {
+    "rejson": ("json.",),
+    "bf": ("bf.", "cf.", "cms.", "topk.", "tdigest."),
+    "search": ("ft.",),
+    "searchlight": ("ft.",),
+    "timeseries": ("ts.",),
+    "vectorset": ("vadd", "vsim"),
+}
+"""How the commands of a module begin, if not with its name and a dot."""
+
+SAME_COMMANDS = {"rejson": "json", "json": "rejson", "search": "searchlight", "searchlight": "search"}
+
+
+def compare_modules(pair: Pair) -> Iterator[Difference]:
+    """The modules that only one of the nodes has, or that have different versions."""
+    ours, theirs = pair.of_master.modules, pair.of_replica.modules
+    if ours is None or theirs is None:
+        return
+    for name in sorted({*ours, *theirs}):
+        weight, consequence = _module_weighed(pair, name, ours.get(name), theirs.get(name), {*ours} ^ {*theirs})
+        if weight is not None:
+            on_master, on_replica = (f"version {shown(it[name])}" if name in it else "missing" for it in (ours, theirs))
+            remedy = f"Load the same modules on {pair.replica.address} as on the master (loadmodule)."
+            yield Difference(MODULES, weight, f"module {shown(name)}", on_master, on_replica, consequence, remedy)
+
+
+def _module_weighed(
+    pair: Pair, name: str, master: str | None, replica: str | None, lonely: set[str]
+) -> tuple[Weight | None, str]:
+    if master == replica or SAME_COMMANDS.get(name) in lonely:
+        return None, ""
+    beginnings = COMMANDS_OF_MODULES.get(name, (f"{name}.",))
+    if replica is None and any(command.startswith(beginnings) for command in pair.of_master.commands):
+        return Weight.CRITICAL, "its commands would be unknown, and the master has run some"
+    if not pair.same_series and (name in BUILT_IN_MODULES or name not in lonely):
+        return None, ""
+    if replica is None:
+        return Weight.HARMFUL, "its commands would be unknown"
+    return Weight.SLIGHT, "the old master might not understand what the new one replicates"

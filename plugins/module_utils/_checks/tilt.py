@@ -1,0 +1,58 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether a Sentinel is in TILT, or has been.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.snapshot import Snapshot
+from .context import CheckContext
+from .result import OK, WARNING, Check, finding, joined, ok, refusal
+from .spec import CheckSpec, Required
+
+
+@CheckSpec(
+    "no_tilt",
+    "No Sentinel is in TILT: idle for 30 s, because its clock jumped or its process stalled. A warning if one was since the baseline"
+    " (counted from Redis 8.2 and Valkey 9 on).",
+    before=70,
+    after=70,
+    codes=("tilt",),
+    required=Required.ALWAYS,
+    refuses_at=45,
+)
+def check_no_tilt(context: CheckContext) -> list[Check]:
+    now = check_tilt(context.snapshot)
+    totals = context.baseline.tilt_totals if context.baseline else {}
+    again = [
+        view.address
+        for view in context.snapshot.reachable_sentinels
+        for address, total in totals.items()
+        if context.snapshot.same(address, view.address) and view.tilt_total > total
+    ]
+    if not again or any(check.status != OK for check in now):
+        return now
+    return [
+        finding(
+            WARNING,
+            f"Sentinel {joined(again)} has been in TILT since the baseline",
+            "Look for an overloaded or suspended host: a Sentinel in TILT does nothing for 30 s.",
+        )
+    ]
+
+
+def check_tilt(snapshot: Snapshot) -> list[Check]:
+    """No Sentinel is in TILT. A Sentinel in TILT answers an order with +OK, and then does nothing for 30 s."""
+    tilted = [view.address for view in snapshot.reachable_sentinels if view.tilt]
+    if not tilted:
+        return [ok("no Sentinel is in TILT")]
+    return [
+        refusal(
+            "tilt",
+            f"Sentinel {joined(tilted)} is in TILT: its clock jumped, or its process stood still for two seconds",
+            "Wait 30 s: it leaves TILT by itself. If TILT comes back, look for an overloaded or suspended host.",
+        )
+    ]

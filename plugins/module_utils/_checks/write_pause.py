@@ -1,0 +1,88 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether writes can be paused safely, and for long enough.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.snapshot import NodeView
+from .context import CheckContext
+from .result import WARNING, Check, finding, joined, not_known, ok
+from .spec import CheckSpec
+
+LEAST_DOWN_AFTER_MS = 2_000
+"""Writes may stand still for half of ``down-after-milliseconds``. Below this value, that is less than the default ``catch_up_timeout`` of 1 s."""
+
+HARMLESS_MODULES = frozenset(
+    {"vectorset", "lua", "rejson", "json", "bf", "search", "searchlight", "timeseries", "ldap"}
+)
+"""Modules, in lower case, that do not write while writes are paused. ``vectorset`` does after ``VADD``, and then another fence is used."""
+
+SEARCH_MODULES = frozenset({"search", "searchlight"})
+"""RediSearch drops an index that is ``TEMPORARY`` from a timer (``IndexSpec_TimedOutProc``). Valkey's module of the same name has no such index."""
+
+
+@CheckSpec(
+    "modules",
+    "No loaded module [may write during the write pause](#modules-and-the-write-pause).",
+    before=350,
+    statuses=(WARNING,),
+)
+def check_modules(context: CheckContext) -> list[Check]:
+    unknown = [node.address for node in context.nodes if node.modules is None]
+    doubtful = {
+        node.address: strange
+        for node in context.nodes
+        if (strange := [name for name in node.modules or () if _writes_by_itself(context, node, name)])
+    }
+    if doubtful:
+        said = "; ".join(f"{joined(names)} on {address}" for address, names in doubtful.items())
+        return [
+            finding(
+                WARNING,
+                f"loaded modules that may write by themselves: {said}",
+                "Make sure that it writes only when a client asks it to. Most versions of the server abort if a module writes from a timer or a thread "
+                "while writes are paused.",
+            )
+        ]
+    if context.master is not None and context.master.pause_may_crash:
+        return [ok("the master has run VADD, so a move refuses writes and does not pause them")]
+    if unknown:
+        return [not_known(f"MODULE LIST is not permitted on {joined(unknown)}")]
+    return [ok("no module that may write by itself is loaded")]
+
+
+def _writes_by_itself(context: CheckContext, node: NodeView, module: str) -> bool:
+    if module.lower() in SEARCH_MODULES and node.product == "redis":
+        profile = context.master.profile if context.master else None
+        return profile is not None and any(command.startswith("ft.") for command in profile.commands)
+    return module.lower() not in HARMLESS_MODULES
+
+
+@CheckSpec(
+    "pause_budget",
+    "`down-after-milliseconds` is at least 2000, so the write pause may last long enough.",
+    before=360,
+    statuses=(WARNING,),
+)
+def check_pause_budget(context: CheckContext) -> list[Check]:
+    if not context.snapshot.informed_sentinels:
+        return []
+    down_after_ms = context.snapshot.down_after_ms
+    budget_ms = down_after_ms // 2
+    if down_after_ms >= LEAST_DOWN_AFTER_MS:
+        return [
+            ok(
+                f"writes may stand still for {budget_ms} ms before Sentinel could think the master down",
+            )
+        ]
+    return [
+        finding(
+            WARNING,
+            f"down-after-milliseconds is {down_after_ms}: writes may stand still for {budget_ms} ms at most",
+            f"Raise it to {LEAST_DOWN_AFTER_MS} or more (SENTINEL SET on every Sentinel): a replica needs that time to catch up under load.",
+        )
+    ]

@@ -1,0 +1,71 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Runs the checks of one phase, as ``health_check`` and ``status_info`` report them.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from .._checks.context import AFTER, CheckContext, Forecast
+from .._checks.registry import CHECKS, in_phase
+from .._checks.result import CRITICAL, OK, WARNING, Check
+from .._model.errors import RefusedError
+from .._model.request import Request
+from .._plan.decide import decide
+from .._plan.plan import MOVE, Plan
+
+
+def examine(context: CheckContext, phase: str) -> list[Check]:
+    """The findings of every check of a phase, ``before`` or ``after``. Each has the name of its check, so that a role can waive it."""
+    found: list[Check] = []
+    forecast = Forecast() if phase == AFTER else _forecast(planned(context))
+    context = replace(context, phase=phase, forecast=forecast, earlier=found)
+    for spec, function in in_phase(phase):
+        found += [replace(check, name=spec.name) for check in function(context)]
+    return found if phase == AFTER else [_softened(check, context) for check in found]
+
+
+def planned(context: CheckContext) -> Plan | RefusedError:
+    """What the failover module would do if it were asked to move this master, without further wishes."""
+    request = Request(
+        context.snapshot.master_name,
+        min_sentinels=context.thresholds.min_sentinels,
+        max_lag_bytes=context.thresholds.max_lag_bytes,
+    )
+    try:
+        return decide(context.snapshot, request)
+    except RefusedError as refused:
+        return refused
+
+
+def _forecast(plan: Plan | RefusedError) -> Forecast:
+    if isinstance(plan, RefusedError):
+        return Forecast(reasons=plan.seen["reasons"])
+    if plan.action == MOVE:
+        return Forecast(f"move it to {plan.new_master}, {plan.strategy}", plan.strategy)
+    return Forecast(f"{plan.action} first: {'; '.join(plan.notes)}", plan.strategy)
+
+
+def _softened(check: Check, context: CheckContext) -> Check:
+    """A critical finding as a warning, if it would not stop the module: that needs no fence, or joins the failover in progress."""
+    spec = CHECKS[check.name]
+    if check.status == CRITICAL and spec.only_for_fence and context.forecast.would:
+        return replace(check, status=WARNING, detail=f"{check.detail} (the move does without it)")
+    if check.status == CRITICAL and spec.disturbed_by_failover and context.failover_leaders:
+        return replace(check, status=WARNING, detail=f"{check.detail} (a failover is in progress)")
+    return check
+
+
+def is_healthy(checks: Iterable[Check]) -> bool:
+    """Whether no check is critical."""
+    return all(check.status != CRITICAL for check in checks)
+
+
+def may_recover(checks: Iterable[Check]) -> bool:
+    """Whether a check that is not ok may become ok within seconds: a Sentinel reconnects after a failover, or a replica is about to follow."""
+    return any(check.status != OK and CHECKS[check.name].may_recover for check in checks)
