@@ -217,9 +217,10 @@ from ..module_utils._checks.commands import PROBED_COMMANDS
 from ..module_utils._checks.config_files import role_changers
 from ..module_utils._checks.context import BEFORE, CheckContext, ProbeResults, Thresholds
 from ..module_utils._checks.result import Check
+from ..module_utils._client.clock import Clock
+from ..module_utils._client.polling import polling_loop
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_one import take_snapshot
-from ..module_utils._client.timeline import Clock
 from ..module_utils._health.main import examine, is_healthy, may_recover
 from ..module_utils._health.probes import probed_context, save_role, save_sentinel_configs
 from ..module_utils._info.output import deployment_view, require_master
@@ -227,7 +228,7 @@ from ..module_utils._model.formats import BASELINE_FORMAT
 from ..module_utils._model.no_log import is_masked
 from ..module_utils._model.snapshot import Snapshot
 
-LOOK_AGAIN_S = 0.25
+RETRY_AFTER_S = 0.25
 
 
 def _baseline(data: Mapping[str, Any] | None) -> Baseline | None:
@@ -237,7 +238,7 @@ def _baseline(data: Mapping[str, Any] | None) -> Baseline | None:
         raise invalid(f"baseline: {error}") from error
 
 
-def _look(pool: ConnectionPool, params: Mapping[str, Any], baseline: Baseline | None, clock: Clock) -> CheckContext:
+def _gather(pool: ConnectionPool, params: Mapping[str, Any], baseline: Baseline | None, clock: Clock) -> CheckContext:
     before = params["phase"] == BEFORE
     also = [node.address for node in baseline.nodes if not is_masked(node.address.host)] if baseline else []
     snapshot = take_snapshot(pool, master_name(params), PROBED_COMMANDS if before else None, also, listen=True)
@@ -265,13 +266,11 @@ def check_health(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """Run the checks, and repeat them for up to ``patience`` seconds while a problem may pass by itself."""
     params, clock = module.params, Clock()
     baseline = _baseline(params["baseline"])
-    give_up_s = clock.now_s() + params["patience"]
-    while True:
-        context = _look(pool, params, baseline, clock)
+    for _waited_s in polling_loop(clock, RETRY_AFTER_S, params["patience"]):
+        context = _gather(pool, params, baseline, clock)
         checks = examine(context, params["phase"])
-        if not may_recover(checks) or clock.now_s() >= give_up_s:
+        if not may_recover(checks):
             break
-        clock.sleep(LOOK_AGAIN_S)
     writes = params["check_config_writable"] and not module.check_mode
     if writes:
         context = replace(context, evidence=_save_configs(pool, params["phase"], context))

@@ -19,7 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.doc_fragments import brief, c
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import module as _module
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.answers import BRIEF
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION, MOVE, RANGES
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import redis_py_to_install
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.redis_py import redis_py_to_install
 
 from lab import Deployment
 from lab.modules import modules_that_run, run_module

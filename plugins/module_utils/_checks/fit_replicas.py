@@ -67,7 +67,7 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "replica",
-    "One for each replica. Not eligible: down, a master, priority 0, link down, chained, loading, synchronising, paused, too small,"
+    "One for each replica. Not eligible: down, a master, priority 0, cordoned, link down, chained, loading, synchronising, paused, too small,"
     " unable to take writes, or beyond `max_lag_bytes`, `max_info_age` or `max_link_silence`. Eligible with a warning: writable, skipped commands,"
     " other version, less `maxmemory`, `noeviction`, hidden, backlog too small.",
     before=240,

@@ -12,8 +12,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from .._model.address import Address
-from .._model.request import COORDINATED
 from .._model.snapshot import SentinelView, Snapshot
+from .._model.strategy import Strategy
 from .commands import (
     OLD_MASTER_COMMANDS,
     PAUSE_COMMANDS,
@@ -127,7 +127,7 @@ def check_sentinel_user(context: CheckContext) -> list[Check]:
 
 def _coordination_checks(context: CheckContext) -> list[Check]:
     """What Sentinel's user lacks for the strategy ``coordinated``. It is critical only if the module would take that strategy by itself."""
-    status = CRITICAL if context.forecast.strategy == COORDINATED else WARNING
+    status = CRITICAL if context.forecast.strategy == Strategy.COORDINATED else WARNING
     return [
         replace(sentinel_user_check(*where, commands, FOR_COORDINATED), status=status)
         for where, commands in context.evidence.coordination_refused.items()

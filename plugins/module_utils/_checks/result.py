@@ -10,23 +10,19 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from enum import Enum
 from typing import Any
 
 from .._model.error_table import ERRORS
 from .._model.errors import RefusedError
+from .._model.text_enum import TextEnum
 
 
-class Status(str, Enum):
+class Status(TextEnum):
     """How a check has ended."""
 
     OK = "ok"
     WARNING = "warning"
     CRITICAL = "critical"
-
-    def __str__(self) -> str:
-        """The plain value. Without this, Python 3.9 and 3.11 format a member differently."""
-        return str(self.value)
 
 
 OK, WARNING, CRITICAL = Status.OK, Status.WARNING, Status.CRITICAL

@@ -17,7 +17,7 @@ from .._checks.result import CRITICAL, OK, WARNING, Check
 from .._model.errors import RefusedError
 from .._model.request import Request
 from .._plan.decide import decide
-from .._plan.plan import MOVE, Plan
+from .._plan.plan import Action, Plan
 
 
 def examine(context: CheckContext, phase: str) -> list[Check]:
@@ -46,7 +46,7 @@ def planned(context: CheckContext) -> Plan | RefusedError:
 def _forecast(plan: Plan | RefusedError) -> Forecast:
     if isinstance(plan, RefusedError):
         return Forecast(reasons=plan.seen["reasons"])
-    if plan.action == MOVE:
+    if plan.action == Action.MOVE:
         return Forecast(f"move it to {plan.new_master}, {plan.strategy}", plan.strategy)
     return Forecast(f"{plan.action} first: {'; '.join(plan.notes)}", plan.strategy)
 

@@ -13,16 +13,16 @@ from dataclasses import replace
 
 from .._checks.baseline import Baseline
 from .._checks.context import BEFORE, CheckContext, ProbeResults, Thresholds
+from .._client.clock import Clock
 from .._client.logins import coordination_refused, dry_run, full_sync_refused, possible_links, try_logins
 from .._client.pool import ConnectionPool
-from .._client.timeline import Clock
 from .._model.address import Address
-from .._model.errors import LinkError, ReplyError
+from .._model.errors import LinkError, ReplyError, ServerError
 from .._model.identity import own_nodes
 from .._model.refusals import Refusals, parse_refusals
 from .._model.replies import ClientRow, Replication, parse_client_list, parse_info, parse_replication
 from .._model.snapshot import NodeView, Snapshot
-from .._plan.plan import MOVE, Plan
+from .._plan.plan import Action, Plan
 from .main import planned
 
 MISSING_KEY = "redis_ha.sentinel:no-such-key"
@@ -64,7 +64,7 @@ def probed_context(
     """All that the checks of a phase look at: the snapshot, and the results of the probes."""
     context = CheckContext(snapshot, ProbeResults(), thresholds, baseline)
     plan = planned(context) if phase == BEFORE else None
-    promoted = plan.new_master if isinstance(plan, Plan) and plan.action == MOVE else None
+    promoted = plan.new_master if isinstance(plan, Plan) and plan.action == Action.MOVE else None
     return replace(context, evidence=run_probes(pool, snapshot, clock, phase == BEFORE, promoted))
 
 
@@ -119,14 +119,14 @@ def save_sentinel_configs(pool: ConnectionPool, snapshot: Snapshot) -> dict[Addr
     """Make each Sentinel write its configuration file, as it does at every change. Return the error of each; empty if there was none."""
     answers = pool.gather(
         (view.address for view in snapshot.informed_sentinels),
-        lambda address: pool.sentinel(address).order("SENTINEL", "FLUSHCONFIG"),
+        lambda address: pool.sentinel(address).execute_once("SENTINEL", "FLUSHCONFIG"),
     )
     return {address: _why_not(answer) for address, answer in answers.items()}
 
 
 def save_role(pool: ConnectionPool, addresses: Iterable[Address]) -> dict[Address, str]:
     """Make nodes write their configuration files, as Sentinel does when it changes a role. Return the error of each; empty if there was none."""
-    answers = pool.gather(addresses, lambda address: pool.node(address).order("CONFIG", "REWRITE"))
+    answers = pool.gather(addresses, lambda address: pool.node(address).execute_once("CONFIG", "REWRITE"))
     return {address: _why_not(answer) for address, answer in answers.items()}
 
 
@@ -142,11 +142,11 @@ def _node(snapshot: Snapshot, address: Address) -> NodeView:
 
 
 def _client_rows(pool: ConnectionPool, address: Address) -> tuple[ClientRow, ...]:
-    return parse_client_list(pool.node(address).ask("CLIENT", "LIST"))
+    return parse_client_list(pool.node(address).query("CLIENT", "LIST"))
 
 
 def _refusals(pool: ConnectionPool, nodes: Iterable[Address]) -> dict[Address, Refusals]:
-    answers = pool.gather(nodes, lambda address: parse_refusals(parse_info(pool.node(address).ask("INFO"))))
+    answers = pool.gather(nodes, lambda address: parse_refusals(parse_info(pool.node(address).query("INFO"))))
     return {address: it for address, it in answers.items() if isinstance(it, Refusals)}
 
 
@@ -175,9 +175,9 @@ def _held(pool: ConnectionPool, node: NodeView, rows: tuple[ClientRow, ...] | No
 
 def _is_counting_held(pool: ConnectionPool, address: Address) -> bool:
     client = pool.node(address)
-    client.ask("PING")
+    client.query("PING")
     try:
-        client.ask("PFCOUNT", MISSING_KEY, timeout_s=HELD_AFTER_S)
+        client.query("PFCOUNT", MISSING_KEY, timeout_s=HELD_AFTER_S)
     except LinkError as error:
         if error.sent:
             return True
@@ -221,7 +221,7 @@ def _clocks_ahead_ms(pool: ConnectionPool, snapshot: Snapshot, nodes: Sequence[A
 def _clocks_ms(pool: ConnectionPool, nodes: Iterable[Address]) -> dict[Address, int | None]:
     """The time of each node, in milliseconds since 1970. INFO has it from Redis 6.2 on. TIME would need one more permission."""
     answers = pool.gather(
-        nodes, lambda address: parse_info(pool.node(address).ask("INFO", "server")).get("server_time_usec")
+        nodes, lambda address: parse_info(pool.node(address).query("INFO", "server")).get("server_time_usec")
     )
     return {address: int(it) // 1000 if isinstance(it, str) else None for address, it in answers.items()}
 
@@ -260,6 +260,6 @@ def look_again(
 def _looks(pool: ConnectionPool, snapshot: Snapshot) -> dict[Address, Replication]:
     answers = pool.gather(
         (node.address for node in own_nodes(snapshot) if node.reachable),
-        lambda address: parse_replication(parse_info(pool.node(address).ask("INFO", "replication"))),
+        lambda address: parse_replication(parse_info(pool.node(address).query("INFO", "replication"))),
     )
-    return {address: answer for address, answer in answers.items() if not isinstance(answer, (LinkError, ReplyError))}
+    return {address: answer for address, answer in answers.items() if not isinstance(answer, ServerError)}

@@ -207,7 +207,7 @@ SECTIONS = (
             "expected_master_mismatch": Row("The master is not `expected_master`.", "Find out who moved it."),
             "target_unknown": Row("`target` is no replica of this master.", "Name one as Sentinel shows it."),
             "target_avoided": Row("`target` is on a host to leave.", "Name another."),
-            "hosts_unknown": Row("No server is on any of `hosts`.", _NAME_THE_HOST),
+            "hosts_unknown": Row("No server is on any of `hosts`, or of `prefer`.", _NAME_THE_HOST),
             "avoid_unknown": Row("No server is on any host of `avoid`.", _NAME_THE_HOST),
             "targets_unknown": Row(
                 "`targets` names a master outside the drain.", "Correct it, or add it to `master_names`."
@@ -476,7 +476,7 @@ SECTIONS = (
                 "The failover may still end well. Look with topology_info, and run again: the run joins the failover, or finishes it.",
             ),
             "promotion_in_doubt": Row(
-                "A Sentinel may still promote the replica, or [failed over while the run stalled](protocol.md#if-the-run-stands-still);"
+                "A Sentinel may still promote the replica, or [failed over while the run stalled](protocol.md#if-the-run-stalls);"
                 " the old master is a master again or unreachable; or a joined failover left no master.",
                 "Run again: the run joins the failover, finishes it, or begins a new one.",
             ),

@@ -275,14 +275,14 @@ WITHOUT_USER: Node = {**WITH_USER, "users": []}
 
 def test_a_replica_that_cannot_take_over_is_not_waited_for_and_its_priority_is_raised() -> None:
     plan = decide(deployment(WITH_USER, WITHOUT_USER, WITH_USER), Request(NAME))
-    assert (plan.new_master, plan.siblings, [it.address for it in plan.steering]) == (S, (), [R])
+    assert (plan.new_master, plan.other_candidates, [it.address for it in plan.priority_overrides]) == (S, (), [R])
 
 
 def test_a_waiver_does_not_make_a_replica_as_good_as_one_that_needs_none() -> None:
     request = Request(NAME, waivers=("takeover_users",))
     assert decide(deployment(WITH_USER, WITHOUT_USER, WITH_USER), request).lagging == (R,)
     plan = decide(deployment(WITH_USER, WITHOUT_USER), request)
-    assert (plan.new_master, plan.siblings) == (R, (S,))
+    assert (plan.new_master, plan.other_candidates) == (R, (S,))
     assert any("user app" in note for note in plan.notes)
 
 

@@ -11,10 +11,11 @@ from functools import partial
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Access, Tls
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.logins import possible_links, try_logins
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Clock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import Tls
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.probes import (
     FAILOVER_ABORT,
     SECOND_LOOK_LIMIT_S,
