@@ -22,12 +22,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     HEALTH,
     MARKER,
     MOVE,
-    RANGES,
     SERVERS,
     WAIT,
     WATCH,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.ranges import RANGES
 from ansible_collections.redis_ha.sentinel.plugins.modules import failover as failover_module
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import HANDED_ON, ROLE_RESULTS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import CHECKS

@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import BOOLEANS_FALSE
 
-from ...module_utils._ansible.argspec import WAIVABLE
+from ...module_utils._ansible.read_move import WAIVABLE
 from ...module_utils._input.lists import is_blank, trimmed
 from ...module_utils._input.secrets import shown
 from .._common.text import listed

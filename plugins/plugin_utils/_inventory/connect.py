@@ -15,8 +15,8 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ...module_utils._ansible.argspec import check_tls_files, connection_options, mask_of
 from ...module_utils._ansible.connection_options import CONNECTION, CONNECTION_CONSTRAINTS
+from ...module_utils._ansible.read_connection import check_tls_files, connection_options, mask_of
 from ...module_utils._client.connection import (
     MINIMUM_REDIS_PY,
     REDIS_IMPORT_ERROR,
