@@ -10,7 +10,6 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.filter.check_lines import check_lines
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.access import node_check
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import CheckContext
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.difference import Weight
@@ -26,6 +25,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide imp
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.ranking import equally_suited
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import render
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.checks import check_lines
 from unit.builders import NAME, OM, R, S, master_entry, master_node, replica_entry, replica_node, snapshot
 from unit.report_runs import SWITCHED
 from unit.situations import unreachable, views
