@@ -210,8 +210,9 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.answers import OF_HEALTH
-from ..module_utils._ansible.argspec import HEALTH, invalid, master_name
+from ..module_utils._ansible.argspec import HEALTH
 from ..module_utils._ansible.module import run_module
+from ..module_utils._ansible.read_options import invalid, master_name
 from ..module_utils._checks.baseline import Baseline, parse_baseline, unmasked
 from ..module_utils._checks.commands import PROBED_COMMANDS
 from ..module_utils._checks.config_files import role_changers

@@ -18,7 +18,9 @@ from ansible_collections.redis_ha.sentinel.plugins.action import write_fleet_rep
 from ansible_collections.redis_ha.sentinel.plugins.doc_fragments import brief, connection, move
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import module as _module
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.answers import BRIEF
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import CONNECTION, MOVE, RANGES
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import MOVE
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.ranges import RANGES
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.redis_py import redis_py_to_install
 
 from lab import Deployment
@@ -58,15 +60,18 @@ GROUPS = {"brief": BRIEF, "connection": CONNECTION, "move": MOVE}
 MOVING = {"drain", "failover"}
 
 
+def shared(name: str, part: str) -> dict[str, Any]:
+    """The options or the attributes that a module takes from documentation fragments."""
+    found: dict[str, Any] = {}
+    for extended in documentation(name)["extends_documentation_fragment"]:
+        file, _, variable = extended.removeprefix("redis_ha.sentinel.").partition(".")
+        fragment = importlib.import_module(f"{PLUGINS.removesuffix('modules')}doc_fragments.{file}").ModuleDocFragment
+        found |= yaml.safe_load(getattr(fragment, variable.upper() or "DOCUMENTATION")).get(part, {})
+    return found
+
+
 def shared_options(name: str) -> dict[str, Any]:
-    """The options that a module takes from documentation fragments."""
-    extended = [fragment.rpartition(".")[2] for fragment in documentation(name)["extends_documentation_fragment"]]
-    return {
-        option: rules
-        for fragment in extended
-        if fragment in FRAGMENTS
-        for option, rules in FRAGMENTS[fragment]["options"].items()
-    }
+    return shared(name, "options")
 
 
 def own_arguments(name: str) -> dict[str, Any]:
@@ -132,8 +137,10 @@ def test_only_secrets_are_hidden(name: str, argument_spec: Any) -> None:
 @pytest.mark.parametrize("name", MODULES)
 def test_each_says_what_it_does_in_check_mode(name: str, argument_spec: Any) -> None:
     assert argument_spec(name)["supports_check_mode"] is True
-    assert documentation(name)["attributes"]["check_mode"]["support"] == "full"
-    assert documentation(name)["attributes"]["check_mode"]["description"]
+    own = documentation(name).get("attributes", {}).get("check_mode", {})
+    attribute = {**shared(name, "attributes").get("check_mode", {}), **own}
+    assert attribute["support"] == "full"
+    assert attribute["description"]
 
 
 @pytest.mark.parametrize("name", MODULES)
@@ -357,7 +364,7 @@ def test_a_refusal_before_the_run_returns_what_is_always_returned(name: str) -> 
 @pytest.mark.parametrize("plugin", [write_report, write_fleet_report], ids=lambda it: it.__name__.rpartition(".")[2])
 def test_a_report_is_written_with_the_options_that_are_documented(plugin: ModuleType) -> None:
     name = plugin.__name__.rpartition(".")[2]
-    documented = documentation(name)["options"]
+    documented = {**shared_options(name), **documentation(name)["options"]}
     assert {
         name: {key: value for key, value in rules.items() if key != "description"} for name, rules in documented.items()
     } == plugin.OPTIONS
