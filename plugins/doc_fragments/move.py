@@ -23,14 +23,14 @@ options:
   min_sentinels:
     description:
       - How many Sentinels must answer, from 1 to 1000. If left out, all that are known must.
-      - Set it to go on although a Sentinel is down. Quorum and majority are demanded in any case.
+      - Set it to move although a Sentinel is down. Quorum and majority are demanded in any case.
     type: int
   strategy:
     description:
       - V(fenced) stops writes on the old master, sees the replica catch up, demotes the old master, and then promotes the replica.
         Needs to reach the data nodes.
       - V(coordinated) is Valkey 9's own C(SENTINEL FAILOVER ... COORDINATED), for callers who may talk to Sentinels only.
-      - V(plain) is C(SENTINEL FAILOVER) alone. Right when the master is down. On a healthy master it loses what is written in about eleven seconds.
+      - V(plain) is C(SENTINEL FAILOVER) alone. Right when the master is down. On a healthy master it loses what is written until Sentinel demotes that master.
       - V(auto) is V(fenced) where that can be done, else V(plain) if the Sentinels agree that the master is down, else V(coordinated) where
         Sentinel has it, else the task fails and says what stands in the way.
     type: str
@@ -39,9 +39,9 @@ options:
   promotion:
     description:
       - Who promotes the replica when the strategy is V(fenced). Either way a Sentinel leads the failover and gives it its epoch.
-      - V(program) promotes it and tells every Sentinel at once. Writes pause for some milliseconds.
-      - V(sentinel) leaves both to Sentinel, in its own time. Writes stand still for about 1.2 seconds.
-      - V(auto) is V(program) if the program can tell the Sentinels, it is not far away from them (35 milliseconds), and none of them has a
+      - V(program) promotes it and announces it to every Sentinel at once. The module does that, and it gives the shortest write pause.
+      - V(sentinel) leaves both to Sentinel, in its own time. The write pause lasts until Sentinel's next C(INFO) shows the promotion.
+      - V(auto) is V(program) if the module can publish to the Sentinels, is near enough to be faster than they are, and none of them has a
         C(client-reconfig-script). Otherwise it is V(sentinel).
         Such a script is called as C(leader) only if Sentinel promotes.
     type: str
@@ -66,8 +66,8 @@ options:
     default: 10485760
   catch_up_timeout:
     description:
-      - How many seconds writes may stand still until the replicas have caught up. From 0.05 to 60, and never more than half of the smallest
-        C(down-after-milliseconds) of the Sentinels. When it has passed, writes go on and nothing is moved.
+      - How many seconds the write pause may last until the replicas have caught up. From 0.05 to 60, and never more than half of the smallest
+        C(down-after-milliseconds) of the Sentinels. When it has passed, writes resume and nothing is moved.
       - Before writes are stopped, the replica must show that it can reach the master's offset within this time.
     type: float
     default: 1.0

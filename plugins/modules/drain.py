@@ -14,8 +14,7 @@ version_added: 0.1.0
 description:
   - Moves every master that is on the given hosts to a replica on another host, several at once. Each is moved as M(redis_ha.sentinel.failover) moves
     one master, with the same checks and the same promise.
-  - All servers are asked once for all masters. Writes are stopped on one master after the other. So they stand still no longer than if each master were
-    moved alone.
+  - All servers are asked once for all masters. Writes are paused on one master after the other, so no write pause is longer than in a single move.
   - Spreads the new masters over the remaining hosts, by the number of masters that each has today. It chooses only among replicas that are equal
     by O(prefer), C(replica-priority), version and availability zone.
   - A master that cannot be moved does not stop the others. The task then fails at its end, and says what became of each master.
@@ -48,7 +47,7 @@ options:
     elements: str
     default: []
   master_names:
-    description: Names of the masters to move, as Sentinel knows them. If empty, every master that the Sentinels watch.
+    description: Names of the masters to move, as Sentinel knows them. If empty, every master that the Sentinels monitor.
     type: list
     elements: str
     default: []
@@ -114,10 +113,10 @@ masters:
     outcome:
       description:
         - V(switched), it was moved.
-        - V(unchanged), it is on none of the hosts, or only what an interrupted run had left was put back.
+        - V(unchanged), it is on none of the hosts, or only what an interrupted run had left was restored.
         - V(planned), check mode.
         - V(refused), its move did not begin. V(aborted), the move began and was rolled back.
-        - V(incomplete), something is left to do; as a rule it was moved.
+        - V(incomplete), something is left to do; usually it was moved.
         - V(unknown), how the move ended could not be established; it may still finish.
         - V(not_begun), its turn did not come.
         - The last five fail the task.
@@ -159,8 +158,7 @@ masters:
       description: Why RV(masters[].lossless) is what it is.
       type: str
     write_gap_ms:
-      description: How long its writes stood still, in milliseconds, as M(redis_ha.sentinel.failover) returns it. Null if writes were not stopped, or if it
-        is not known.
+      description: Its write pause in milliseconds, as M(redis_ha.sentinel.failover) returns it. Null if there was none, or if it is not known.
       type: float
     started_at:
       description: When its move began, in UTC. Null if it did not.
@@ -172,7 +170,7 @@ masters:
       description: When its move ended, in UTC. Null if none began.
       type: str
     repaired:
-      description: What an interrupted run had left and this one put back.
+      description: What an interrupted run had left and this one restored.
       type: list
       elements: str
     notes:
@@ -201,7 +199,7 @@ plan:
       description:
         - V(move), or V(refused).
         - V(finish), V(join) or V(repair), for something that somebody has begun.
-        - V(nothing), if only what was left is put back.
+        - V(nothing), if only what was left is restored.
       type: str
     old_master:
       description: The master before, as C(host:port).
@@ -250,8 +248,8 @@ error:
   type: str
   sample: masters_left
 phase:
-  description: What failed before any master was looked at, V(options) or V(check).
-  returned: when the task fails before any master was looked at
+  description: What failed before any move was planned, V(options) or V(check).
+  returned: when the task fails before any move was planned
   type: str
   sample: options
 remedy:
@@ -288,8 +286,8 @@ from ..module_utils._input.addresses import hosts as read_hosts
 from ..module_utils._input.lists import names, require_entries, trimmed
 
 SWITCH_INTERVAL_S = 0.0005
-"""How long a thread may compute before another one gets its turn, in seconds. Python's default of 5 ms is half a write stop, and the thread
-that has stopped writes would wait that long at each answer. ``python -m bench.drain`` measured 24 ms instead of 32 ms."""
+"""How long a thread may compute before another one gets its turn, in seconds. Python's default of 5 ms is a large part of a write pause, and the thread
+that has stopped writes would wait that long at each answer."""
 
 
 def drain_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindServer | None = None) -> DrainRequest:

@@ -12,9 +12,10 @@ module: failover
 short_description: Move a Redis or Valkey master under Sentinel without losing a write
 version_added: 0.1.0
 description:
-  - Moves the master of a deployment under Redis or Valkey Sentinel to a replica, verifies the end state, and reports truthfully what happened.
-  - With the strategy V(fenced), no write that the old master acknowledged is lost, and writes pause for some milliseconds.
+  - Makes a switchover. Moves the master of a deployment under Redis or Valkey Sentinel to a replica, verifies the end state, and reports what happened.
+  - With the strategy V(fenced), no write that the old master acknowledged is lost, and writes pause only briefly.
     The old master stops being a master before the new one becomes one.
+  - It never promotes a replica that M(redis_ha.sentinel.cordon) has cordoned.
   - It checks first. If anything speaks against the move, nothing is touched, and one message names all of it.
   - A run that was interrupted is finished or undone by the next one.
 author:
@@ -109,10 +110,10 @@ RETURN = r"""
 outcome:
   description:
     - V(switched), the master was moved.
-    - V(unchanged), the master was already where it should be, or the run only put back what an interrupted run had left.
+    - V(unchanged), the master was already where it should be, or the run only restored what an interrupted run had left.
     - V(planned), check mode.
-    - V(refused), the move did not begin; a priority that was raised for it was put back. V(aborted), the move began and was rolled back.
-    - V(incomplete), something is left to do; as a rule the master was moved.
+    - V(refused), the move did not begin; a priority that was raised for it was restored. V(aborted), the move began and was rolled back.
+    - V(incomplete), something is left to do; usually the master was moved.
     - V(unknown), how the move ended could not be established; it may still finish.
     - The last four fail the task.
   returned: always
@@ -143,7 +144,7 @@ seen:
   type: dict
   sample: {}
 understood:
-  description: The request as the program understood it, in one line.
+  description: The request as the module understood it, in one line.
   returned: always
   type: str
   sample: master mymaster; target any; away from 192.0.2.21; expected any; strategy auto; promotion auto
@@ -166,7 +167,7 @@ promotion_reason:
   description: Why RV(promotion) is what it is. Null if nobody promotes.
   returned: always
   type: str
-  sample: Sentinel 192.0.2.11:26379 and the others can be told
+  sample: Sentinel 192.0.2.11:26379 and the others accept a hello
 old_master:
   description: The master before. Null if it could not be established.
   returned: always
@@ -254,7 +255,7 @@ plan:
         during it (C(to)).
       type: dict
     repairs:
-      description: What is put back after an interrupted run.
+      description: What is restored after an interrupted run.
       type: list
       elements: str
     notes:
@@ -270,22 +271,22 @@ plan:
       returned: when the master is to be moved
       type: str
     lease_ms:
-      description: How long a pause of writes lasts if the program does not renew it, in milliseconds.
+      description: How long a write pause lasts if the module does not renew it, in milliseconds.
       returned: when the master is to be moved
       type: int
     expected_write_stop_ms:
-      description: About how long writes stand still as a rule, in milliseconds.
+      description: The usual write pause, in milliseconds.
       returned: when the master is to be moved
       type: int
     worst_case_write_stop_ms:
-      description: The longest time that writes stand still while the program runs, in milliseconds. Null without a fence.
+      description: The longest write pause while the module runs, in milliseconds. Null without a fence.
       returned: when the master is to be moved
       type: int
     write_stop_if_killed_ms:
       description:
-        - The longest time that writes stand still if the program is killed at the worst moment and nobody runs it again, in milliseconds.
+        - The longest write pause if the module is killed at the worst moment and nobody runs it again, in milliseconds.
         - Null without a fence.
-        - Also null if writes may stand still until the next run. That is so with the fence V(min_replicas), and before Redis 7.0 if
+        - Also null if the write pause may last until the next run. That is so with the fence V(min_replicas), and before Redis 7.0 if
           C(down-after-milliseconds) is below 4000.
       returned: when the master is to be moved
       type: int
@@ -304,10 +305,10 @@ lossless_reason:
   sample: 192.0.2.22:6379 had applied offset 4711, the last that 192.0.2.21:6379 reached when it stopped being a master
 write_gap_ms:
   description:
-    - How long writes stood still, in milliseconds. It begins when the old master stops acknowledging writes. It ends when the new master takes writes and
+    - The write pause, in milliseconds. It begins when the old master stops acknowledging writes. It ends when the new master takes writes and
       every Sentinel names it. Null without a fence, and if that end was not reached.
     - If an attempt was rolled back and the move was repeated, the longest of these times. A note has the time of each attempt that was rolled back.
-    - If Sentinel promoted another replica, the run tries to move the master a second time. This is then the longer of the two write stops, and a note names
+    - If Sentinel promoted another replica, the run tries to move the master a second time. This is then the longer of the two write pauses, and a note names
       both. Null if one of them is not known.
   returned: always
   type: float
@@ -352,7 +353,7 @@ timeline:
       description: Milliseconds since the run began.
       type: float
     who:
-      description: V(program), or C(sentinel host:port).
+      description: V(program) for the module, or C(sentinel host:port).
       type: str
     kind:
       description: What kind of entry it is. Of a Sentinel, the channel of its event.
@@ -396,7 +397,7 @@ replicas:
       type: bool
   sample: []
 repaired:
-  description: What an interrupted run had left and this one put back.
+  description: What an interrupted run had left and this one restored.
   returned: always
   type: list
   elements: str
@@ -408,7 +409,7 @@ server_versions:
   sample: {'192.0.2.21:6379': redis 7.0.15}
 way_back:
   description:
-    - The command that moves the master back.
+    - The command that moves the master back (the failback).
     - Null if it was not moved, or if the old master runs an older version, which may lack writes by now. Also null with the error V(new_master_restarted).
   returned: always
   type: str

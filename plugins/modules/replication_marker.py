@@ -134,7 +134,7 @@ from ..module_utils._ansible.read_options import addresses, invalid, master_name
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._model.address import Address
-from ..module_utils._model.errors import LinkError, ReplyError
+from ..module_utils._model.errors import LinkError, ServerError
 
 POLL_S = 0.01
 
@@ -167,8 +167,8 @@ def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     token = secrets.token_hex(8)
     key = params["key_prefix"] + token
     try:
-        pool.node(master).order("SET", key, token, "EX", params["ttl"], "NX")
-    except (LinkError, ReplyError) as error:
+        pool.node(master).execute_once("SET", key, token, "EX", params["ttl"], "NX")
+    except ServerError as error:
         sent = isinstance(error, LinkError) and error.sent
         remedy = "The master refuses the write: look at what it says, and at the permissions of the collection's user."
         return {**found, "changed": sent, **_failed("marker_not_written", str(error), remedy)}
@@ -195,10 +195,10 @@ def _arrivals(
     rows: dict[Address, dict[str, Any]] = {}
     waiting = list(replicas)
     while waiting:
-        for address, answer in pool.gather(waiting, lambda address: pool.node(address).ask("GET", key)).items():
+        for address, answer in pool.gather(waiting, lambda address: pool.node(address).query("GET", key)).items():
             after_ms = round(1000 * (time.monotonic() - began_s), 1)
             arrived = answer == token
-            missing = str(answer) if isinstance(answer, (LinkError, ReplyError)) else "not there yet"
+            missing = str(answer) if isinstance(answer, ServerError) else "not there yet"
             detail = f"arrived within {after_ms:g} ms" if arrived else missing
             row = {"arrived": arrived, "after_ms": after_ms if arrived else None, "detail": detail}
             rows[address] = {**address.as_result(), **row}

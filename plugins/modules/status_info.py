@@ -13,7 +13,7 @@ short_description: Show how every Redis or Valkey master under Sentinel is, one 
 version_added: 0.1.0
 description:
   - Makes for each master the checks that M(redis_ha.sentinel.health_check) makes before a move, and finds the replica that would be promoted.
-  - One run does that for all masters. It looks once, and does not wait for a problem to pass.
+  - One run does that for all masters. It asks once, and does not wait for a problem to pass.
   - Changes no role, no setting and no key. It needs the permissions of M(redis_ha.sentinel.health_check).
   - Shows the rows as a table, unless O(brief) is set. The playbook C(redis_ha.sentinel.status) shows only that table.
 author:
@@ -28,7 +28,7 @@ extends_documentation_fragment:
 options:
   master_name:
     description:
-      - Name of the master, as Sentinel knows it. If left out or empty, every master that the named Sentinels watch is shown.
+      - Name of the master, as Sentinel knows it. If left out or empty, every master that the named Sentinels monitor is shown.
     type: str
   min_sentinels:
     description:
@@ -61,13 +61,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 status:
-  description: The worst status of all masters, V(ok), V(warning) or V(critical). It is V(critical), too, if the Sentinels watch no master.
-  returned: if the masters could be looked at
+  description: The worst status of all masters, V(ok), V(warning) or V(critical). It is V(critical), too, if the Sentinels monitor no master.
+  returned: if the masters could be checked
   type: str
   sample: ok
 masters:
   description: The row of each master, by its name. The keys below are those of each row.
-  returned: if the masters could be looked at
+  returned: if the masters could be checked
   type: dict
   contains:
     status:
@@ -139,14 +139,14 @@ error:
   sample: not_well
 phase:
   description: What failed, V(options) or V(check).
-  returned: if the masters could not be looked at
+  returned: if the masters could not be checked
   type: str
   sample: check
 remedy:
   description: What to do now.
   returned: when the task fails
   type: str
-  sample: Start it, or open the way to it.
+  sample: Start it, or open the network to it.
 """
 
 from typing import Any
@@ -169,7 +169,7 @@ OPTIONS = {
 }
 
 
-def look(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
+def status(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """Check one master, or all."""
     params = module.params
     name = trimmed(params["master_name"])
@@ -180,7 +180,7 @@ def look(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    run_module(OPTIONS, look, answer=OF_STATUS)
+    run_module(OPTIONS, status, answer=OF_STATUS)
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Ansible module: what every Sentinel and every node says, side by side."""
+"""Ansible module: what every Sentinel and every node reports."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ module: topology_info
 short_description: Show what every Sentinel and every node of a Redis or Valkey deployment says
 version_added: 0.1.0
 description:
-  - Asks the named Sentinels, the other Sentinels that they know, and every node. Returns what each of them says, side by side.
+  - Asks the named Sentinels, the other Sentinels that they know, and every node. Returns what each of them reports.
   - If they disagree, the result shows it. This module does not judge; M(redis_ha.sentinel.health_check) does.
   - A server that cannot be asked is listed with the reason. The task fails only if no Sentinel can be asked, or none knows the master.
   - Sends questions only (C(INFO), C(ROLE), C(CONFIG GET), C(MODULE LIST), and the questions of C(SENTINEL)), and returns no secrets.
@@ -26,7 +26,7 @@ extends_documentation_fragment:
 options:
   master_name:
     description:
-      - Name of the master, as Sentinel knows it. If left out or empty, every master that the named Sentinels watch is shown.
+      - Name of the master, as Sentinel knows it. If left out or empty, every master that the named Sentinels monitor is shown.
     type: str
 seealso:
   - module: redis_ha.sentinel.health_check
@@ -34,7 +34,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Look at everything that these Sentinels watch
+- name: Read everything that these Sentinels monitor
   redis_ha.sentinel.topology_info:
     sentinels: ["192.0.2.11:26379", "192.0.2.12:26379"]
   delegate_to: localhost
@@ -44,7 +44,7 @@ EXAMPLES = r"""
   ansible.builtin.debug:
     msg: "{{ dict(topology.masters.keys() | zip(topology.masters.values() | map(attribute='master'))) }}"
 
-- name: Look at one master
+- name: Read one master
   redis_ha.sentinel.topology_info:
     sentinels: ["192.0.2.11:26379"]
     master_name: mymaster
@@ -54,8 +54,8 @@ EXAMPLES = r"""
 RETURN = r"""
 masters:
   description:
-    - What was said of each master, by its name. The keys below are those of each of them.
-    - What a server does not tell is null. So is everything of a server that could not be asked, beside its address, C(error) and C(error_code).
+    - What the servers report of each master, by its name. The keys below are those of each of them.
+    - What a server does not report is null. So is everything of a server that could not be asked, beside its address, C(error) and C(error_code).
   returned: success
   type: dict
   contains:
@@ -80,13 +80,13 @@ masters:
           description: Its version.
           type: str
         run_id:
-          description: Its own id. Redis 6.0 does not tell.
+          description: Its own id. Redis 6.0 does not report it.
           type: str
         tilt:
           description: Whether it is in TILT.
           type: bool
         tilt_total:
-          description: How often it has been in TILT since it started. Valkey 9 tells.
+          description: How often it has been in TILT since it started. Only Valkey 9 and later report it.
           type: int
         master:
           description: The master's address, as this Sentinel gives it to applications.
@@ -219,7 +219,7 @@ masters:
           type: str
         foreign:
           description:
-            - Whether it belongs to another deployment, though the Sentinels list it. It has another history of writes, and a master that is not of this one.
+            - Whether it belongs to another deployment, though the Sentinels list it. It has another replication id, and a master that is not of this one.
             - It is asked what it is, and nothing more. Null where it cannot be asked.
           type: bool
         hidden:
@@ -252,7 +252,7 @@ masters:
           description: Its configuration file. Null if it was started without one.
           type: str
         paused_actions:
-          description: What is paused. Valkey tells from 8.1 on.
+          description: What is paused. Valkey reports it from 8.1 on.
           type: str
         modules:
           description: Names of the modules that are loaded.
@@ -302,10 +302,10 @@ masters:
               description: How much it is in all.
               type: int
             replid:
-              description: Id of its replication history.
+              description: Its replication id.
               type: str
             replid2:
-              description: Id of the history before, which it can go on from.
+              description: Its previous replication id, under which a partial synchronisation is still possible.
               type: str
             offset:
               description: Offset that it has reached.
@@ -314,7 +314,7 @@ masters:
               description: Offset up to which it has applied what it received.
               type: int
             second_offset:
-              description: Offset at which the history before ended, plus one.
+              description: Offset at which the previous replication id ended, plus one.
               type: int
             lag_bytes:
               description: How far behind the master it was. Null for a master, and where the two cannot be compared.
@@ -376,7 +376,7 @@ remedy:
   description: What to do now.
   returned: when the task fails
   type: str
-  sample: Start it, or open the way to it.
+  sample: Start it, or open the network to it.
 """
 
 from typing import Any

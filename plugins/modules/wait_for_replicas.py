@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Ansible module: look once how far the replicas are. Its action plugin looks again and again, and shows what it sees."""
+"""Ansible module: poll once how far the replicas are. Its action plugin repeats that, and shows the progress."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ version_added: 0.1.0
 description:
   - Waits until the Sentinels agree on one master, no failover is in progress, and every replica follows that master with its link up and
     little lag.
-  - While it waits it tells what each replica does, as it happens. A full synchronisation is shown in bytes, and in percent where the server knows the total.
-  - It waits as long as something moves, up to O(timeout), and gives up early when nothing has moved for O(stall_timeout).
+  - While it waits it shows what each replica does, as it happens. A full synchronisation is shown in bytes, and in percent where the server knows the total.
+  - It waits as long as there is progress, up to O(timeout), and gives up early when there was none for O(stall_timeout).
   - Changes nothing on any server.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
@@ -90,7 +90,7 @@ replicas:
       description: Whether it follows the master with its link up and little lag.
       type: bool
     received_bytes:
-      description: How much of a full synchronisation has arrived, or has been loaded. Null where the server does not tell.
+      description: How much of a full synchronisation has arrived, or has been loaded. Null where the server does not report it.
       type: int
     total_bytes:
       description: How much that will be in all. Null if the server does not know it.
@@ -150,12 +150,12 @@ unsettled:
       type: str
   sample: []
 mark:
-  description: A text that changes whenever something moves.
+  description: A text that changes with any progress.
   returned: when the deployment could be asked
   type: str
   sample: 192.0.2.22:6379|192.0.2.21:6379 in_sync
 waited_ms:
-  description: Milliseconds from the first look to the last.
+  description: Milliseconds from the first poll to the last.
   returned: when the deployment could be asked
   type: float
   sample: 2104.2
@@ -167,7 +167,7 @@ progress:
   sample: []
 error:
   description:
-    - Null if all is well. V(replicas_stalled), nothing moved for O(stall_timeout). V(replicas_timeout), O(timeout) has passed.
+    - Null if all is well. V(replicas_stalled), no progress for O(stall_timeout). V(replicas_timeout), O(timeout) has passed.
       V(master_unknown), no Sentinel that answered at the beginning knows this master.
     - Else a code from the list of errors in the documentation of the collection.
   returned: always
@@ -177,7 +177,7 @@ remedy:
   description: What to do now. Null if all is well.
   returned: always
   type: str
-  sample: Start it, or mend the way to it; it then follows by itself.
+  sample: Start it, or fix the network to it; it then follows by itself.
 """
 
 from typing import Any
@@ -193,8 +193,8 @@ from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._wait.replicas import nobody_knows, replication_progress
 
 
-def look(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Look once. The action plugin runs the module as often as it is needed."""
+def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
+    """Poll once. The action plugin runs the module as often as it is needed."""
     excused = addresses("excused", module.params["excused"])
     snapshot = take_snapshot(pool, master_name(module.params), also=excused)
     progress = replication_progress(snapshot, module.params["max_lag_bytes"], excused)
@@ -204,7 +204,7 @@ def look(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    run_module(WAIT, look, {"settled": False}, answer=OF_REPLICAS)
+    run_module(WAIT, poll, {"settled": False}, answer=OF_REPLICAS)
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Ansible module: look once whether all servers are back. Its action plugin looks again and again, and shows what it sees."""
+"""Ansible module: poll once whether all servers are back. Its action plugin repeats that, and shows the progress."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ version_added: 0.1.0
 description:
   - Waits until every node of the masters answers and follows its master with little lag, and every Sentinel answers, agrees with the others, and sees
     all of them.
-  - For many masters at once, as after a host with many servers was away. M(redis_ha.sentinel.wait_for_replicas) tells more of one master.
-  - While it waits it tells what is missing, as it changes.
+  - For many masters at once, as after a host with many servers was away. M(redis_ha.sentinel.wait_for_replicas) shows more of one master.
+  - While it waits it shows what is missing, as it changes.
   - Changes nothing on any server, except with O(demote).
 author:
   - The redis_ha.sentinel authors (@redis-ha)
@@ -55,7 +55,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Go on when everything is back
+- name: Continue when everything is back
   redis_ha.sentinel.wait_for_servers:
     sentinels: ["192.0.2.11:26379", "192.0.2.12:26379"]
     expected:
@@ -91,12 +91,12 @@ missing:
       type: str
   sample: []
 mark:
-  description: A text that changes whenever something moves.
+  description: A text that changes with any progress.
   returned: always
   type: str
   sample: "shop: 192.0.2.22:6379 loads its data"
 waited_ms:
-  description: Milliseconds from the first look to the last.
+  description: Milliseconds from the first poll to the last.
   returned: always
   type: float
   sample: 2104.2
@@ -108,7 +108,7 @@ progress:
   sample: []
 error:
   description:
-    - Null if all is well. V(servers_stalled), nothing moved for O(stall_timeout). V(servers_timeout), O(timeout) has passed.
+    - Null if all is well. V(servers_stalled), no progress for O(stall_timeout). V(servers_timeout), O(timeout) has passed.
     - Else a code from the list of errors in the documentation of the collection.
   returned: always
   type: str
@@ -117,7 +117,7 @@ remedy:
   description: What to do now. Null if all is well.
   returned: always
   type: str
-  sample: Start it, or mend the way to it.
+  sample: Start it, or fix the network to it.
 """
 
 from collections.abc import Mapping
@@ -129,13 +129,13 @@ from ..module_utils._ansible.answers import OF_SERVERS
 from ..module_utils._ansible.argspec import SERVERS
 from ..module_utils._ansible.module import run_module
 from ..module_utils._ansible.read_options import addresses, invalid
-from ..module_utils._client.demotion import demote
 from ..module_utils._client.pool import ConnectionPool
+from ..module_utils._client.second_master import demote
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
 from ..module_utils._model.errors import LinkError, RefusedError
 from ..module_utils._model.snapshot import Snapshot
 from ..module_utils._wait.second_masters import CHANGES_OF_ROLE, second_masters
-from ..module_utils._wait.servers import TIME, Expected, Missing, everything, mark, missing, no_sentinel
+from ..module_utils._wait.servers import TIME, Expected, Missing, everything, missing, no_sentinel, progress_token
 
 PASSING = ("unreachable", "clients")
 """Why a Sentinel cannot be asked, where that may end by itself. A refused login does not."""
@@ -166,8 +166,8 @@ def expected_servers(masters: Mapping[str, Any]) -> dict[str, Expected]:
     return found
 
 
-def look(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Look once. The action plugin runs the module as often as it is needed."""
+def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
+    """Poll once. The action plugin runs the module as often as it is needed."""
     expected = expected_servers(module.params["expected"])
     try:
         names = list(expected) or watched_masters(pool)
@@ -194,19 +194,19 @@ def look(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
 
 
 def seen(snapshots: Mapping[str, Snapshot], rows: list[Missing]) -> dict[str, Any]:
-    """The result of one look."""
+    """The result of one poll."""
     return {
         **NOTHING,
         "changed": False,
         "settled": not rows,
         "missing": [row.as_result() for row in rows],
-        "mark": mark(snapshots, rows),
+        "mark": progress_token(snapshots, rows),
     }
 
 
 def main() -> None:
     """Entry point."""
-    run_module(SERVERS, look, NOTHING, answer=OF_SERVERS)
+    run_module(SERVERS, poll, NOTHING, answer=OF_SERVERS)
 
 
 if __name__ == "__main__":

@@ -130,7 +130,7 @@ figures_ms:
       type: float
   sample: {detected: 5120.3, agreed: 5180.0, elected: 5290.1, promoted: 5510.7, named: 6530.2, followed: 6610.9}
 write_gap_ms:
-  description: How long writes stood still, until a replica was promoted and every Sentinel named it. Null if that has not happened.
+  description: The write pause, until a replica was promoted and every Sentinel named it. Null if that has not happened.
   returned: always
   type: float
   sample: 6530.2
@@ -175,7 +175,7 @@ remedy:
   description: What to do now. Null if all is well.
   returned: always
   type: str
-  sample: Look whether the command that stops it does so.
+  sample: Check the stop command.
 """
 
 import contextlib
@@ -199,12 +199,9 @@ from ..module_utils._model.errors import RefusedError
 from ..module_utils._model.snapshot import Snapshot
 from ..module_utils._watch.poller import Poller
 from ..module_utils._watch.timing import (
-    CAME_BACK,
-    DONE,
-    NOT_STOPPED,
     STAGES,
-    WAIT,
     Watched,
+    WatchState,
     figures_ms,
     missing_bytes,
     new_master,
@@ -271,15 +268,15 @@ def shown(seen: Watched) -> dict[str, Any]:
 
 def conclusion(how: str, seen: Watched, params: dict[str, Any]) -> dict[str, Any]:
     """The error of a watch that did not see the end of a failover; empty if it did."""
-    if how == DONE:
+    if how == WatchState.DONE:
         return {}
-    if how == NOT_STOPPED:
+    if how == WatchState.NOT_STOPPED:
         return _failed(
             "master_not_stopped",
             f"the master {seen.old_master} has not fallen silent within {params['stop_timeout']:g} s",
             "Look whether the command that stops it does so.",
         )
-    if how == CAME_BACK:
+    if how == WatchState.CAME_BACK:
         return _failed(
             "master_came_back",
             f"the master {seen.old_master} answers again, and no Sentinel has moved it",
@@ -323,12 +320,12 @@ def watch(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
             return {**NOTHING, "changed": False, "old_master": master.as_result(), "new_master": None}
         with Poller(pool, snapshot, master) as poller:
             say_ready()
-            how = WAIT
-            while how == WAIT:
+            how = WatchState.WAIT
+            while how == WatchState.WAIT:
                 time.sleep(POLL_S)
-                seen = poller.seen()
+                seen = poller.watched()
                 how = verdict(seen, time.monotonic(), params["stop_timeout"], params["timeout"])
-            notes = list(poller.deaf.values())
+            notes = list(poller.unsubscribed.values())
         return {**shown(seen), "notes": notes, **conclusion(how, seen, params)}
 
 

@@ -62,7 +62,7 @@ headline:
   description: What happened, in some sentences.
   returned: success
   type: str
-  sample: "5 deployments, 5 masters: 5 switched. No acknowledged write was lost. Writes stood still for 23 ms at most."
+  sample: "5 deployments, 5 masters: 5 switched. No acknowledged write was lost. Writes paused for 23 ms at most."
 lines:
   description: The same for a terminal, with a line for each master.
   returned: success

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: write_history
-short_description: '[INTERNAL] Add moves to the history'
+short_description: '[INTERNAL] Add moves to the move log'
 version_added: 0.1.0
 author:
   - The redis_ha.sentinel authors (@redis-ha)
@@ -20,7 +20,7 @@ description:
 options:
   file:
     description:
-      - The history. A relative path begins in the folder in which Ansible was started.
+      - The move log. A relative path begins in the folder in which Ansible was started.
     type: str
     required: true
   moves:
@@ -51,7 +51,7 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Add to the history
+- name: Add to the move log
   redis_ha.sentinel.write_history:
     file: ~/moves.jsonl
     role: drain

@@ -60,7 +60,7 @@ def _some(texts: list[str]) -> str:
 
 
 def _pause(result: Result) -> str:
-    return "" if result["write_gap_ms"] is None else f"; writes stood still for {result['write_gap_ms']:g} ms"
+    return "" if result["write_gap_ms"] is None else f"; writes paused for {result['write_gap_ms']:g} ms"
 
 
 def _moved(result: Result, params: Result) -> str:
@@ -70,7 +70,7 @@ def _moved(result: Result, params: Result) -> str:
     loss = {True: "; no write was lost", False: f"; writes may be lost: {result['lossless_reason']}", None: ""}
     if result["outcome"] == "switched":
         return f"{name} was moved from {old} to {new}{_pause(result)}{loss[result['lossless']]}"
-    repaired = "; what an earlier run had left was put right" if result["repaired"] else ""
+    repaired = "; what an earlier run had left was restored" if result["repaired"] else ""
     return f"{name} stays on {_at(result['new_master'] or result['old_master'])}{repaired}{loss[result['lossless']]}"
 
 
@@ -78,7 +78,7 @@ def _planned(plan: Result, name: str, old: str, new: str) -> str:
     if plan["action"] != "move":
         return f"A run for {name} would {plan['action']}: {'; '.join(plan['notes'] or plan['repairs'])}".rstrip(": ")
     stop_ms = plan["expected_write_stop_ms"]
-    pause = f"; writes would stand still for about {stop_ms:g} ms" if stop_ms else ""
+    pause = f"; writes would pause for about {stop_ms:g} ms" if stop_ms else ""
     return f"{name} would be moved from {old} to {new}, with the strategy {plan['strategy']}{pause}"
 
 
@@ -90,12 +90,12 @@ def _brief_move(result: Result, *more: str) -> dict[str, Any]:
 
 def _brief_drain(result: Result) -> dict[str, Any]:
     """A master that was not on the hosts is left out, unless something is said about it beyond that."""
-    told = [
+    concerned = [
         _brief_move(it, "name", "planned_master")
         for it in result["masters"]
         if it["outcome"] != "unchanged" or it["changed"] or it["lossless"] is False
     ]
-    return {**_only(result, "counts", "unknown_hosts", "longest_write_gap_ms", "way_back"), "masters": told}
+    return {**_only(result, "counts", "unknown_hosts", "longest_write_gap_ms", "way_back"), "masters": concerned}
 
 
 def _health(result: Result, params: Result) -> str:

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from .._model.hello import PROGRAM, SENTINEL
-from .._model.request import AUTO, COORDINATED, FENCED, PLAIN
+from .._model.request import AUTO
+from .._model.strategy import PromotedBy, Strategy
 from .connection_options import CONNECTION as CONNECTION
 from .connection_options import CONNECTION_CONSTRAINTS as CONNECTION_CONSTRAINTS
 from .ranges import RANGES as RANGES
@@ -30,8 +30,12 @@ from .read_options import read as read
 MOVE: dict[str, dict[str, Any]] = {
     "prefer": {"type": "list", "elements": "str", "default": []},
     "min_sentinels": {"type": "int"},
-    "strategy": {"type": "str", "choices": [AUTO, FENCED, COORDINATED, PLAIN], "default": AUTO},
-    "promotion": {"type": "str", "choices": [AUTO, PROGRAM, SENTINEL], "default": AUTO},
+    "strategy": {
+        "type": "str",
+        "choices": [AUTO, *map(str, Strategy)],
+        "default": AUTO,
+    },
+    "promotion": {"type": "str", "choices": [AUTO, *map(str, PromotedBy)], "default": AUTO},
     "accept_loss": {"type": "bool", "default": False},
     "not_after": {"type": "str"},
     "max_lag_bytes": {"type": "int", "default": 10 * 1024 * 1024},

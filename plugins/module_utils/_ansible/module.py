@@ -14,10 +14,10 @@ from typing import Any, Callable
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from .._client.connection import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, redis_py_to_install, redis_py_version
 from .._client.pool import ConnectionPool
+from .._client.redis_py import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, redis_py_to_install, redis_py_version
 from .._input.secrets import MASK, has_credentials
-from .._model.errors import FailoverError, LinkError, ReplyError
+from .._model.errors import FailoverError, ServerError
 from .answers import BRIEF, Answer
 from .argspec import ADDRESS_OPTIONS
 from .connection_options import CONNECTION, CONNECTION_CONSTRAINTS
@@ -33,7 +33,7 @@ def run_module(
     result_on_error: dict[str, Any] | None = None,
     answer: Answer | None = None,
 ) -> None:
-    """Build the module, open the fleet, run, and exit with the result.
+    """Build the module, open the connections, run, and exit with the result.
 
     Args:
         own_options: The options of this module, without those of the connection.
@@ -88,7 +88,7 @@ def run_module(
             "phase": error.phase,
             "remedy": error.remedy,
         }
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         result = {
             **base,
             "failed": True,
@@ -117,7 +117,7 @@ def _hide_pasted_passwords(module: AnsibleModule) -> None:
 def stop_on_signals() -> Callable[[], bool]:
     """Catch SIGTERM and SIGINT. Return a function that says whether one of them has come.
 
-    The program asks that function only where it can end safely. Ended in the middle of a move, it would leave more to repair than if it went on.
+    The module calls that function only where it can end safely. Ended in the middle of a move, it would leave more to repair than if it went on.
     """
     stop = threading.Event()
     for number in (signal.SIGTERM, signal.SIGINT):

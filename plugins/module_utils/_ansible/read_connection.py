@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .._client.connection import Access, ConnectionOptions, Tls
-from .._client.tls import unusable_file
+from .._client.options import Access, ConnectionOptions
+from .._client.tls import Tls, unusable_file
 from .._input import addresses as read_addresses
 from .._input.lists import trimmed
 from .._input.secrets import Mask, shown

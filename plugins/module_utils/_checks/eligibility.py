@@ -43,7 +43,7 @@ class Eligibility:
         run_id: Its run id, by which Sentinel breaks a tie.
         lag_bytes: How far its applied offset was behind the master's; -1 if that is not known.
         sentinel_reasons: Why Sentinels would not choose it, as (code, text).
-        own_objections: Why this program would not promote it, as (code, text).
+        own_reasons: Why this module would not promote it, as (code, text).
         electable: Whether at least one Sentinel could choose it.
         hidden: Whether the master shows it and no Sentinel does. Sentinel may choose such a replica, but cannot be told to.
     """
@@ -53,25 +53,28 @@ class Eligibility:
     run_id: str
     lag_bytes: int
     sentinel_reasons: tuple[tuple[str, str], ...]
-    own_objections: tuple[tuple[str, str], ...]
+    own_reasons: tuple[tuple[str, str], ...]
     electable: bool
     hidden: bool = False
 
     @property
-    def fit(self) -> bool:
+    def eligible(self) -> bool:
         """Whether it may be the replica to promote."""
         return not self.reasons and not self.hidden
 
     @property
-    def in_step(self) -> bool:
+    def in_sync(self) -> bool:
         """Whether it has every write of the master, or will have it in a moment."""
-        return not self.sentinel_reasons and all(
-            code in (REFUSES_WRITES, CORDONED) for code, _text in self.own_objections
-        )
+        return not self.sentinel_reasons and all(code in (REFUSES_WRITES, CORDONED) for code, _text in self.own_reasons)
+
+    # The former names, until their users have followed.
+    fit = eligible
+    in_step = in_sync
+    own_objections = property(lambda self: self.own_reasons)
 
     @property
     def reasons(self) -> tuple[tuple[str, str], ...]:
-        return self.sentinel_reasons + self.own_objections
+        return self.sentinel_reasons + self.own_reasons
 
     @property
     def why_not(self) -> str:
@@ -95,7 +98,7 @@ def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]
 
 
 def _assess_hidden(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> Eligibility:
-    own, lag_bytes = _own_objections(snapshot, node, max_lag_bytes)
+    own, lag_bytes = _own_reasons(snapshot, node, max_lag_bytes)
     if not node.reachable:
         own = [("target_down", f"it cannot be asked: {node.error}")]
     priority = node.replication.priority if node.replication is not None and node.replication.priority >= 0 else 1
@@ -105,7 +108,7 @@ def _assess_hidden(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> El
         run_id=node.run_id,
         lag_bytes=lag_bytes,
         sentinel_reasons=(),
-        own_objections=tuple(own),
+        own_reasons=tuple(own),
         electable=priority != 0,
         hidden=True,
     )
@@ -118,12 +121,12 @@ def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Eligibi
         sentinel_reasons(view.address, entry, view.master.link_down_limit_ms) for view, entry in entries if view.master
     ]
     by_sentinel: dict[str, str] = {}
-    for code, text in (objection for of_one in reasons for objection in of_one):
+    for code, text in (reason for of_one in reasons for reason in of_one):
         by_sentinel.setdefault(code, text)
     if all(_is_stale_while_down(view.master, entry) for view, entry in entries):
         text = f"while the Sentinels see the master down they want an INFO of the last {SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS} ms, and get one every 10 s"
         by_sentinel.setdefault("target_stale", text)
-    own, lag_bytes = _own_objections(snapshot, node, max_lag_bytes)
+    own, lag_bytes = _own_reasons(snapshot, node, max_lag_bytes)
     if is_cordoned(snapshot, address):
         own.insert(0, (CORDONED, "it is cordoned"))
     priority = node.replication.priority if node and node.replication and node.replication.priority >= 0 else None
@@ -133,7 +136,7 @@ def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Eligibi
         run_id=entries[0][1].run_id,
         lag_bytes=lag_bytes,
         sentinel_reasons=tuple(by_sentinel.items()),
-        own_objections=tuple((code, text) for code, text in own if code not in by_sentinel),
+        own_reasons=tuple((code, text) for code, text in own if code not in by_sentinel),
         electable=not all(reasons),
     )
 
@@ -162,7 +165,7 @@ def sentinel_reasons(sentinel: Address, entry: ReplicaEntry, link_down_limit_ms:
     return reasons
 
 
-def _own_objections(snapshot: Snapshot, node: NodeView | None, max_lag_bytes: int) -> tuple[list[tuple[str, str]], int]:
+def _own_reasons(snapshot: Snapshot, node: NodeView | None, max_lag_bytes: int) -> tuple[list[tuple[str, str]], int]:
     if node is None or not node.reachable or node.replication is None:
         # Only the fenced strategy needs to ask the node, and it has a check for that.
         return [], -1
@@ -176,9 +179,9 @@ def _own_objections(snapshot: Snapshot, node: NodeView | None, max_lag_bytes: in
         reasons.append(("target_chained", f"it follows {replication.master}, not the master"))
     if node.info.get("loading", "0") != "0":
         reasons.append(("target_loading", "it is loading its data"))
-    reasons += _link_objections(replication, snapshot.node(snapshot.master_address))
-    reasons += _size_objections(node, snapshot.node(snapshot.master_address))
-    reasons += _refusal_objections(node, snapshot.node(snapshot.master_address))
+    reasons += _link_reasons(replication, snapshot.node(snapshot.master_address))
+    reasons += _size_reasons(node, snapshot.node(snapshot.master_address))
+    reasons += _refusal_reasons(node, snapshot.node(snapshot.master_address))
     reasons += [
         ("target_lagging", text) for address, text in snapshot.stuck.items() if snapshot.same(address, node.address)
     ]
@@ -188,7 +191,7 @@ def _own_objections(snapshot: Snapshot, node: NodeView | None, max_lag_bytes: in
     return reasons, -1 if behind_bytes is None else behind_bytes
 
 
-def _size_objections(node: NodeView, master: NodeView | None) -> list[tuple[str, str]]:
+def _size_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str, str]]:
     """Whether the data of the master fit into a replica. A replica ignores its ``maxmemory`` until it is a master."""
     limit, used = node.number("maxmemory"), master.info.get("used_memory", "") if master is not None else ""
     if not limit or master is None or not used.isdigit():
@@ -205,7 +208,7 @@ def _size_objections(node: NodeView, master: NodeView | None) -> list[tuple[str,
     ]
 
 
-def _refusal_objections(node: NodeView, master: NodeView | None) -> list[tuple[str, str]]:
+def _refusal_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str, str]]:
     """Why a replica would refuse writes as soon as it is a master, although it takes all of them from its master."""
     if master is None or not master.reachable:
         return []  # Such a master is better than none.
@@ -237,7 +240,7 @@ def skipped_writes(node: NodeView | None) -> str:
     return "" if number == "0" else f"it could not run commands of its master ({number} so far), and skipped them"
 
 
-def _link_objections(replication: Replication, master: NodeView | None) -> list[tuple[str, str]]:
+def _link_reasons(replication: Replication, master: NodeView | None) -> list[tuple[str, str]]:
     if replication.sync_in_progress:
         return [("target_syncing", "it is in the middle of a full synchronisation")]
     if not replication.link_up and (master is None or master.is_master):
@@ -259,4 +262,4 @@ REPLICA_REMEDIES = {
     "target_too_small": "Raise its maxmemory to at least the master's.",
     "target_refuses_writes": "Look at its log and its disk, and let BGSAVE succeed on it. Or give it the maxmemory-policy of the master.",
 }
-"""What to do about each objection to a replica."""
+"""What to do about each reason against a replica."""

@@ -53,7 +53,7 @@ def own_priority(node: NodeView | None) -> int | None:
 
 
 def is_cordoned(snapshot: Snapshot, address: Address) -> bool | None:
-    """Whether a node is cordoned. If it does not tell, the Sentinels' last reading counts; ``None`` if there is none."""
+    """Whether a node is cordoned. If it does not report it, the Sentinels' last reading counts; ``None`` if there is none."""
     own = own_priority(snapshot.node(address))
     known = [entry.priority for _view, entry in snapshot.rows(address) if entry.run_id] if own is None else [own]
     return any(map(is_cordon, known)) if known else None

@@ -23,8 +23,8 @@ def take_lock(client: Client) -> ClientRow | None:
         ServerError: The master cannot be asked.
     """
     client.set_name(LOCK_NAME)
-    own_id = int(client.ask("CLIENT", "ID"))
-    return earlier_holder(parse_client_list(client.ask("CLIENT", "LIST")), own_id)
+    own_id = int(client.query("CLIENT", "ID"))
+    return earlier_holder(parse_client_list(client.query("CLIENT", "LIST")), own_id)
 
 
 def earlier_holder(rows: Iterable[ClientRow], own_id: int) -> ClientRow | None:

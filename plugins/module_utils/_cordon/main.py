@@ -89,7 +89,7 @@ def _lock(pool: ConnectionPool, snapshot: Snapshot) -> str:
         return ""
     try:
         holder = take_lock(pool.lock(master))
-        is_master = parse_role(pool.lock(master).ask("ROLE")).is_master
+        is_master = parse_role(pool.lock(master).query("ROLE")).is_master
     except ServerError as error:
         return f"its master {master} cannot be locked ({error.message})"
     if holder is not None:
@@ -100,7 +100,7 @@ def _lock(pool: ConnectionPool, snapshot: Snapshot) -> str:
 def _change_node(client: Client, planned: NodeChange, request: CordonRequest) -> NodeChange:
     try:
         # Another run may have changed it between the snapshot and the lock.
-        priority = int(client.ask("CONFIG", "GET", "replica-priority")[1])
+        priority = int(client.query("CONFIG", "GET", "replica-priority")[1])
     except ServerError as error:
         return planned.skipped(error.message)
     change = change_from(planned.master_name, planned.address, priority, request)
@@ -108,7 +108,7 @@ def _change_node(client: Client, planned: NodeChange, request: CordonRequest) ->
         return change
     try:
         if change.changed:
-            client.order("CONFIG", "SET", "replica-priority", change.after)
+            client.execute_once("CONFIG", "SET", "replica-priority", change.after)
     except ServerError as error:
         in_doubt = isinstance(error, LinkError) and error.sent
         return replace(change.skipped(error.message), after=None if in_doubt else change.before)
@@ -118,7 +118,7 @@ def _change_node(client: Client, planned: NodeChange, request: CordonRequest) ->
 
 def _saved(client: Client, change: NodeChange) -> NodeChange:
     try:
-        client.ask("CONFIG", "REWRITE")
+        client.query("CONFIG", "REWRITE")
     except LinkError as error:
         return replace(change, problem=f"CONFIG REWRITE got no answer ({error.message})")
     except ServerError as error:

@@ -57,7 +57,7 @@ class NodeChange:
     Attributes:
         master_name: The master that it belongs to.
         address: The node.
-        before: Its ``replica-priority`` before; ``None`` if it does not tell.
+        before: Its ``replica-priority`` before; ``None`` if it does not report it.
         after: The same afterwards.
         problem: Why it is not as wanted, or not known to be; empty if it is.
         is_skipped: Whether nothing is sent to it, not even the order to save its file.

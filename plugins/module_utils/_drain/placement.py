@@ -3,7 +3,7 @@
 
 """Decides which masters leave some hosts, and where each of them goes.
 
-Each master is planned like a single move (``_decide.decide``). A drain adds the choice among equally suited replicas: it spreads the new masters
+Each master is planned like a single move (``_plan/decide.py``). A drain adds the choice among equally suited replicas: it spreads the new masters
 over the hosts that stay. Pure. This module is private to the collection redis_ha.sentinel.
 """
 
@@ -21,13 +21,13 @@ from .._model.errors import RefusedError
 from .._model.request import Request
 from .._model.snapshot import Host, Snapshot
 from .._plan.decide import decide
-from .._plan.plan import MOVE, NOTHING, Plan
+from .._plan.plan import Action, Plan
 from .._plan.ranking import equally_suited
 
 QUICK_MS = 15.0
 SLOW_MS = 30.0
-"""Limits for the time that all Sentinels and nodes need to answer once (see :func:`pace`). The program has about 100 ms for the promotion,
-which takes several such answers (``_promotion.LATEST_PROMOTION_MS``)."""
+"""Limits for the time that all Sentinels and nodes need to answer once (see :func:`pace`). The module has only until the leader orders a promotion of its own,
+and needs several such answers by then."""
 
 
 @dataclass(frozen=True)
@@ -37,7 +37,7 @@ class DrainRequest:
     Attributes:
         hosts: The hosts to leave.
         each: The request for every master, without its name, its target and the hosts to leave.
-        master_names: The masters to look at; empty for all that the Sentinels watch.
+        master_names: The masters to consider; empty for all that the Sentinels monitor.
         targets: Where a master is to go, by its name.
         max_parallel: How many masters are moved at once, at most.
         avoid: Hosts that get no master, although their own masters stay.
@@ -83,17 +83,17 @@ class Row:
     @property
     def action(self) -> str:
         """The action of the plan; ``refused`` if the move is refused."""
-        return self.plan.action if self.plan else "refused"
+        return str(self.plan.action) if self.plan else "refused"
 
     @property
     def is_to_do(self) -> bool:
         """Whether something is to be done for this master."""
-        return self.plan is not None and (self.plan.action != NOTHING or bool(self.plan.repairs))
+        return self.plan is not None and (self.plan.action != Action.NOTHING or bool(self.plan.repairs))
 
     @property
     def moves(self) -> bool:
         """Whether the plan is a move that nobody has begun yet."""
-        return self.action == MOVE
+        return self.action == Action.MOVE
 
     def as_result(self) -> dict[str, Any]:
         """The row as the module returns it."""
@@ -192,7 +192,7 @@ def _row(snapshot: Snapshot, request: Request) -> Row:
         master = snapshot.master_address
         note = f"no server of {request.master_name} is on a host to leave"
         if master is not None:
-            return Row(request.master_name, request, Plan(NOTHING, master, notes=(note,)))
+            return Row(request.master_name, request, Plan(Action.NOTHING, master, notes=(note,)))
     try:
         return Row(request.master_name, request, decide(snapshot, request))
     except RefusedError as refused:
@@ -225,7 +225,7 @@ def pace(at_once: int, most: int, recheck_ms: float | None) -> int:
     Args:
         at_once: How many may be moved at once now, at least 1.
         most: The highest number that is allowed.
-        recheck_ms: How long all Sentinels and nodes took to answer right before the last write stop; ``None`` if they were not asked.
+        recheck_ms: How long all Sentinels and nodes took to answer right before the last write pause; ``None`` if they were not asked.
     """
     if recheck_ms is None or QUICK_MS < recheck_ms <= SLOW_MS:
         return at_once
@@ -243,7 +243,7 @@ def _require_known_targets(snapshots: Mapping[str, Snapshot], request: DrainRequ
                 Check(
                     "targets_unknown",
                     "critical",
-                    f"targets names {', '.join(strangers)}, which is not among the masters to look at",
+                    f"targets names {', '.join(strangers)}, which is not among the masters of this drain",
                     "Name masters as Sentinel does (topology_info lists them), and among master_names if that is given.",
                 )
             ]
@@ -258,7 +258,7 @@ def _host(snapshot: Snapshot, address: Address | None) -> str:
 
 
 def _master_hosts(snapshots: Mapping[str, Snapshot]) -> list[Host]:
-    """The host of every known master, including masters that this drain does not look at."""
+    """The host of every known master, including masters that this drain leaves out."""
     known = next((dict(snapshot.master_hosts) for snapshot in snapshots.values()), {})
     for name, snapshot in snapshots.items():
         if (address := snapshot.master_address) is not None:

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Shared by the modules that only look: when they fail, and a snapshot as plain data, with what each Sentinel and each node says.
+"""Shared by the modules that only read: when they fail, and a snapshot as plain data, with what each Sentinel and each node says.
 
-The data has no secrets, because a snapshot holds none. What a server does not tell is ``None``. Pure. This module is private to the
+The data has no secrets, because a snapshot holds none. What a server does not report is ``None``. Pure. This module is private to the
 collection redis_ha.sentinel.
 """
 
@@ -21,7 +21,7 @@ from .._model.snapshot import NodeView, SentinelView, Snapshot, lag_bytes
 
 
 def require_master(snapshot: Snapshot) -> None:
-    """Require that there is something to look at.
+    """Require that there is something to report.
 
     Raises:
         RefusedError: No Sentinel can be asked, or none of those that answer knows this master.

@@ -53,7 +53,7 @@ class Request:
 
 
 def understood(request: Request) -> str:
-    """Say in one line how the program has understood the request."""
+    """Say in one line how the module has understood the request."""
     words = [
         f"master {request.master_name}",
         f"target {request.target or 'any'}",

@@ -24,8 +24,8 @@ Found = TypeVar("Found")
 class SentinelView:
     """What one Sentinel says about one master; ``error`` says why if it could not be asked.
 
-    ``run_id`` stays the same after a restart; Redis 6.0 does not tell it. ``process_id`` changes at each start; every version tells it.
-    ``masters`` holds all masters that the Sentinel watches, this one included, if it watches several. In a snapshot that was taken for many
+    ``run_id`` stays the same after a restart; Redis 6.0 does not report it. ``process_id`` changes at each start; every version reports it.
+    ``masters`` holds all masters that the Sentinel monitors, this one included, if it monitors several. In a snapshot that was taken for many
     masters at once, it holds only those on the servers of this snapshot.
     """
 
@@ -68,7 +68,7 @@ class NodeView:
     """What one data node says of itself; ``error`` says why if it could not be asked.
 
     ``watchers`` counts the subscriptions of each Sentinel on this node, by the first eight digits of its run id. A Sentinel has one for each
-    name under which it watches the node. ``None`` means that the node does not tell. A node of another deployment is asked only for INFO and
+    name under which it monitors the node. ``None`` means that the node does not report it. A node of another deployment is asked only for INFO and
     ROLE; its other fields keep their defaults. ``profile`` is asked for only before a move.
     """
 
@@ -115,7 +115,7 @@ class NodeView:
 
     @property
     def uptime_s(self) -> int | None:
-        """For how many seconds its process has run; ``None`` if it does not tell."""
+        """For how many seconds its process has run; ``None`` if it does not report it."""
         value = self.info.get("uptime_in_seconds", "")
         return int(value) if value.isdigit() else None
 
@@ -168,9 +168,9 @@ class Snapshot:
     """What all Sentinels and nodes say about one master, at about one moment.
 
     ``identities`` maps every address and name that was seen to the one resolved address of that server. ``hellos`` holds what Sentinels were
-    heard to say on a node. The program listens only on nodes whose connections do not fit what the Sentinels tell. ``master_hosts`` maps
-    the name of every master that the Sentinels watch to its host. It is filled only if the snapshot was taken for many masters at once. ``stuck`` has
-    the replicas that did not keep up while the program waited for them, each with what was seen.
+    heard to say on a node. The module listens only on nodes whose connections do not fit what the Sentinels tell. ``master_hosts`` maps
+    the name of every master that the Sentinels monitor to its host. It is filled only if the snapshot was taken for many masters at once. ``stuck`` has
+    the replicas that did not keep up while the module waited for them, each with what was seen.
     """
 
     master_name: str
@@ -241,7 +241,7 @@ class Snapshot:
     def servers(self) -> tuple[Address, ...]:
         """The nodes and Sentinels of this master whose hosts are known.
 
-        The address at which a Sentinel was asked does not tell its host if it is on the loopback interface and the nodes are elsewhere, or if the
+        The address at which a Sentinel was asked does not show its host if it is on the loopback interface and the nodes are elsewhere, or if the
         other Sentinels know it at another one that cannot be matched. Then the Sentinel is left out.
         """
         nodes = [node.address for node in self.nodes]
@@ -289,7 +289,7 @@ class Snapshot:
 
     @property
     def down_after_ms(self) -> int:
-        """The smallest ``down-after-milliseconds`` of all Sentinels. A write stop must stay well below it."""
+        """The smallest ``down-after-milliseconds`` of all Sentinels. A write pause must stay well below it."""
         return min(view.master.down_after_ms for view in self.informed_sentinels if view.master)
 
     @property

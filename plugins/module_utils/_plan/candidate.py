@@ -21,13 +21,14 @@ from .._checks.replicas import hidden_check
 from .._checks.result import Check, critical, refuse
 from .._checks.takeover import Comparison, compare
 from .._model.address import Address
-from .._model.hello import SENTINEL, Promoter
 from .._model.identity import known_replicas
 from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot
-from .leader import find_promoter, fit_leaders
+from .._model.strategy import PromotedBy, Promoter
+from .leader import eligible_leaders
 from .plan import PriorityOverride
 from .preference import preference_notes
+from .promoter import find_promoter
 from .ranking import best_suited, obstacles
 
 
@@ -70,9 +71,9 @@ class Move:
 
     @property
     def waited(self) -> tuple[Eligibility, ...]:
-        """The electable replicas that are in step and answer. A replica that does not answer cannot be waited for."""
+        """The electable replicas that are in sync and answer. A replica that does not answer cannot be waited for."""
         suited = (it for it in self.electable if it.address not in self.unsuited)
-        return tuple(it for it in suited if it.in_step and is_asked(self.snapshot, it.address))
+        return tuple(it for it in suited if it.in_sync and is_asked(self.snapshot, it.address))
 
     @cached_property
     def lagging(self) -> tuple[Address, ...]:
@@ -81,17 +82,19 @@ class Move:
         return tuple(it.address for it in self.electable if it.address not in waited)
 
     @property
-    def rivals(self) -> tuple[Eligibility, ...]:
+    def outranking(self) -> tuple[Eligibility, ...]:
         """The electable replicas that Sentinel may prefer to the replica to promote, because their priority number is not higher."""
         return tuple(it for it in self.electable if it.priority <= self.target.priority)
 
     @property
-    def steering(self) -> tuple[PriorityOverride, ...]:
+    def priority_overrides(self) -> tuple[PriorityOverride, ...]:
         """The priorities to raise so that Sentinel itself chooses the replica to promote."""
-        return tuple(PriorityOverride(it.address, it.priority) for it in self.rivals if not it.hidden)
+        return tuple(PriorityOverride(it.address, it.priority) for it in self.outranking if not it.hidden)
+
+    steering = priority_overrides  # The former name, until its users have followed.
 
 
-def choose_move(snapshot: Snapshot, request: Request, old_master: Address, deaf: Collection[Address]) -> Move:
+def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsubscribed: Collection[Address]) -> Move:
     """Choose the replica to promote, and collect what a plan needs to know.
 
     Raises:
@@ -102,7 +105,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, deaf:
     eligibility = assess_replicas(snapshot, request.max_lag_bytes)
     compared = {it.address: compare(snapshot, it.address) for it in eligibility}
     target, preference = _choose(snapshot, request, eligibility, compared)
-    leaders = fit_leaders(snapshot, target.address)
+    leaders = eligible_leaders(snapshot, target.address)
     permitted = critical(check_failover_permitted(snapshot, leaders))
     if permitted:
         raise refuse(permitted)
@@ -116,7 +119,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, deaf:
         others=known_replicas(snapshot, (old_master, target.address)),
         electable=tuple(it for it in eligibility if it.electable and it.address != target.address),
         leaders=tuple(leaders),
-        promoter=find_promoter(snapshot, request, target.address, leaders, deaf),
+        promoter=find_promoter(snapshot, request, target.address, leaders, unsubscribed),
         notes=(
             *preference_notes(snapshot, request, target.address, eligibility, compared),
             *preference,
@@ -132,7 +135,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, deaf:
         known_losses=tuple((address, it.loss) for address, it in compared.items() if it.loss),
     )
     unwanted = _unwanted_hidden(move)
-    if unwanted and move.promoter.by == SENTINEL:
+    if unwanted and move.promoter.by == PromotedBy.SENTINEL:
         text = f"is not shown by Sentinel, which might promote it instead of {target.address}"
         raise refuse([hidden_check(unwanted, text)])
     return move
@@ -186,7 +189,7 @@ def _choose(
 
 def _why_nobody(request: Request, allowed: list[Eligibility], compared: Mapping[Address, Comparison]) -> list[Check]:
     """Why none of these replicas is promoted. The one that lacks the least comes first."""
-    differing = sorted((compared[it.address] for it in allowed if it.fit), key=lambda it: it.harm)
+    differing = sorted((compared[it.address] for it in allowed if it.eligible), key=lambda it: it.harm)
     return [check for it in differing for check in obstacles(request, it)] + [
         Check(
             "no_suitable_replica",
@@ -195,7 +198,7 @@ def _why_nobody(request: Request, allowed: list[Eligibility], compared: Mapping[
             REPLICA_REMEDIES.get(it.reasons[0][0], ""),
         )
         for it in allowed
-        if not it.fit
+        if not it.eligible
     ]
 
 
@@ -226,7 +229,7 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
         )
     if named.hidden:
         raise refuse([hidden_check([named], "is shown by no Sentinel, so none can be told to promote it")])
-    if not named.fit:
+    if not named.eligible:
         raise refuse(
             [
                 Check(code, "critical", f"{named.address}: {text}", REPLICA_REMEDIES.get(code, ""))
@@ -244,6 +247,6 @@ def _unwanted_hidden(move: Move) -> list[Eligibility]:
     avoid = move.request.avoid
     return [
         it
-        for it in move.rivals
+        for it in move.outranking
         if it.hidden and (move.request.target is not None or move.snapshot.on_host(it.address, avoid))
     ]

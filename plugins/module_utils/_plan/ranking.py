@@ -40,8 +40,8 @@ def best_suited(
     snapshot: Snapshot, request: Request, allowed: list[Eligibility], compared: Mapping[Address, Comparison]
 ) -> tuple[list[Eligibility], tuple[str, ...]]:
     """Return the replicas that suit best and equally well, and notes on those that Sentinel might have chosen instead."""
-    fit = [it for it in allowed if it.fit]
-    able = [it for it in fit if not obstacles(request, compared[it.address])]
+    eligible = [it for it in allowed if it.eligible]
+    able = [it for it in eligible if not obstacles(request, compared[it.address])]
     if not able:
         return [], ()
     takes_writes = [it for it in able if not too_few_after(snapshot, it.address)] or able
@@ -54,7 +54,7 @@ def best_suited(
     best = compared[chosen.address]
     passed_over = [
         compared[it.address]
-        for it in fit
+        for it in eligible
         if obstacles(request, compared[it.address])
         or compared[it.address].harm > best.harm
         or (it is suited[0] and it is not most_alike)
@@ -106,14 +106,14 @@ def _suited_by_data(
     return suited, notes
 
 
-def _suited_by_version(snapshot: Snapshot, fit: list[Eligibility]) -> tuple[list[Eligibility], tuple[str, ...]]:
+def _suited_by_version(snapshot: Snapshot, eligible: list[Eligibility]) -> tuple[list[Eligibility], tuple[str, ...]]:
     """Return those with the best version among the replicas with the lowest priority number, and a note if Sentinel would choose another one.
 
     The master's own version is best, then a newer one, then an older one. An older replica may be unable to load what a newer master sends, and
     an older master may lack what clients use.
     """
-    first = fit[0]
-    equals = [(it, snapshot.node(it.address)) for it in fit if it.priority == first.priority]
+    first = eligible[0]
+    equals = [(it, snapshot.node(it.address)) for it in eligible if it.priority == first.priority]
     known = [(it, node) for it, node in equals if node is not None and node.reachable]
     master = snapshot.node(snapshot.master_address)
     if master is None or not master.reachable or known[:1] != equals[:1]:

@@ -15,12 +15,13 @@ from .._checks.markers import fenced_nodes, overridden_nodes
 from .._checks.master import expected_mismatch, has_restarted_as_replica, last_copies
 from .._checks.result import refuse
 from .._model.address import Address
-from .._model.hello import PROGRAM
 from .._model.identity import is_foreign, known_replicas, other_names
-from .._model.request import FENCED, Request
+from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot
-from .leader import find_promoter, fit_leaders
-from .plan import FINISH, JOIN, Plan, Repair, heals_after_ms
+from .._model.strategy import PromotedBy, Strategy
+from .leader import eligible_leaders
+from .plan import Action, Plan, Repair, heals_after_ms
+from .promoter import find_promoter
 
 BEFORE_THE_PROMOTION = ("wait_start", "select_slave", "send_slaveof_noone", "wait_promotion")
 """The states of a failover whose leader has not yet seen the promoted replica become a master."""
@@ -103,7 +104,7 @@ def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
         now = f"Sentinel {view.address} leads a failover that began at {entry.address}"
         raise refuse([expected_mismatch(now, request.expected_master)])
     return Plan(
-        JOIN,
+        Action.JOIN,
         entry.address,
         leaders=(view.address,),
         others=known_replicas(snapshot, ()),
@@ -128,7 +129,7 @@ def _leads_as_expected(snapshot: Snapshot, request: Request, old_master: Address
 
 
 def begun_by_a_run(snapshot: Snapshot) -> bool:
-    """Whether it is certain that an interrupted run of this program began the failovers that are in progress.
+    """Whether it is certain that an interrupted run of this module began the failovers that are in progress.
 
     Such a run makes the old master a replica before the failover begins. Sentinel itself does that last. It waits for eight seconds or more after it
     has seen the promotion, and lets the old master follow the promoted replica. Only in a coordinated failover do the servers demote it earlier.
@@ -148,7 +149,7 @@ def _demoted_before(snapshot: Snapshot, leader: SentinelView) -> bool:
 
 
 @dataclass(frozen=True)
-class News:
+class Announcement:
     """A new master that some Sentinels name already, and others not yet. The Sentinels tell each other within two seconds.
 
     Attributes:
@@ -164,7 +165,7 @@ class News:
     epoch: int
 
 
-def hello_under_way(snapshot: Snapshot) -> News | None:
+def hello_under_way(snapshot: Snapshot) -> Announcement | None:
     """A new master that not every Sentinel knows yet, because a run was interrupted or a Sentinel was away; ``None`` if there is none."""
     views = [view for view in snapshot.informed_sentinels if view.master and view.current]
     epochs = {view.master.config_epoch for view in views if view.master}
@@ -184,10 +185,10 @@ def hello_under_way(snapshot: Snapshot) -> News | None:
         return None
     if former.is_master or not snapshot.same(former.role.master, promoted):
         return None
-    return News(old, promoted, tuple(view.address for view in aware), max(epochs))
+    return Announcement(old, promoted, tuple(view.address for view in aware), max(epochs))
 
 
-def _announced_replica(snapshot: Snapshot, request: Request) -> News | None:
+def _announced_replica(snapshot: Snapshot, request: Request) -> Announcement | None:
     """A replica that Sentinels name because a run was interrupted between its hello and the promotion; ``None`` if there is none.
 
     It and the old master follow each other. They do that after the demotion, too, but then the Sentinels still name the old master.
@@ -210,7 +211,7 @@ def _announced_replica(snapshot: Snapshot, request: Request) -> News | None:
         return None
     if len(aware) == len(views) and not _was_the_master(snapshot, request, old, named):
         return None
-    return News(old, named, tuple(view.address for view in aware), epoch)
+    return Announcement(old, named, tuple(view.address for view in aware), epoch)
 
 
 def _followed_by(snapshot: Snapshot, address: Address | None) -> Address | None:
@@ -235,7 +236,7 @@ def _was_the_master(snapshot: Snapshot, request: Request, old: Address, named: A
     return snapshot.on_host(old, request.avoid) and not snapshot.on_host(named, request.avoid)
 
 
-def plan_to_finish_telling(snapshot: Snapshot, request: Request) -> Plan | None:
+def plan_to_finish_announcing(snapshot: Snapshot, request: Request) -> Plan | None:
     """The plan to finish an interrupted run that had told some Sentinels of the new master, and may have promoted it; ``None`` if there is none.
 
     A caller who expects the new master knows that the move has ended. Then a Sentinel was only away, and there is nothing to finish.
@@ -244,31 +245,36 @@ def plan_to_finish_telling(snapshot: Snapshot, request: Request) -> Plan | None:
         RefusedError: The move neither began at the master that the caller expects, nor leads where the caller wants the master.
     """
     unpromoted = _announced_replica(snapshot, request)
-    news = unpromoted or hello_under_way(snapshot)
-    if news is None or (unpromoted is None and snapshot.same(request.expected_master, news.promoted)):
+    announced = unpromoted or hello_under_way(snapshot)
+    if announced is None or (unpromoted is None and snapshot.same(request.expected_master, announced.promoted)):
         return None
     if unpromoted is not None:
-        _require_as_expected(snapshot, request, news.old_master, news.promoted)
-        note = f"an interrupted run had told a Sentinel of {news.promoted}, and had not promoted it; this run finishes that move"
-    elif _begins_as_expected(snapshot, request, news.old_master, news.promoted):
-        note = f"an interrupted run had promoted {news.promoted} and told some Sentinels; this run tells the others"
+        _require_as_expected(snapshot, request, announced.old_master, announced.promoted)
+        note = f"an interrupted run had told a Sentinel of {announced.promoted}, and had not promoted it; this run finishes that move"
+    elif _begins_as_expected(snapshot, request, announced.old_master, announced.promoted):
+        note = (
+            f"an interrupted run had promoted {announced.promoted} and told some Sentinels; this run tells the others"
+        )
     else:
-        raise refuse([expected_mismatch(f"the master is {news.promoted}", request.expected_master)])
+        raise refuse([expected_mismatch(f"the master is {announced.promoted}", request.expected_master)])
     return Plan(
-        FINISH,
-        news.old_master,
-        strategy=FENCED,
-        new_master=news.promoted,
-        others=known_replicas(snapshot, (news.old_master, news.promoted)),
-        leaders=news.aware,
-        promotion=PROGRAM,
+        Action.FINISH,
+        announced.old_master,
+        strategy=Strategy.FENCED,
+        new_master=announced.promoted,
+        others=known_replicas(snapshot, (announced.old_master, announced.promoted)),
+        leaders=announced.aware,
+        promotion=PromotedBy.MODULE,
         promotion_reason="an interrupted run had begun to tell the Sentinels",
         promoted=unpromoted is None,
-        epoch=news.epoch,
+        epoch=announced.epoch,
         down_after_ms=snapshot.down_after_ms,
         repairs=find_repairs(snapshot),
         notes=(note,),
     )
+
+
+plan_to_finish_telling = plan_to_finish_announcing  # The former name, until its users have followed.
 
 
 def _require_as_expected(snapshot: Snapshot, request: Request, old_master: Address, promoted: Address) -> None:
@@ -293,7 +299,11 @@ def _begins_as_expected(snapshot: Snapshot, request: Request, old_master: Addres
 
 
 def plan_to_finish_move(
-    snapshot: Snapshot, request: Request, old_master: Address, repairs: tuple[Repair, ...], deaf: Collection[Address]
+    snapshot: Snapshot,
+    request: Request,
+    old_master: Address,
+    repairs: tuple[Repair, ...],
+    unsubscribed: Collection[Address],
 ) -> Plan | None:
     """The plan to finish an interrupted run that had demoted the old master, if no Sentinel knows of a new one; else ``None``.
 
@@ -318,11 +328,11 @@ def plan_to_finish_move(
     who = "a failover under another name" if other_names(snapshot) else "an interrupted run"
     if node.was_never_followed:
         who = "somebody"
-    promoter = find_promoter(snapshot, request, shown, fit_leaders(snapshot, shown), deaf)
+    promoter = find_promoter(snapshot, request, shown, eligible_leaders(snapshot, shown), unsubscribed)
     return Plan(
-        FINISH,
+        Action.FINISH,
         old_master,
-        strategy=FENCED,
+        strategy=Strategy.FENCED,
         new_master=shown,
         others=known_replicas(snapshot, (old_master, promoted)),
         leaders=promoter.leaders,

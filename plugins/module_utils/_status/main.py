@@ -22,10 +22,10 @@ from .._health.probes import run_probes
 from .._health.registry import examine
 from .._info.output import require_master
 from .._model.snapshot import Snapshot
-from .._plan.plan import MOVE, Plan
+from .._plan.plan import Action, Plan
 from .rows import Examined
 
-MASTERS_SIDE_BY_SIDE = 24
+MASTERS_IN_PARALLEL = 24
 """The checks of a master wait for a quarter of a second, to measure its writes. Each holds up to two connections to each of its nodes."""
 
 
@@ -41,13 +41,13 @@ def examine_one(pool: ConnectionPool, master_name: str, thresholds: Thresholds) 
 
 
 def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Examined]:
-    """Check every master that the named Sentinels watch.
+    """Check every master that the named Sentinels monitor.
 
     Raises:
         RefusedError: No Sentinel can be asked.
     """
 
-    def go_on(snapshot: Snapshot) -> Examined:
+    def examine_next(snapshot: Snapshot) -> Examined:
         name = snapshot.master_name
         with closing(pool.another()) as own:
             whole = with_hellos(own, with_settings(own, {name: snapshot}, PROBED_COMMANDS)[name])
@@ -56,12 +56,12 @@ def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Exami
     snapshots = take_snapshots(pool, watched_masters(pool), settings=False, probe=True)
     for snapshot in snapshots.values():
         require_master(snapshot)
-    with ThreadPoolExecutor(MASTERS_SIDE_BY_SIDE) as executor:
-        return dict(zip(snapshots, executor.map(go_on, snapshots.values())))
+    with ThreadPoolExecutor(MASTERS_IN_PARALLEL) as executor:
+        return dict(zip(snapshots, executor.map(examine_next, snapshots.values())))
 
 
 def _examined(pool: ConnectionPool, snapshot: Snapshot, thresholds: Thresholds) -> Examined:
     plan = planned(CheckContext(snapshot, ProbeResults(), thresholds))
-    promoted = plan.new_master if isinstance(plan, Plan) and plan.action == MOVE else None
+    promoted = plan.new_master if isinstance(plan, Plan) and plan.action == Action.MOVE else None
     situation = CheckContext(snapshot, run_probes(pool, snapshot, Clock(), True, promoted), thresholds)
     return Examined(situation, examine(situation, BEFORE), plan)

@@ -19,9 +19,9 @@ from .._health.context import CheckContext, counted
 from .._info.output import deployment_view
 from .._model.errors import RefusedError
 from .._model.identity import known_replicas, own_nodes
-from .._model.request import COORDINATED
 from .._model.snapshot import Snapshot, lag_bytes
-from .._plan.plan import MOVE, Plan
+from .._model.strategy import Strategy
+from .._plan.plan import Action, Plan
 
 WORST_FIRST = (CRITICAL, WARNING, OK)
 FAILS = {"never": (), CRITICAL: (CRITICAL,), WARNING: (CRITICAL, WARNING)}
@@ -56,16 +56,16 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
         name: {**_row(it), "details": _details(it) if name in detailed else None} for name, it in examined.items()
     }
     counts = Counter(it.status for it in examined.values())
-    told = ", ".join(f"{counts[status]} {status}" for status in WORST_FIRST if counts[status])
-    said = f"{counted(len(examined), 'master')}: {told}" if examined else "The Sentinels watch no master"
+    by_status = ", ".join(f"{counts[status]} {status}" for status in WORST_FIRST if counts[status])
+    headline = f"{counted(len(examined), 'master')}: {by_status}" if examined else "The Sentinels watch no master"
     if cordoned := sum(len(row["cordoned"]) for row in masters.values()):
-        said += f"; {counted(cordoned, 'node')} cordoned"
+        headline += f"; {counted(cordoned, 'node')} cordoned"
     if unwell:
         worst = examined[unwell[0]].findings[0]
-        said += f"; the worst is {unwell[0]}, {worst.name}: {worst.detail.rstrip('.')}"
+        headline += f"; the worst is {unwell[0]}, {worst.name}: {worst.detail.rstrip('.')}"
     # Monitoring must not call Sentinels well that have lost their configuration.
     status = next((it for it in WORST_FIRST if counts[it]), CRITICAL)
-    result = {"changed": False, "status": str(status), "masters": masters, "msg": f"{said}."}
+    result = {"changed": False, "status": str(status), "masters": masters, "msg": f"{headline}."}
     if status not in FAILS[fail_on]:
         return result
     remedy = worst.remedy if unwell else "Name the Sentinels that watch your masters, or let these watch them."
@@ -89,7 +89,7 @@ def _row(examined: Examined) -> dict[str, Any]:
         "largest_lag_bytes": max((lag for _view, lag in lags), default=None),
         "sentinels": len(snapshot.sentinels),
         "sentinels_agreeing": _agreeing(snapshot),
-        "would_promote": str(plan.new_master) if isinstance(plan, Plan) and plan.action == MOVE else None,
+        "would_promote": str(plan.new_master) if isinstance(plan, Plan) and plan.action == Action.MOVE else None,
         "cordoned": [str(node.address) for node in own_nodes(snapshot) if is_cordoned(snapshot, node.address)],
         "findings": [_check(check) for check in examined.findings],
     }
@@ -108,14 +108,14 @@ def _agreeing(snapshot: Snapshot) -> int:
 def _move(examined: Examined) -> Plan | RefusedError:
     """The plan, unless a move would be refused for what it tries before it begins: logins, and the permissions of Sentinel's user."""
     plan, seen = examined.plan, examined.situation
-    if not isinstance(plan, Plan) or plan.action != MOVE:
+    if not isinstance(plan, Plan) or plan.action != Action.MOVE:
         return plan
-    followers, target = (plan.old_master, *plan.siblings), plan.replica_to_promote
+    followers, target = (plan.old_master, *plan.other_candidates), plan.replica_to_promote
     logins = {(it, target): seen.evidence.logins.get((it, target)) for it in followers}
     failed = failed_logins(seen.snapshot, logins) or [
         sentinel_user_check(address, user, commands, FOR_COORDINATED)
         for (address, user), commands in seen.evidence.coordination_refused.items()
-        if plan.strategy == COORDINATED and address in (plan.old_master, target)
+        if plan.strategy == Strategy.COORDINATED and address in (plan.old_master, target)
     ]
     return refuse(failed) if failed else plan
 

@@ -27,19 +27,19 @@ LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief"
         (
             answers.OF_FAILOVER,
             {**MOVED, "write_gap_ms": 4.5},
-            "m was moved from [::1]:1 to b:2; writes stood still for 4.5 ms; no write was lost.",
+            "m was moved from [::1]:1 to b:2; writes paused for 4.5 ms; no write was lost.",
         ),
         (answers.OF_FAILOVER, LOSSY, "m was moved from [::1]:1 to b:2; writes may be lost: no fence."),
         (answers.OF_FAILOVER, STAYS, "m stays on [::1]:1."),
         (
             answers.OF_FAILOVER,
             {**STAYS, "repaired": ["x"]},
-            "m stays on [::1]:1; what an earlier run had left was put right.",
+            "m stays on [::1]:1; what an earlier run had left was restored.",
         ),
         (
             answers.OF_FAILOVER,
             {**PLANNED, "plan": MOVE},
-            "m would be moved from [::1]:1 to b:2, with the strategy fenced; writes would stand still for about 50 ms.",
+            "m would be moved from [::1]:1 to b:2, with the strategy fenced; writes would pause for about 50 ms.",
         ),
         (
             answers.OF_FAILOVER,
@@ -69,7 +69,7 @@ LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief"
         (
             answers.OF_WATCH,
             {**MOVED, "write_gap_ms": 7},
-            "Sentinel has moved m from [::1]:1 to b:2; writes stood still for 7 ms.",
+            "Sentinel has moved m from [::1]:1 to b:2; writes paused for 7 ms.",
         ),
         (answers.OF_WATCH, {**MOVED, "new_master": None}, "m would be watched on [::1]:1."),
     ],

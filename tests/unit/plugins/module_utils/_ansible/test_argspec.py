@@ -17,7 +17,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connect
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.ranges import RANGES, check_ranges
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.read_connection import connection_options
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.read_move import failover_request
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Access, Tls
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import Tls
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request

@@ -16,8 +16,8 @@ from ansible.module_utils import basic
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import module as _module
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.module import run_module, stop_on_signals
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import redis_py_to_install
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.redis_py import redis_py_to_install
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import (
     AuthError,

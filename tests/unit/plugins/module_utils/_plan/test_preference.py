@@ -13,7 +13,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import NOTHING, Plan
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Action, Plan
 from unit.builders import NAME, OM, R, S, master_node, replica_node, snapshot_with
 
 
@@ -89,7 +89,7 @@ def test_no_move_begins_if_no_preferred_host_has_a_server() -> None:
 
 
 def test_it_moves_no_master_that_may_stay() -> None:
-    assert plan(avoid=(R.host,), prefer=(S.host,)).action == NOTHING
+    assert plan(avoid=(R.host,), prefer=(S.host,)).action == Action.NOTHING
 
 
 def zones(master: str, first: str, second: str, **of_second: Any) -> tuple[NodeView, ...]:
