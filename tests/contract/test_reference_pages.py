@@ -52,6 +52,8 @@ def takes_a_code(call: ast.Call, path: Path) -> bool:
 def codes_in(tree: ast.AST, path: Path) -> Iterator[str]:
     """The codes that a file raises, or puts into a result."""
     for node in ast.walk(tree):
+        if path.name == "eligibility.py":
+            yield from (word for word in texts(node) if word.startswith("target_"))
         if isinstance(node, ast.Call) and node.args and takes_a_code(node, path):
             yield from texts(node.args[0])
         if isinstance(node, ast.Dict):
@@ -63,7 +65,7 @@ def codes_in(tree: ast.AST, path: Path) -> Iterator[str]:
 
 def test_every_code_of_the_source_has_a_row() -> None:
     raised = {code for path, tree in SOURCES.items() for code in codes_in(tree, path)} | COMPOSED
-    assert {"too_late", "no_quorum", "drill_failed", "name_unknown"} <= raised
+    assert {"too_late", "no_quorum", "drill_failed", "name_unknown", "target_down"} <= raised
     assert raised - set(ERRORS) == set(), f"add a row to {TABLE}, and run `make generate`"
 
 

@@ -12,12 +12,13 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from .._model.address import Address
+from .._model.error_table import ERRORS
 from .._model.identity import own_nodes
 from .._model.replies import NEVER_MS
 from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
 from .access import access_check
 from .context import CheckContext, once_per_context
-from .eligibility import REPLICA_REMEDIES, Eligibility, assess_replicas, evicts_less, skipped_writes
+from .eligibility import Eligibility, assess_replicas, evicts_less, skipped_writes
 from .replicas import check_replicas_exist, replica_entries
 from .result import CRITICAL, WARNING, Check, Status, counted, critical, finding, joined, ok
 from .spec import CheckSpec
@@ -75,9 +76,9 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
     may_recover=True,
 )
 def check_each_replica(context: CheckContext) -> list[Check]:
-    return (
-        [] if critical(check_replicas_exist(context.snapshot)) else [replica.as_check() for replica in assess(context)]
-    )
+    if critical(check_replicas_exist(context.snapshot)):
+        return []
+    return [replica.as_check() for replica in assess(context)]
 
 
 @dataclass(frozen=True)
@@ -130,7 +131,7 @@ def _texts(reasons: Iterable[tuple[str, str]]) -> str:
 def _replica_remedy(address: Address, code: str) -> str:
     if code.startswith("node_"):
         return access_check("node", address, "", code[len("node_") :]).remedy
-    return _HEALTH_REMEDIES.get(code) or REPLICA_REMEDIES.get(code, "")
+    return _HEALTH_REMEDIES.get(code) or ERRORS[code].remedy
 
 
 @once_per_context

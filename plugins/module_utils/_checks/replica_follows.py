@@ -9,10 +9,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.address import Address
+from .._model.error_table import ERRORS
 from .._model.replies import Replication
 from .._model.snapshot import NodeView, lag_bytes
 from .context import CheckContext
-from .eligibility import REPLICA_REMEDIES
 from .result import CRITICAL, Check, finding, ok
 from .spec import CheckSpec
 
@@ -62,13 +62,13 @@ def _not_following(context: CheckContext, node: NodeView, master: NodeView | Non
         kind = "is chained: it" if chained else "does not follow the master: it"
         return f"{kind} follows {replication.master}", _SENTINEL_WILL
     if node.info.get("loading", "0") != "0":
-        return "is loading its data", REPLICA_REMEDIES["target_loading"]
+        return "is loading its data", ERRORS["target_loading"].remedy
     if replication.sync_in_progress:
         left = f", {replication.sync_left_bytes} bytes left" if replication.sync_left_bytes >= 0 else ""
-        return f"is in the middle of a full synchronisation{left}", REPLICA_REMEDIES["target_syncing"]
+        return f"is in the middle of a full synchronisation{left}", ERRORS["target_syncing"].remedy
     if not replication.link_up:
         since = f" for {replication.link_down_s} s" if replication.link_down_s >= 0 else ""
-        return f"has no link to the master{since}", REPLICA_REMEDIES["target_link_down"]
+        return f"has no link to the master{since}", ERRORS["target_link_down"].remedy
     if master is None or master.replication is None:
         return "", ""
     return _out_of_step(context, node.address, replication, master.replication)
@@ -76,7 +76,7 @@ def _not_following(context: CheckContext, node: NodeView, master: NodeView | Non
 
 def _out_of_step(context: CheckContext, address: Address, replica: Replication, master: Replication) -> tuple[str, str]:
     if stale := replica.why_link_is_stale(master):
-        return f"calls its link up, but {stale}", REPLICA_REMEDIES["target_link_down"]
+        return f"calls its link up, but {stale}", ERRORS["target_link_down"].remedy
     later = context.evidence.later.get(address)
     if later is not None and later.applied_offset < master.offset and later.applied_offset <= replica.applied_offset:
         return (

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
-from .._checks.context import AFTER, CheckContext, Forecast
+from .._checks.context import AFTER, CheckContext, Forecast, once_per_context
 from .._checks.registry import CHECKS, in_phase
 from .._checks.result import CRITICAL, OK, WARNING, Check
 from .._model.errors import RefusedError
@@ -30,6 +30,7 @@ def examine(context: CheckContext, phase: str) -> list[Check]:
     return found if phase == AFTER else [_softened(check, context) for check in found]
 
 
+@once_per_context
 def planned(context: CheckContext) -> Plan | RefusedError:
     """What the failover module would do if it were asked to move this master, without further wishes."""
     request = Request(

@@ -250,11 +250,7 @@ SECTIONS = (
                 "Fix its disk, or its `maxmemory-policy`.",
                 "Look at its log and its disk, and let BGSAVE succeed on it. Or give it the maxmemory-policy of the master.",
             ),
-            "target_lagging": Row(
-                "It is too far behind.",
-                "Wait, or raise `max_lag_bytes` or `catch_up_timeout`.",
-                "Wait until the replica has caught up, or raise catch_up_timeout: writes may then stand still for that long.",
-            ),
+            "target_lagging": Row("It is too far behind.", "Wait until it has caught up, or raise `max_lag_bytes`."),
             "target_not_catching_up": Row(
                 "It does not catch up within `catch_up_timeout`.",
                 "Wait, or raise that option.",
