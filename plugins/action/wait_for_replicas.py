@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..module_utils._ansible.argspec import WAIT
-from ..module_utils._wait.replicas import Watch, gave_up
+from ..module_utils._wait.replicas import ReplicasWait, gave_up
 from ..plugin_utils._action.polling import RepeatingAction
 
 
@@ -18,7 +18,7 @@ class ActionModule(RepeatingAction):
 
     module_name = "redis_ha.sentinel.wait_for_replicas"
     options = WAIT
-    watch = Watch
+    watch = ReplicasWait
     gave_up = staticmethod(gave_up)
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:

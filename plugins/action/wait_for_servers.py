@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ..module_utils._ansible.argspec import SERVERS
-from ..module_utils._wait.servers import Watch, gave_up
+from ..module_utils._wait.servers import ServersWait, gave_up
 from ..plugin_utils._action.polling import RepeatingAction
 
 
@@ -15,5 +15,5 @@ class ActionModule(RepeatingAction):
 
     module_name = "redis_ha.sentinel.wait_for_servers"
     options = SERVERS
-    watch = Watch
+    watch = ServersWait
     gave_up = staticmethod(gave_up)

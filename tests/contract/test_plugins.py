@@ -18,7 +18,7 @@ import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.doc_fragments.connection import ModuleDocFragment
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import ConnectionOptions
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory import hosts as _hosts
 from unit.builders import L0, NAME, snapshot
 

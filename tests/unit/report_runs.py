@@ -10,47 +10,32 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import PROGRAM, Entry
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import TimelineEntry
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import (
+    ENTRY_KINDS,
+    WHO_MODULE,
+    EntryKind,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import (
     AGREE,
-    AGREED,
     ANNOUNCE,
-    ANNOUNCE_FAILED,
-    ANNOUNCED,
     CATCH_UP,
     DEMOTE,
-    DEMOTED,
-    DEMOTION_IN_DOUBT,
     DISCONNECT,
-    DISCONNECTED,
     DISCOVER,
-    ENTRY_KINDS,
     FENCE,
-    FENCE_LIFTED,
-    FENCE_RAISED,
     FOLLOW,
-    FOLLOWING,
     JOIN,
     LOCK,
-    NOT_SETTLED,
     PLAN,
-    PRIORITY_RAISED,
-    PRIORITY_RESTORED,
     PROBE,
     PROMOTE,
-    PROMOTED,
     RECHECK,
-    ROLLED_BACK,
     SETTLE,
-    SETTLED,
     STEER,
-    STEP_BEGINS,
     STEPS,
     TRIGGER,
-    TRIGGER_NOT_REACHED,
-    TRIGGER_REFUSED,
-    TRIGGERED,
     Step,
 )
 
@@ -69,19 +54,19 @@ class Script:
     """A builder of timelines."""
 
     def __init__(self) -> None:
-        self._entries: list[Entry] = []
+        self._entries: list[TimelineEntry] = []
         self._step = ""
 
     def begin(self, at_ms: float, step: Step) -> Script:
         """Begin a step."""
         assert step in STEPS
         self._step = step.name
-        return self.say(at_ms, STEP_BEGINS)
+        return self.say(at_ms, EntryKind.STEP_BEGINS)
 
     def say(self, at_ms: float, kind: str, subject: str = "", detail: str = "") -> Script:
         """Add an entry of the program."""
         assert kind in ENTRY_KINDS
-        self._entries.append(Entry(round(at_ms, 1), PROGRAM, kind, self._step, subject, detail))
+        self._entries.append(TimelineEntry(round(at_ms, 1), WHO_MODULE, kind, self._step, subject, detail))
         return self
 
     def hear(self, events: str) -> Script:
@@ -90,7 +75,9 @@ class Script:
             at_ms, sentinel, channel, text = (part.strip() for part in line.split("|", 3))
             instance = parse_event(channel, text).instance
             subject = str(instance) if instance else ""
-            self._entries.append(Entry(float(at_ms), f"sentinel {sentinel}", channel, self._step, subject, text))
+            self._entries.append(
+                TimelineEntry(float(at_ms), f"sentinel {sentinel}", channel, self._step, subject, text)
+            )
         return self
 
     def result(self) -> list[dict[str, Any]]:
@@ -203,14 +190,18 @@ WAY_BACK = f"ansible localhost -m redis_ha.sentinel.failover -a 'sentinels={LEAD
 def prepared(script: Script, since_ms: float = 26.3) -> Script:
     """Add the steps up to the fence. A raised priority number keeps Sentinel from choosing one of the replicas."""
     script.begin(0.1, DISCOVER).begin(since_ms, PLAN).begin(since_ms + 0.4, LOCK)
-    script.begin(since_ms + 0.9, STEER).say(since_ms + 1.1, PRIORITY_RAISED, OTHER, "replica-priority 1000000100")
+    script.begin(since_ms + 0.9, STEER).say(
+        since_ms + 1.1, EntryKind.PRIORITY_RAISED, OTHER, "replica-priority 1000000100"
+    )
     return script.begin(since_ms + 1005, PROBE).begin(since_ms + 1007.1, RECHECK).begin(since_ms + 1009.7, FENCE)
 
 
 def fenced(script: Script, at_ms: float) -> Script:
     """Add the steps from the fence to the trigger, within about two milliseconds. The old master becomes a replica in them."""
-    script.say(at_ms, FENCE_RAISED, OLD, "offset 2047").begin(at_ms + 0.2, CATCH_UP).begin(at_ms + 0.8, DEMOTE)
-    script.say(at_ms + 1.7, DEMOTED, OLD, f"a replica of {NEW}; final offset 2047")
+    script.say(at_ms, EntryKind.FENCE_RAISED, OLD, "offset 2047").begin(at_ms + 0.2, CATCH_UP).begin(
+        at_ms + 0.8, DEMOTE
+    )
+    script.say(at_ms + 1.7, EntryKind.DEMOTED, OLD, f"a replica of {NEW}; final offset 2047")
     return script.begin(at_ms + 1.8, TRIGGER)
 
 
@@ -220,15 +211,15 @@ SWITCHED_TIMELINE = (
         1038.9 | 192.0.2.12:26379 | +new-epoch | 1
         1038.9 | 192.0.2.12:26379 | +try-failover | master orders 192.0.2.21 6379
     """)
-    .say(1039.3, TRIGGERED, LEADER, "epoch 1")
+    .say(1039.3, EntryKind.TRIGGERED, LEADER, "epoch 1")
     .begin(1039.4, PROMOTE)
-    .say(1040.2, PROMOTED, NEW)
+    .say(1040.2, EntryKind.PROMOTED, NEW)
     .begin(1040.3, ANNOUNCE)
     .hear("""
         1042.7 | 192.0.2.12:26379 | +config-update-from | sentinel e3654ffcdf8c566858a409a05a00e8e99c0d39c8 192.0.2.11 26379 @ orders 192.0.2.21 6379
         1042.7 | 192.0.2.12:26379 | +switch-master | orders 192.0.2.21 6379 192.0.2.22 6379
     """)
-    .say(1043.4, ANNOUNCED, LEADER)
+    .say(1043.4, EntryKind.ANNOUNCED, LEADER)
     .hear("""
         1046.9 | 192.0.2.11:26379 | +new-epoch | 1
         1047.3 | 192.0.2.11:26379 | +config-update-from | sentinel b0a0be7c6d88eb1a316433bca6e0ca08757ec0b7 192.0.2.12 26379 @ orders 192.0.2.21 6379
@@ -237,17 +228,17 @@ SWITCHED_TIMELINE = (
         1047.5 | 192.0.2.13:26379 | +config-update-from | sentinel b0a0be7c6d88eb1a316433bca6e0ca08757ec0b7 192.0.2.12 26379 @ orders 192.0.2.21 6379
         1047.5 | 192.0.2.13:26379 | +switch-master | orders 192.0.2.21 6379 192.0.2.22 6379
     """)
-    .say(1048.0, ANNOUNCED, SECOND)
-    .say(1048.2, ANNOUNCED, THIRD)
+    .say(1048.0, EntryKind.ANNOUNCED, SECOND)
+    .say(1048.2, EntryKind.ANNOUNCED, THIRD)
     .begin(1048.3, AGREE)
-    .say(1048.4, AGREED, NEW)
+    .say(1048.4, EntryKind.AGREED, NEW)
     .begin(1048.5, FOLLOW)
-    .say(1050.1, FOLLOWING, OTHER)
+    .say(1050.1, EntryKind.FOLLOWING, OTHER)
     .begin(1052.9, DISCONNECT)
-    .say(1055.6, DISCONNECTED, OLD)
+    .say(1055.6, EntryKind.DISCONNECTED, OLD)
     .begin(1055.7, SETTLE)
-    .say(1056.4, PRIORITY_RESTORED, OTHER, "replica-priority 100")
-    .say(1162.3, SETTLED, NEW)
+    .say(1056.4, EntryKind.PRIORITY_RESTORED, OTHER, "replica-priority 100")
+    .say(1162.3, EntryKind.SETTLED, NEW)
     .result()
 )
 
@@ -297,11 +288,11 @@ PLAIN = run(
         .begin(51.1, PLAN)
         .begin(51.5, LOCK)
         .begin(53.8, TRIGGER)
-        .say(53.9, TRIGGERED, LEADER, "epoch 1")
+        .say(53.9, EntryKind.TRIGGERED, LEADER, "epoch 1")
         .begin(54.1, PROMOTE)
-        .say(227.1, PROMOTED, NEW)
+        .say(227.1, EntryKind.PROMOTED, NEW)
         .begin(227.2, AGREE)
-        .say(298.8, AGREED, NEW)
+        .say(298.8, EntryKind.AGREED, NEW)
         .begin(298.9, SETTLE)
         .hear("""
             54.1 | 192.0.2.12:26379 | +new-epoch | 1
@@ -331,7 +322,7 @@ PLAIN = run(
             10315.3 | 192.0.2.11:26379 | +convert-to-slave | slave 192.0.2.21:6379 192.0.2.21 6379 @ orders 192.0.2.22 6379
             10343.6 | 192.0.2.13:26379 | +role-change | slave 192.0.2.21:6379 192.0.2.21 6379 @ orders 192.0.2.22 6379 new reported role is slave
 """)
-        .say(10448.8, SETTLED, NEW)
+        .say(10448.8, EntryKind.SETTLED, NEW)
         .result()
     ),
     replicas=[replica(OTHER, "full"), replica(OLD, "full")],
@@ -352,13 +343,13 @@ COORDINATED = run(
         .begin(0.1, DISCOVER)
         .begin(41.1, PLAN)
         .begin(43.8, TRIGGER)
-        .say(43.9, TRIGGERED, LEADER, "epoch 1")
+        .say(43.9, EntryKind.TRIGGERED, LEADER, "epoch 1")
         .begin(44.1, PROMOTE)
-        .say(1127.1, PROMOTED, NEW)
+        .say(1127.1, EntryKind.PROMOTED, NEW)
         .begin(1127.2, AGREE)
-        .say(1398.8, AGREED, NEW)
+        .say(1398.8, EntryKind.AGREED, NEW)
         .begin(1398.9, SETTLE)
-        .say(2448.8, SETTLED, NEW)
+        .say(2448.8, EntryKind.SETTLED, NEW)
         .result()
     ),
     replicas=[replica(OTHER), replica(OLD)],
@@ -397,7 +388,7 @@ JOINED = run(
             10534.6 | 192.0.2.11:26379 | +role-change | slave 192.0.2.21:6379 192.0.2.21 6379 @ orders 192.0.2.22 6379 new reported role is slave
 """)
         .begin(1590.3, SETTLE)
-        .say(10563.2, SETTLED, NEW)
+        .say(10563.2, EntryKind.SETTLED, NEW)
         .result()
     ),
     replicas=[replica(OTHER, "unknown"), replica(OLD, "full")],
@@ -425,7 +416,7 @@ INCOMPLETE = failed(
             .begin(59.7, FENCE),
             59.9,
         )
-        .say(63.7, TRIGGERED, LEADER, "epoch 1")
+        .say(63.7, EntryKind.TRIGGERED, LEADER, "epoch 1")
         .begin(63.8, PROMOTE)
         .hear("""
             63.6 | 192.0.2.12:26379 | +new-epoch | 1
@@ -451,13 +442,13 @@ INCOMPLETE = failed(
             6269.7 | 192.0.2.13:26379 | +sdown | slave 192.0.2.23:6379 192.0.2.23 6379 @ orders 192.0.2.22 6379
             6288.9 | 192.0.2.11:26379 | +sdown | slave 192.0.2.23:6379 192.0.2.23 6379 @ orders 192.0.2.22 6379
 """)
-        .say(241.8, PROMOTED, NEW)
+        .say(241.8, EntryKind.PROMOTED, NEW)
         .begin(241.9, AGREE)
-        .say(1260.9, AGREED, NEW)
+        .say(1260.9, EntryKind.AGREED, NEW)
         .begin(1261.0, DISCONNECT)
-        .say(1268.7, DISCONNECTED, OLD)
+        .say(1268.7, EntryKind.DISCONNECTED, OLD)
         .begin(1268.7, SETTLE)
-        .say(7537.8, NOT_SETTLED, OTHER, "it cannot be asked: it does not answer in time")
+        .say(7537.8, EntryKind.NOT_SETTLED, OTHER, "it cannot be asked: it does not answer in time")
         .result()
     ),
     replicas=[replica(OTHER, "unknown", following=False, detail="it cannot be asked"), replica(OLD)],
@@ -472,15 +463,15 @@ UNHEARD = failed(
     lossless_reason=f"{NEW} had applied offset 2047, the last that {OLD} reached when it stopped being a master",
     timeline=(
         fenced(prepared(Script()), 1036.4)
-        .say(1039.3, TRIGGERED, LEADER, "epoch 1")
+        .say(1039.3, EntryKind.TRIGGERED, LEADER, "epoch 1")
         .begin(1039.4, PROMOTE)
-        .say(1040.2, PROMOTED, NEW)
+        .say(1040.2, EntryKind.PROMOTED, NEW)
         .begin(1040.3, ANNOUNCE)
-        .say(1043.4, ANNOUNCED, LEADER)
-        .say(1048.0, ANNOUNCED, SECOND)
-        .say(1049.2, ANNOUNCE_FAILED, THIRD, f"it names {OLD}")
+        .say(1043.4, EntryKind.ANNOUNCED, LEADER)
+        .say(1048.0, EntryKind.ANNOUNCED, SECOND)
+        .say(1049.2, EntryKind.ANNOUNCE_FAILED, THIRD, f"it names {OLD}")
         .begin(1049.3, SETTLE)
-        .say(4162.3, NOT_SETTLED, THIRD, f"it names {OLD}")
+        .say(4162.3, EntryKind.NOT_SETTLED, THIRD, f"it names {OLD}")
         .result()
     ),
     replicas=[replica(OTHER), replica(OLD)],
@@ -508,9 +499,9 @@ ABORTED = failed(
         """)
         .begin(9843.9, RECHECK)
         .begin(10057.2, FENCE)
-        .say(10057.6, FENCE_RAISED, OLD, "offset 2047")
+        .say(10057.6, EntryKind.FENCE_RAISED, OLD, "offset 2047")
         .begin(10057.7, CATCH_UP)
-        .say(11062.6, FENCE_LIFTED, OLD, "after 1005 ms")
+        .say(11062.6, EntryKind.FENCE_LIFTED, OLD, "after 1005 ms")
         .result()
     ),
 )
@@ -523,9 +514,9 @@ ROLLED_BACK_RUN = failed(
     phase="trigger",
     timeline=(
         fenced(Script().begin(0.1, DISCOVER).begin(20.1, FENCE), 20.3)
-        .say(22.4, TRIGGER_REFUSED, LEADER, "NOGOODSLAVE No suitable replica to promote")
-        .say(23.0, TRIGGER_NOT_REACHED, SECOND, "Connection refused")
-        .say(24.0, ROLLED_BACK, OLD)
+        .say(22.4, EntryKind.TRIGGER_REFUSED, LEADER, "NOGOODSLAVE No suitable replica to promote")
+        .say(23.0, EntryKind.TRIGGER_NOT_REACHED, SECOND, "Connection refused")
+        .say(24.0, EntryKind.ROLLED_BACK, OLD)
         .result()
     ),
 )
@@ -542,9 +533,9 @@ IN_DOUBT = failed(
         Script()
         .begin(0.1, DISCOVER)
         .begin(20.1, FENCE)
-        .say(20.3, FENCE_RAISED, OLD, "offset 2047")
+        .say(20.3, EntryKind.FENCE_RAISED, OLD, "offset 2047")
         .begin(20.9, DEMOTE)
-        .say(21.2, DEMOTION_IN_DOUBT, OLD, "Connection reset by peer")
+        .say(21.2, EntryKind.DEMOTION_IN_DOUBT, OLD, "Connection reset by peer")
         .result()
     ),
 )

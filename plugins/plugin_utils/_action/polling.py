@@ -14,14 +14,14 @@ from typing import Any, Callable, Protocol
 
 from ansible.plugins.action import ActionBase
 
-from ...module_utils._wait.deadline import SETTLED, WAIT
+from ...module_utils._wait.deadline import Verdict
 from .._common.display import show
 
 
 class Watch(Protocol):
     """Judges the looks one after the other. A look is one run of the module."""
 
-    def look(self, now_s: float, result: Mapping[str, Any]) -> tuple[str, list[str]]:
+    def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[str, list[str]]:
         """The verdict, which says whether to wait on, and the lines to show."""
 
     def waited_s(self, now_s: float) -> float:
@@ -61,17 +61,22 @@ class RepeatingAction(ActionBase):
             # The module has already checked the types and the ranges of the options.
             watch = watch or self.watch(self._seconds("timeout"), self._seconds("stall_timeout"))
             now_s = time.monotonic()
-            verdict, lines = watch.look(now_s, seen)
+            verdict, lines = watch.assess(now_s, seen)
             for line in lines:
                 shown.append(line)
                 if not self._task.no_log:
                     show(self._display, line)
-            if verdict != WAIT:
+            if verdict != Verdict.WAIT:
                 break
             time.sleep(self._seconds("poll_interval"))
         waited_s = watch.waited_s(now_s)
         ended = {"waited_ms": round(1000 * waited_s, 1), "progress": shown}
-        return {**result, **seen, **ended, **({} if verdict == SETTLED else self.gave_up(verdict, seen, waited_s))}
+        return {
+            **result,
+            **seen,
+            **ended,
+            **({} if verdict == Verdict.SETTLED else self.gave_up(verdict, seen, waited_s)),
+        }
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
         """Whether a look has failed in a way that a further look cannot mend. ``first`` is true for the first look."""

@@ -15,39 +15,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, Callable, Protocol
 
-from ...module_utils._client.timeline import PROGRAM
-from ...module_utils._model.steps import (
-    AGREED,
-    ANNOUNCE_FAILED,
-    ANNOUNCED,
-    CONCURRENT_FAILOVER_SEEN,
-    DEMOTED,
-    DEMOTION_IN_DOUBT,
-    DISCONNECTED,
-    ENTRY_KINDS,
-    EVENTS_LOST,
-    FENCE_LIFTED,
-    FENCE_RAISED,
-    FOLLOWING,
-    GOES_ON,
-    LATE_WRITES,
-    MOVED_ON,
-    NOT_SETTLED,
-    PRIORITY_RAISED,
-    PRIORITY_RESTORED,
-    PROMOTED,
-    REPAIRED,
-    ROLLED_BACK,
-    SETTLED,
-    STEP_BEGINS,
-    STEPS,
-    STRAY_DEMOTED,
-    TRIGGER_IN_DOUBT,
-    TRIGGER_NOT_REACHED,
-    TRIGGER_REFUSED,
-    TRIGGERED,
-    WAITING,
-)
+from ...module_utils._model.entry_kinds import ENTRY_KINDS, WHO_MODULE, EntryKind
+from ...module_utils._model.steps import STEPS
 from .._common.text import escaped
 from .._terminal.drain import master_lines
 
@@ -58,36 +27,79 @@ PURPOSES = {step.name: step.purpose for step in STEPS}
 
 SHOWN = frozenset(
     {
-        *(STEP_BEGINS, REPAIRED, PRIORITY_RAISED, FENCE_RAISED, FENCE_LIFTED, LATE_WRITES, DEMOTED, DEMOTION_IN_DOUBT),
         *(
-            ROLLED_BACK,
-            TRIGGERED,
-            TRIGGER_REFUSED,
-            TRIGGER_IN_DOUBT,
-            TRIGGER_NOT_REACHED,
-            CONCURRENT_FAILOVER_SEEN,
-            PROMOTED,
+            EntryKind.STEP_BEGINS,
+            EntryKind.REPAIRED,
+            EntryKind.PRIORITY_RAISED,
+            EntryKind.FENCE_RAISED,
+            EntryKind.FENCE_LIFTED,
+            EntryKind.LATE_WRITES,
+            EntryKind.DEMOTED,
+            EntryKind.DEMOTION_IN_DOUBT,
         ),
-        *(ANNOUNCE_FAILED, STRAY_DEMOTED, AGREED, SETTLED, NOT_SETTLED, MOVED_ON, GOES_ON, EVENTS_LOST, WAITING),
+        *(
+            EntryKind.ROLLED_BACK,
+            EntryKind.TRIGGERED,
+            EntryKind.TRIGGER_REFUSED,
+            EntryKind.TRIGGER_IN_DOUBT,
+            EntryKind.TRIGGER_NOT_REACHED,
+            EntryKind.CONCURRENT_FAILOVER_SEEN,
+            EntryKind.PROMOTED,
+        ),
+        *(
+            EntryKind.ANNOUNCE_FAILED,
+            EntryKind.STRAY_DEMOTED,
+            EntryKind.AGREED,
+            EntryKind.SETTLED,
+            EntryKind.NOT_SETTLED,
+            EntryKind.MOVED_ON,
+            EntryKind.GOES_ON,
+            EntryKind.EVENTS_LOST,
+            EntryKind.WAITING,
+        ),
     }
 )
 """Kinds of entries that are shown as a line."""
 
 NOT_SHOWN: dict[str, str] = {
-    PRIORITY_RESTORED: "that it is done is the purpose of its step",
-    ANNOUNCED: "one for every Sentinel; that all agree is shown",
-    FOLLOWING: "one for every replica; that all follow is shown",
-    DISCONNECTED: "that it is done is the purpose of its step",
+    EntryKind.PRIORITY_RESTORED: "that it is done is the purpose of its step",
+    EntryKind.ANNOUNCED: "one for every Sentinel; that all agree is shown",
+    EntryKind.FOLLOWING: "one for every replica; that all follow is shown",
+    EntryKind.DISCONNECTED: "that it is done is the purpose of its step",
 }
 """Kind of an entry -> why it is not shown."""
 
 USUAL = frozenset(
-    {STEP_BEGINS, PRIORITY_RAISED, FENCE_RAISED, FENCE_LIFTED, DEMOTED, TRIGGERED, PROMOTED, AGREED, SETTLED}
+    {
+        EntryKind.STEP_BEGINS,
+        EntryKind.PRIORITY_RAISED,
+        EntryKind.FENCE_RAISED,
+        EntryKind.FENCE_LIFTED,
+        EntryKind.DEMOTED,
+        EntryKind.TRIGGERED,
+        EntryKind.PROMOTED,
+        EntryKind.AGREED,
+        EntryKind.SETTLED,
+    }
 )
 """Kinds of entries that every move has. With the option ``brief`` they are not shown."""
 
-_AFTER_THE_FENCE = (FENCE_LIFTED, DEMOTED, ROLLED_BACK, PROMOTED, AGREED)
-_SENTENCES = (*_AFTER_THE_FENCE, FENCE_RAISED, LATE_WRITES, TRIGGERED, STRAY_DEMOTED, MOVED_ON, GOES_ON)
+_AFTER_THE_FENCE = (
+    EntryKind.FENCE_LIFTED,
+    EntryKind.DEMOTED,
+    EntryKind.ROLLED_BACK,
+    EntryKind.PROMOTED,
+    EntryKind.AGREED,
+)
+_SENTENCES = (
+    *_AFTER_THE_FENCE,
+    EntryKind.FENCE_RAISED,
+    EntryKind.LATE_WRITES,
+    EntryKind.TRIGGERED,
+    EntryKind.STRAY_DEMOTED,
+    EntryKind.MOVED_ON,
+    EntryKind.GOES_ON,
+)
 """Kinds whose detail is already a sentence about the subject."""
 
 
@@ -102,10 +114,10 @@ class Narrator:
     def line(self, entry: Mapping[str, Any]) -> str | None:
         """The line for an entry that the module wrote; ``None`` if the entry is not shown."""
         kind = entry["kind"]
-        if entry["who"] != PROGRAM or kind not in SHOWN:
+        if entry["who"] != WHO_MODULE or kind not in SHOWN:
             return None
         self.step = entry["step"]
-        if kind == FENCE_RAISED:
+        if kind == EntryKind.FENCE_RAISED:
             self._fenced_ms = entry["at_ms"]
         if kind in self._hidden:
             return None
@@ -113,9 +125,9 @@ class Narrator:
 
     def _text(self, entry: Mapping[str, Any]) -> str:
         kind, detail = entry["kind"], entry["detail"]
-        if kind == STEP_BEGINS:
+        if kind == EntryKind.STEP_BEGINS:
             return PURPOSES.get(entry["step"], "")
-        if kind == WAITING:
+        if kind == EntryKind.WAITING:
             return f"still waiting: {detail}"
         said = ENTRY_KINDS[kind].replace("the subject", entry["subject"] or "a server", 1)
         text = detail if kind in _SENTENCES else f"{said}: {detail}" if detail else said

@@ -17,14 +17,9 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ...module_utils._ansible.connection_options import CONNECTION, CONNECTION_CONSTRAINTS
 from ...module_utils._ansible.read_connection import check_tls_files, connection_options, mask_of
-from ...module_utils._client.connection import (
-    MINIMUM_REDIS_PY,
-    REDIS_IMPORT_ERROR,
-    redis_py_to_install,
-    redis_py_version,
-)
 from ...module_utils._client.pool import ConnectionPool
-from ...module_utils._model.errors import FailoverError, LinkError, ReplyError
+from ...module_utils._client.redis_py import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, redis_py_to_install, redis_py_version
+from ...module_utils._model.errors import FailoverError, ServerError
 
 
 @contextlib.contextmanager
@@ -53,7 +48,7 @@ def opened_fleet(values: Mapping[str, Any]) -> Iterator[ConnectionPool]:
             yield pool
     except FailoverError as error:
         raise AnsibleError(mask(error.sentence, is_prose=True)) from None
-    except (LinkError, ReplyError) as error:
+    except ServerError as error:
         raise AnsibleError(
             mask(f"{error}. Look at this server and at the options that lead to it.", is_prose=True)
         ) from None

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils._client.connection import ConnectionOptions
+from ...module_utils._client.options import ConnectionOptions
 from ...module_utils._model.address import Address
 from ...module_utils._model.identity import foreign_nodes, own_nodes
 from ...module_utils._model.snapshot import NodeView, SentinelView, Snapshot, is_loopback, lag_bytes

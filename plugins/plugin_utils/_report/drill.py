@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils._model.steps import FENCE_RAISED, FOLLOWING, PROMOTED
+from ...module_utils._model.entry_kinds import EntryKind
 from .._common.text import clean
 from .._terminal.drill import PARTS
 from .parse import SWITCHED, Run, read_number
@@ -131,10 +131,13 @@ def _said(ms: float | None, otherwise: str) -> str:
 
 def _planned_ms(run: Run) -> dict[str, float]:
     """When each part of the planned move was over, in milliseconds from the write stop; empty if there was no such move."""
-    fenced = next((entry.at_ms for entry in run.said(FENCE_RAISED)), None)
+    fenced = next((entry.at_ms for entry in run.said(EntryKind.FENCE_RAISED)), None)
     if run.outcome != SWITCHED or fenced is None:
         return {}
-    found = {"promoted": [it.at_ms for it in run.said(PROMOTED)], "followed": [it.at_ms for it in run.said(FOLLOWING)]}
+    found = {
+        "promoted": [it.at_ms for it in run.said(EntryKind.PROMOTED)],
+        "followed": [it.at_ms for it in run.said(EntryKind.FOLLOWING)],
+    }
     planned = {part: max(moments) - fenced for part, moments in found.items() if moments}
     return planned | ({"named": run.write_gap_ms} if run.write_gap_ms is not None else {})
 

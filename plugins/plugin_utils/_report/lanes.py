@@ -11,55 +11,28 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Callable
 
+from ...module_utils._model.entry_kinds import EntryKind
 from ...module_utils._model.steps import (
     AGREE,
-    AGREED,
     ANNOUNCE,
-    ANNOUNCE_FAILED,
-    ANNOUNCED,
     CATCH_UP,
-    CONCURRENT_FAILOVER_SEEN,
     DEMOTE,
-    DEMOTED,
-    DEMOTION_IN_DOUBT,
     DISCONNECT,
-    DISCONNECTED,
     DISCOVER,
-    EVENTS_LOST,
     FENCE,
-    FENCE_LIFTED,
-    FENCE_RAISED,
     FINISH,
     FOLLOW,
-    FOLLOWING,
-    GOES_ON,
     JOIN,
-    LATE_WRITES,
     LOCK,
-    MOVED_ON,
-    NOT_SETTLED,
     PLAN,
-    PRIORITY_RAISED,
-    PRIORITY_RESTORED,
     PROBE,
     PROMOTE,
-    PROMOTED,
     RECHECK,
     REPAIR,
-    REPAIRED,
     RESERVE_EPOCH,
-    ROLLED_BACK,
     SETTLE,
-    SETTLED,
     STEER,
-    STEP_BEGINS,
-    STRAY_DEMOTED,
     TRIGGER,
-    TRIGGER_IN_DOUBT,
-    TRIGGER_NOT_REACHED,
-    TRIGGER_REFUSED,
-    TRIGGERED,
-    WAITING,
     Step,
 )
 from .parse import Entry, Run
@@ -206,14 +179,23 @@ def trace(run: Run) -> Trace | None:
     return _Walk(run).walk()
 
 
-_TRIED = (FENCE_RAISED, TRIGGERED, TRIGGER_IN_DOUBT, TRIGGER_REFUSED, DEMOTED, DEMOTION_IN_DOUBT, PROMOTED, MOVED_ON)
+_TRIED = (
+    EntryKind.FENCE_RAISED,
+    EntryKind.TRIGGERED,
+    EntryKind.TRIGGER_IN_DOUBT,
+    EntryKind.TRIGGER_REFUSED,
+    EntryKind.DEMOTED,
+    EntryKind.DEMOTION_IN_DOUBT,
+    EntryKind.PROMOTED,
+    EntryKind.MOVED_ON,
+)
 _TOLD_OF = ("+try-failover", "+promoted-slave", "+switch-master")
 
 
 def _tells_of_a_failover(it: Entry) -> bool:
     if it.sentinel:
         return it.kind in _TOLD_OF
-    return it.kind in _TRIED or (it.kind == STEP_BEGINS and it.step == JOIN.name)
+    return it.kind in _TRIED or (it.kind == EntryKind.STEP_BEGINS and it.step == JOIN.name)
 
 
 class _Walk:
@@ -225,8 +207,8 @@ class _Walk:
         self._sentinels = _sentinel_tracks(run)
         self._program = _Track("program", "")
         # The program looks every few milliseconds, Sentinel once a second. If both report a change, the program's time counts.
-        self._seen_promoted = bool(run.said(PROMOTED))
-        self._seen_triggered = bool(run.said(TRIGGERED))
+        self._seen_promoted = bool(run.said(EntryKind.PROMOTED))
+        self._seen_triggered = bool(run.said(EntryKind.TRIGGERED))
         self._stops: list[WriteStop] = []
         self._marks: dict[str, float] = {}
         self._fenced_ms: float | None = None
@@ -423,38 +405,38 @@ _NODE_STATES = {
 """Event of a Sentinel about a node -> the state of the node after it."""
 
 DRAWN: dict[str, Callable[[_Walk, Entry], None]] = {
-    STEP_BEGINS: _Walk.enter,
-    FENCE_RAISED: _Walk.fence,
-    FENCE_LIFTED: _Walk.lift,
-    LATE_WRITES: _Walk.demote,
-    DEMOTED: _Walk.demote,
-    DEMOTION_IN_DOUBT: _Walk.doubt,
-    ROLLED_BACK: _Walk.roll_back,
-    TRIGGERED: _Walk.trigger,
-    TRIGGER_IN_DOUBT: _Walk.trigger,
-    PROMOTED: _Walk.promote,
-    MOVED_ON: _Walk.promote,
-    ANNOUNCED: _Walk.announce,
-    STRAY_DEMOTED: _Walk.stray_demoted,
-    AGREED: _Walk.agree,
-    FOLLOWING: _Walk.redirect,
-    SETTLED: _Walk.settle,
-    NOT_SETTLED: _Walk.settle,
+    EntryKind.STEP_BEGINS: _Walk.enter,
+    EntryKind.FENCE_RAISED: _Walk.fence,
+    EntryKind.FENCE_LIFTED: _Walk.lift,
+    EntryKind.LATE_WRITES: _Walk.demote,
+    EntryKind.DEMOTED: _Walk.demote,
+    EntryKind.DEMOTION_IN_DOUBT: _Walk.doubt,
+    EntryKind.ROLLED_BACK: _Walk.roll_back,
+    EntryKind.TRIGGERED: _Walk.trigger,
+    EntryKind.TRIGGER_IN_DOUBT: _Walk.trigger,
+    EntryKind.PROMOTED: _Walk.promote,
+    EntryKind.MOVED_ON: _Walk.promote,
+    EntryKind.ANNOUNCED: _Walk.announce,
+    EntryKind.STRAY_DEMOTED: _Walk.stray_demoted,
+    EntryKind.AGREED: _Walk.agree,
+    EntryKind.FOLLOWING: _Walk.redirect,
+    EntryKind.SETTLED: _Walk.settle,
+    EntryKind.NOT_SETTLED: _Walk.settle,
 }
 """Kind of an entry of the program -> what it does to the lanes."""
 
 NOT_DRAWN: dict[str, str] = {
-    REPAIRED: "it comes before the move and changes no role",
-    PRIORITY_RAISED: "a priority is no role",
-    PRIORITY_RESTORED: "a priority is no role",
-    TRIGGER_REFUSED: "nothing has changed by it",
-    TRIGGER_NOT_REACHED: "nothing has changed by it",
-    CONCURRENT_FAILOVER_SEEN: "its own events tell what it does",
-    ANNOUNCE_FAILED: "it names whom it named before",
-    DISCONNECTED: "clients have no lane",
-    GOES_ON: "the steps that follow are drawn",
-    EVENTS_LOST: "silence is no state",
-    WAITING: "nothing changes while it waits",
+    EntryKind.REPAIRED: "it comes before the move and changes no role",
+    EntryKind.PRIORITY_RAISED: "a priority is no role",
+    EntryKind.PRIORITY_RESTORED: "a priority is no role",
+    EntryKind.TRIGGER_REFUSED: "nothing has changed by it",
+    EntryKind.TRIGGER_NOT_REACHED: "nothing has changed by it",
+    EntryKind.CONCURRENT_FAILOVER_SEEN: "its own events tell what it does",
+    EntryKind.ANNOUNCE_FAILED: "it names whom it named before",
+    EntryKind.DISCONNECTED: "clients have no lane",
+    EntryKind.GOES_ON: "the steps that follow are drawn",
+    EntryKind.EVENTS_LOST: "silence is no state",
+    EntryKind.WAITING: "nothing changes while it waits",
 }
 """Kind of an entry of the program -> why the lanes do not show it."""
 

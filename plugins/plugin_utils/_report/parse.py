@@ -15,9 +15,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils._model.address import Address
+from ...module_utils._model.entry_kinds import EntryKind
 from ...module_utils._model.former_keys import is_only_former
 from ...module_utils._model.replies import Event, parse_event
-from ...module_utils._model.steps import ANNOUNCE_FAILED, ANNOUNCED, MOVED_ON, PROMOTED, TRIGGER_REFUSED, TRIGGERED
 from .._common.text import clean
 
 SWITCHED = "switched"
@@ -223,8 +223,8 @@ class Run:
         """Whether the master was moved, by this run or by somebody else."""
         joined = self.plan.action == "join" and self.outcome == INCOMPLETE
         # The hello comes before the promotion, so it shows a move only in a run that ended with a new master.
-        announced = self.outcome == INCOMPLETE and any(self.said(ANNOUNCED))
-        return self.outcome == SWITCHED or joined or announced or any(self.said(PROMOTED, MOVED_ON))
+        announced = self.outcome == INCOMPLETE and any(self.said(EntryKind.ANNOUNCED))
+        return self.outcome == SWITCHED or joined or announced or any(self.said(EntryKind.PROMOTED, EntryKind.MOVED_ON))
 
     @property
     def master_before(self) -> str:
@@ -240,7 +240,13 @@ class Run:
     @property
     def sentinels(self) -> tuple[str, ...]:
         """Every Sentinel that the result names, the leading one first."""
-        told = {it.subject for it in self.said(ANNOUNCED, ANNOUNCE_FAILED, TRIGGERED, TRIGGER_REFUSED) if it.subject}
+        told = {
+            it.subject
+            for it in self.said(
+                EntryKind.ANNOUNCED, EntryKind.ANNOUNCE_FAILED, EntryKind.TRIGGERED, EntryKind.TRIGGER_REFUSED
+            )
+            if it.subject
+        }
         known = {it.sentinel for it in self.timeline if it.sentinel} | told | set(self.plan.leaders)
         return tuple(sorted(known | ({self.leader} - {""}), key=lambda it: (it != self.leader, it)))
 

@@ -20,7 +20,7 @@ from typing import Any
 
 import jinja2
 
-from ...module_utils._model.steps import STEP_BEGINS
+from ...module_utils._model.entry_kinds import EntryKind
 from .lanes import STATES, Lane, Trace, trace
 from .parse import PLANNED, Entry, Run
 from .sequence import NOTE, REPLY, Conversation, converse
@@ -179,7 +179,7 @@ def what_happened(it: Entry) -> str:
     """The kind of an entry as text for a person; for an entry of a Sentinel, the name of its event."""
     if it.sentinel:
         return it.kind
-    return f"step {it.step.replace('_', ' ')}" if it.kind == STEP_BEGINS else it.kind.replace("_", " ")
+    return f"step {it.step.replace('_', ' ')}" if it.kind == EntryKind.STEP_BEGINS else it.kind.replace("_", " ")
 
 
 def event_lines(timeline: tuple[Entry, ...]) -> Safe:

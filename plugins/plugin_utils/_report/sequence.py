@@ -12,37 +12,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Callable
 
-from ...module_utils._model.steps import (
-    AGREED,
-    ANNOUNCE_FAILED,
-    ANNOUNCED,
-    CONCURRENT_FAILOVER_SEEN,
-    DEMOTE,
-    DEMOTED,
-    DEMOTION_IN_DOUBT,
-    DISCONNECTED,
-    EVENTS_LOST,
-    FENCE_LIFTED,
-    FENCE_RAISED,
-    FOLLOWING,
-    GOES_ON,
-    LATE_WRITES,
-    MOVED_ON,
-    NOT_SETTLED,
-    PRIORITY_RAISED,
-    PRIORITY_RESTORED,
-    PROMOTED,
-    REPAIRED,
-    ROLLED_BACK,
-    SETTLED,
-    STEP_BEGINS,
-    STRAY_DEMOTED,
-    TRIGGER_IN_DOUBT,
-    TRIGGER_NOT_REACHED,
-    TRIGGER_REFUSED,
-    TRIGGERED,
-    WAITING,
-)
+from ...module_utils._model.entry_kinds import EntryKind
+from ...module_utils._model.steps import DEMOTE
 from .lanes import Trace
 from .parse import NO_REWRITE, Entry, Run
 from .timeline_svg import moment, short_names
@@ -212,7 +183,7 @@ def _merged(messages: Iterator[Message]) -> Iterator[Message]:
 
 def _speak(run: Run, people: _People) -> Iterator[Message]:
     missed: set[tuple[str, str]] = set()
-    told = {it.subject for it in run.said(ANNOUNCED, ANNOUNCE_FAILED)}
+    told = {it.subject for it in run.said(EntryKind.ANNOUNCED, EntryKind.ANNOUNCE_FAILED)}
     for it in run.timeline:
         if it.kind == "+sdown":
             missed.add((it.sentinel, it.subject))
@@ -330,34 +301,34 @@ def _noting(text: str) -> Callable[[_Said], Iterator[Message]]:
 
 
 SPOKEN: dict[str, Callable[[_Said], Iterator[Message]]] = {
-    STEP_BEGINS: _step_begins,
-    REPAIRED: _noting("put back"),
-    PRIORITY_RAISED: _calling("CONFIG SET replica-priority: not to be chosen"),
-    PRIORITY_RESTORED: _calling("CONFIG SET replica-priority: as it was"),
-    FENCE_RAISED: _fence_raised,
-    FENCE_LIFTED: _fence_lifted,
-    LATE_WRITES: _noting("late writes"),
-    DEMOTED: _demoted,
-    DEMOTION_IN_DOUBT: _noting("the demotion is in doubt"),
-    ROLLED_BACK: _rolled_back,
-    TRIGGERED: _triggered,
-    TRIGGER_REFUSED: _trigger_refused,
-    TRIGGER_IN_DOUBT: _noting("may have been told to fail over"),
-    TRIGGER_NOT_REACHED: _noting("is not reached"),
-    CONCURRENT_FAILOVER_SEEN: _noting("goes its own way"),
-    PROMOTED: _promoted,
-    ANNOUNCED: _announced,
-    ANNOUNCE_FAILED: _announce_failed,
-    STRAY_DEMOTED: _calling("REPLICAOF the new master"),
-    AGREED: _agreed,
-    FOLLOWING: _calling("REPLICAOF the new master"),
-    DISCONNECTED: _disconnected,
-    SETTLED: _noting("everybody follows it"),
-    NOT_SETTLED: _noting("something is left"),
-    MOVED_ON: _noting("Sentinel has made it the master"),
-    GOES_ON: _noting("is moved on from"),
-    EVENTS_LOST: _noting("sends no events any more"),
-    WAITING: _noting("waits"),
+    EntryKind.STEP_BEGINS: _step_begins,
+    EntryKind.REPAIRED: _noting("put back"),
+    EntryKind.PRIORITY_RAISED: _calling("CONFIG SET replica-priority: not to be chosen"),
+    EntryKind.PRIORITY_RESTORED: _calling("CONFIG SET replica-priority: as it was"),
+    EntryKind.FENCE_RAISED: _fence_raised,
+    EntryKind.FENCE_LIFTED: _fence_lifted,
+    EntryKind.LATE_WRITES: _noting("late writes"),
+    EntryKind.DEMOTED: _demoted,
+    EntryKind.DEMOTION_IN_DOUBT: _noting("the demotion is in doubt"),
+    EntryKind.ROLLED_BACK: _rolled_back,
+    EntryKind.TRIGGERED: _triggered,
+    EntryKind.TRIGGER_REFUSED: _trigger_refused,
+    EntryKind.TRIGGER_IN_DOUBT: _noting("may have been told to fail over"),
+    EntryKind.TRIGGER_NOT_REACHED: _noting("is not reached"),
+    EntryKind.CONCURRENT_FAILOVER_SEEN: _noting("goes its own way"),
+    EntryKind.PROMOTED: _promoted,
+    EntryKind.ANNOUNCED: _announced,
+    EntryKind.ANNOUNCE_FAILED: _announce_failed,
+    EntryKind.STRAY_DEMOTED: _calling("REPLICAOF the new master"),
+    EntryKind.AGREED: _agreed,
+    EntryKind.FOLLOWING: _calling("REPLICAOF the new master"),
+    EntryKind.DISCONNECTED: _disconnected,
+    EntryKind.SETTLED: _noting("everybody follows it"),
+    EntryKind.NOT_SETTLED: _noting("something is left"),
+    EntryKind.MOVED_ON: _noting("Sentinel has made it the master"),
+    EntryKind.GOES_ON: _noting("is moved on from"),
+    EntryKind.EVENTS_LOST: _noting("sends no events any more"),
+    EntryKind.WAITING: _noting("waits"),
 }
 """Kind of an entry of the program -> the messages that it stands for."""
 

@@ -10,13 +10,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ...module_utils._model.steps import (
-    ANNOUNCED,
-    DEMOTED,
-    FENCE_RAISED,
-    PROMOTED,
-    TRIGGERED,
-)
+from ...module_utils._model.entry_kinds import EntryKind
 from .lanes import Trace
 from .parse import ABORTED, INCOMPLETE, REFUSED, UNKNOWN, Run
 from .summary import duration
@@ -71,11 +65,11 @@ class Course:
         return tuple(step for step in self.steps if step.source in inside and step.target in inside)
 
 
-_INNER = {
-    FENCE_RAISED: ("WritesWait", "Writes wait", "the old master acknowledges none"),
-    DEMOTED: ("Demoted", "No master", "the old master is a replica"),
-    TRIGGERED: ("Triggered", "Sentinel at work", "it has begun the failover"),
-    PROMOTED: ("Promoted", "Promoted", "not every Sentinel names it yet"),
+_INNER: dict[str, tuple[str, str, str]] = {
+    EntryKind.FENCE_RAISED: ("WritesWait", "Writes wait", "the old master acknowledges none"),
+    EntryKind.DEMOTED: ("Demoted", "No master", "the old master is a replica"),
+    EntryKind.TRIGGERED: ("Triggered", "Sentinel at work", "it has begun the failover"),
+    EntryKind.PROMOTED: ("Promoted", "Promoted", "not every Sentinel names it yet"),
 }
 
 
@@ -88,7 +82,7 @@ def course(run: Run, traced: Trace) -> Course:
         if all(state.key != key for state in states):
             states.append(State(key, title, detail, inner=True))
             entered.append((key, it.at_ms))
-    if not entered and (told := run.said(ANNOUNCED)):
+    if not entered and (told := run.said(EntryKind.ANNOUNCED)):
         states.append(State("Promoted", "Promoted before", "the Sentinels are told", inner=True))
         entered.append(("Promoted", told[0].at_ms))
     if not entered:

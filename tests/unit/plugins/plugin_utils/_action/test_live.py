@@ -16,8 +16,9 @@ from ansible import constants
 from ansible_collections.redis_ha.sentinel.plugins.action.drain import ActionModule as Drain
 from ansible_collections.redis_ha.sentinel.plugins.action.failover import ActionModule as Failover
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.progress_file import ENTRIES_FILE
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import PROGRAM, Entry
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import FENCE, STEP_BEGINS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import TimelineEntry
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import WHO_MODULE, EntryKind
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import FENCE
 from unit.actions import Started
 
 SWITCHED = {"changed": True, "outcome": "switched", "new_master": {"host": "192.0.2.22", "port": 6379}}
@@ -39,7 +40,7 @@ def entries_file(task: Any) -> Path:
 
 
 def begins_the_fence(task: Any) -> dict[str, Any]:
-    entry = Entry(400.0, PROGRAM, STEP_BEGINS, FENCE.name, "", "")
+    entry = TimelineEntry(400.0, WHO_MODULE, EntryKind.STEP_BEGINS, FENCE.name, "", "")
     entries_file(task).write_text(json.dumps(entry.as_result()) + "\n")
     return SWITCHED
 

@@ -11,19 +11,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Entry
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import (
-    AGREED,
-    ANNOUNCED,
-    DEMOTED,
-    ENTRY_KINDS,
-    FENCE,
-    FENCE_RAISED,
-    SETTLED,
-    STEP_BEGINS,
-    STEPS,
-    WAITING,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import TimelineEntry
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import ENTRY_KINDS, EntryKind
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import FENCE, STEPS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.progress import (
     LONGEST_SILENCE_S,
     NOT_SHOWN,
@@ -38,7 +28,7 @@ from unit.world import World
 
 
 def said(at_ms: float, kind: str, step: str = "fence", subject: str = "", detail: str = "") -> dict[str, Any]:
-    return Entry(at_ms, "program", kind, step, subject, detail).as_result()
+    return TimelineEntry(at_ms, "program", kind, step, subject, detail).as_result()
 
 
 # ---- words -----------------------------------------------------------------------------------------------------------
@@ -52,16 +42,16 @@ def test_every_kind_of_entry_is_shown_or_it_is_said_why_not() -> None:
 
 @pytest.mark.parametrize("step", STEPS, ids=lambda step: step.name)
 def test_a_step_is_told_in_the_words_of_the_table(step: Any) -> None:
-    line = Narrator().line(said(1234.5, STEP_BEGINS, step.name))
+    line = Narrator().line(said(1234.5, EntryKind.STEP_BEGINS, step.name))
     assert line is not None
     assert line.split(maxsplit=3) == ["1.234", "s", step.name, step.purpose]
 
 
 def test_what_matters_has_the_time_since_writes_were_stopped() -> None:
     narrator = Narrator()
-    up = narrator.line(said(400.0, FENCE_RAISED, "fence", str(OM), f"{OM} acknowledges no more writes"))
-    down = narrator.line(said(404.2, DEMOTED, "demote", str(OM), f"{OM} is a replica of {R}"))
-    agreed = narrator.line(said(412.5, AGREED, "announce", str(R), f"every Sentinel names {R}"))
+    up = narrator.line(said(400.0, EntryKind.FENCE_RAISED, "fence", str(OM), f"{OM} acknowledges no more writes"))
+    down = narrator.line(said(404.2, EntryKind.DEMOTED, "demote", str(OM), f"{OM} is a replica of {R}"))
+    agreed = narrator.line(said(412.5, EntryKind.AGREED, "announce", str(R), f"every Sentinel names {R}"))
     assert up == f"    0.400 s  fence       {OM} acknowledges no more writes"
     assert down == f"    0.404 s  demote      {OM} is a replica of {R}, 4.2 ms after writes were stopped"
     assert agreed is not None
@@ -69,29 +59,29 @@ def test_what_matters_has_the_time_since_writes_were_stopped() -> None:
 
 
 def test_without_a_fence_no_time_since_then_is_told() -> None:
-    line = Narrator().line(said(412.5, AGREED, "agree", str(R), f"every Sentinel names {R}"))
+    line = Narrator().line(said(412.5, EntryKind.AGREED, "agree", str(R), f"every Sentinel names {R}"))
     assert line is not None
     assert line.endswith(f"every Sentinel names {R}")
 
 
 def test_a_wait_says_what_it_waits_for() -> None:
-    line = Narrator().line(said(4000, WAITING, "settle", "", f"{OM}: its link to the new master is down"))
+    line = Narrator().line(said(4000, EntryKind.WAITING, "settle", "", f"{OM}: its link to the new master is down"))
     assert line == f"    4.000 s  settle      still waiting: {OM}: its link to the new master is down"
 
 
 def test_an_entry_without_words_of_its_own_has_those_of_its_kind() -> None:
-    line = Narrator().line(said(4000, SETTLED, "settle", str(R)))
+    line = Narrator().line(said(4000, EntryKind.SETTLED, "settle", str(R)))
     assert line == f"    4.000 s  settle      everybody follows {R}"
 
 
 def test_what_sentinels_publish_and_what_is_told_in_sum_has_no_line() -> None:
     narrator = Narrator()
-    assert narrator.line(Entry(1.0, f"sentinel {L0}", "+tilt", "fence", "", "").as_result()) is None
-    assert narrator.line(said(1.0, ANNOUNCED, "announce", str(L0), "it names it")) is None
+    assert narrator.line(TimelineEntry(1.0, f"sentinel {L0}", "+tilt", "fence", "", "").as_result()) is None
+    assert narrator.line(said(1.0, EntryKind.ANNOUNCED, "announce", str(L0), "it names it")) is None
 
 
 def test_nothing_that_a_server_says_moves_the_cursor() -> None:
-    line = Narrator().line(said(1.0, WAITING, "settle", "", "ERR \x1b[2J\r\nlocalhost | CHANGED"))
+    line = Narrator().line(said(1.0, EntryKind.WAITING, "settle", "", "ERR \x1b[2J\r\nlocalhost | CHANGED"))
     assert line is not None
     assert line.isprintable()
 
@@ -100,7 +90,7 @@ def test_a_whole_run_is_told_step_by_step() -> None:
     result = run(World(3))
     narrator = Narrator()
     lines = [line for entry in result["timeline"] if (line := narrator.line(entry))]
-    begun = [entry["step"] for entry in result["timeline"] if entry["kind"] == STEP_BEGINS]
+    begun = [entry["step"] for entry in result["timeline"] if entry["kind"] == EntryKind.STEP_BEGINS]
     told = [line.split()[2] for line in lines]
     assert list(dict.fromkeys(told)) == list(dict.fromkeys(begun))
     assert not any("the subject" in line for line in lines)
@@ -116,7 +106,7 @@ def test_a_line_is_read_once_it_is_whole(tmp_path: Path) -> None:
     path = tmp_path / "entries"
     path.touch()
     growing = Growing(path)
-    whole = [json.dumps(said(at_ms, WAITING, detail="Ünïcode")) + "\n" for at_ms in (1.0, 2.0)]
+    whole = [json.dumps(said(at_ms, EntryKind.WAITING, detail="Ünïcode")) + "\n" for at_ms in (1.0, 2.0)]
     assert growing.news() == []
     with path.open("a") as file:
         for part, expected in (
@@ -135,7 +125,7 @@ def test_what_comes_last_is_told_though_the_run_is_over(tmp_path: Path) -> None:
     path.touch()
     lines: list[str] = []
     with Telling(lines.append, "localhost", path, Narrator()):
-        path.write_text(json.dumps(said(1.0, STEP_BEGINS, FENCE.name)) + "\n")
+        path.write_text(json.dumps(said(1.0, EntryKind.STEP_BEGINS, FENCE.name)) + "\n")
     assert [line.split()[2] for line in lines] == [FENCE.name]
 
 
@@ -143,7 +133,7 @@ def test_a_silent_run_is_said_to_be_at_work(tmp_path: Path, monkeypatch: pytest.
     now_s = 100.0
     monkeypatch.setattr(time, "monotonic", lambda: now_s)
     path = tmp_path / "entries"
-    path.write_text(json.dumps(said(500.0, STEP_BEGINS, FENCE.name)) + "\n")
+    path.write_text(json.dumps(said(500.0, EntryKind.STEP_BEGINS, FENCE.name)) + "\n")
     lines: list[str] = []
     telling = Telling(lines.append, "localhost", path, Narrator())
     shown = []

@@ -11,8 +11,9 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Access, redis_py_to_install
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.redis_py import redis_py_to_install
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError, failure
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory import connect as _access

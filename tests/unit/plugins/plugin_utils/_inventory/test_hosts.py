@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import ConnectionOptions
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import INVENTORY_VARIABLES

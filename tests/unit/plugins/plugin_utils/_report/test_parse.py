@@ -13,7 +13,7 @@ from functools import partial
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import NOT_SETTLED
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.text import LONGEST_TEXT, clean
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import (
     MOST_ENTRIES,
@@ -110,7 +110,7 @@ def test_health_that_nobody_asked_and_health_that_failed() -> None:
 
 
 def test_a_long_timeline_loses_its_middle_and_says_so() -> None:
-    line = {"at_ms": 0.0, "who": "program", "kind": NOT_SETTLED, "detail": "again"}
+    line = {"at_ms": 0.0, "who": "program", "kind": EntryKind.NOT_SETTLED, "detail": "again"}
     timeline = [{**line, "at_ms": float(number)} for number in range(MOST_ENTRIES + 100)]
     run = read_run({**SWITCHED, "timeline": timeline})
     assert (len(run.timeline), run.left_out) == (MOST_ENTRIES, 100)

@@ -8,17 +8,8 @@ from __future__ import annotations
 from itertools import combinations, pairwise
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import (
-    ENTRY_KINDS,
-    NOT_SETTLED,
-    PRIORITY_RAISED,
-    PROMOTED,
-    SETTLE,
-    STEER,
-    STEPS,
-    TRIGGER,
-    TRIGGERED,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import ENTRY_KINDS, EntryKind
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import SETTLE, STEER, STEPS, TRIGGER
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.lanes import (
     DRAWN,
     NOT_DRAWN,
@@ -191,7 +182,7 @@ def test_what_the_run_did_not_see_is_not_made_up() -> None:
 
 
 def test_another_replica_than_planned_may_win() -> None:
-    other = Script().begin(0.5, TRIGGER).say(1, TRIGGERED, LEADER).say(9, PROMOTED, OTHER).result()
+    other = Script().begin(0.5, TRIGGER).say(1, EntryKind.TRIGGERED, LEADER).say(9, EntryKind.PROMOTED, OTHER).result()
     result = {**PLAIN, "timeline": other, "new_master": {"host": "192.0.2.23", "port": 6379}}
     assert [state for state, _at_ms in states(result, NEW)] == ["replica", "promoting"]
     found = traced(result)
@@ -333,7 +324,7 @@ def test_up_again_is_only_said_of_what_was_down() -> None:
     up = (
         Script()
         .begin(0.5, TRIGGER)
-        .say(1, TRIGGERED, LEADER)
+        .say(1, EntryKind.TRIGGERED, LEADER)
         .hear(f"""
             2 | {LEADER} | -sdown | master orders 192.0.2.21 6379
             3 | {LEADER} | +sdown | slave {OTHER} 192.0.2.23 6379 @ orders 192.0.2.21 6379
@@ -352,7 +343,7 @@ def many(replicas: int, sentinels: int) -> Result:
     more = [f"192.0.2.{30 + number}:6379" for number in range(replicas)]
     script = Script().begin(1049.0, STEER)
     for address in more:
-        script.say(1049.0, PRIORITY_RAISED, address)
+        script.say(1049.0, EntryKind.PRIORITY_RAISED, address)
     for number in range(sentinels):
         script.hear(f"1049.1 | 192.0.2.{60 + number}:26379 | +elected-leader | master orders 192.0.2.21 6379")
     timeline = [*SWITCHED["timeline"], *script.result()]
@@ -370,7 +361,7 @@ def test_many_servers_share_columns() -> None:
 def test_a_long_conversation_is_cut_and_says_so() -> None:
     script = Script().begin(0.0, SETTLE)
     for number in range(100):
-        script.say(float(number), NOT_SETTLED, OTHER, f"number {number}")
+        script.say(float(number), EntryKind.NOT_SETTLED, OTHER, f"number {number}")
     noise = script.result()
     conversation = said({**SWITCHED, "timeline": noise + SWITCHED["timeline"]})
     assert len(conversation.messages) == MOST_MESSAGES
