@@ -18,6 +18,7 @@ from .._model.identity import own_nodes
 from .._model.refusals import Refusals
 from .._model.replies import ClientRow, Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot
+from .._model.strategy import Strategy
 from .baseline import Baseline, NodeBefore
 from .result import Check
 
@@ -76,12 +77,12 @@ class Forecast(NamedTuple):
 
     Attributes:
         would: The action, to end the sentence "the module would"; empty if it would refuse.
-        strategy: The strategy of the move; empty if there is none.
+        strategy: The strategy of the move, if there is one.
         reasons: Why it would refuse. Each has ``name``, ``detail`` and ``remedy``.
     """
 
     would: str = ""
-    strategy: str = ""
+    strategy: Strategy | None = None
     reasons: Sequence[Mapping[str, str]] = ()
 
 
