@@ -15,7 +15,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model import fo
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.no_log import MASKS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import record, table
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import RefusalError
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import go_on, read_record
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import (
+    read_record,
+    resume_or_begin,
+)
 
 from lab.modules import CHECKOUT
 from lab.releases import HOSTS, RELEASES, kept
@@ -41,7 +44,7 @@ def test_a_history_is_shown_and_today_s_records_have_its_keys() -> None:
 
 def test_a_maintenance_that_has_stopped_goes_on() -> None:
     written = json.loads(STOPPED)
-    found = go_on(read_record(STOPPED), written["maintenance"], HOSTS, (), "now", give_back=False)
+    found = resume_or_begin(read_record(STOPPED), written["maintenance"], HOSTS, (), "now", give_back=False)
     assert len(found.done) == 1
     assert found.as_result() == {**written, "format": formats.STATE_FORMAT}
 
@@ -49,7 +52,7 @@ def test_a_maintenance_that_has_stopped_goes_on() -> None:
 def test_after_a_maintenance_that_is_done_a_new_one_begins() -> None:
     done = read_record(kept("1d81442", "state-done.json"))
     assert (sorted(done.done), done.masters) == (list(HOSTS), json.loads(STOPPED)["masters"])
-    found = go_on(done, "restart", HOSTS, (), "now", give_back=True)
+    found = resume_or_begin(done, "restart", HOSTS, (), "now", give_back=True)
     assert (found.done, found.began_at) == ((), "now")
 
 

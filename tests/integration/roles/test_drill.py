@@ -10,7 +10,7 @@ import re
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.drill import PARTS as DRILL_PARTS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.drill import PARTS as DRILL_PARTS
 
 from lab import Deployment, Process
 from lab.jobs import survey_answers

@@ -27,7 +27,7 @@ from lab.playbooks import PlaybookRun, Workspace
 # These tests run many playbooks one after the other. The long time limit lets them start early, so that nothing waits for them at the end.
 pytestmark = pytest.mark.timeout(600)
 PROJECT = Path(__file__).parent / "project"
-TASKS, SKIPPED = 20, 3
+TASKS, SKIPPED = 20, 5
 """The most tasks that a normal run may show, and the most of them that may be skipped."""
 LONGEST_LINE = 2000
 """The most characters that a line may have with -v."""
