@@ -11,7 +11,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import render
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover import is_interrupted
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import is_interrupted
 from unit.builders import L0, OM, R, S
 from unit.faults import Fault
 from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, run, world_with_quick_copies
