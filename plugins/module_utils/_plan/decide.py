@@ -12,9 +12,11 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from .._checks.master import check_last_copies, check_master_node, check_second_masters, expected_mismatch
-from .._checks.required import LOSSLESS_CHECKS, MOVE_CHECKS, SENTINEL_CHECKS
-from .._checks.result import Check, critical, refuse
+from .._checks.registry import unmet
+from .._checks.replicas import check_replicas_exist
+from .._checks.result import Check, critical, refusal, refuse
 from .._checks.sentinels import check_master_known, check_sentinel_ids, check_sentinels_reachable
+from .._checks.spec import Required
 from .._model.address import Address
 from .._model.errors import failure
 from .._model.request import Request
@@ -68,8 +70,8 @@ def _decide(snapshot: Snapshot, request: Request, deaf: Collection[Address]) -> 
         # The further checks judge what a move would lead to. They would only hide these reasons.
         _require_master_role(snapshot, old_master)
         _require(check_last_copies(snapshot))
-    hard = MOVE_CHECKS if lossy else (*MOVE_CHECKS, *LOSSLESS_CHECKS)
-    _require([check for demanded in hard for check in demanded(snapshot)])
+    hard = [Required.TO_MOVE] if lossy else [Required.TO_MOVE, Required.FOR_NO_LOSS]
+    _require(unmet(snapshot, *hard))
     plan = plan_move(choose_move(snapshot, request, old_master, deaf), repairs)
     return replace(plan, notes=(*notes, *plan.notes))
 
@@ -100,13 +102,12 @@ def _agreed_master(snapshot: Snapshot, request: Request) -> Address:
     Raises:
         RefusedError: The Sentinels are not fit to move it, or name no master.
     """
-    _require([check for demanded in SENTINEL_CHECKS for check in demanded(snapshot)])
+    _require([*unmet(snapshot, Required.ALWAYS), *check_replicas_exist(snapshot)])
     if snapshot.master_address is None:
         raise refuse(
             [
-                Check(
+                refusal(
                     "master_unknown",
-                    "critical",
                     f"no Sentinel names an address for {request.master_name}",
                     "Look with topology_info.",
                 )
@@ -192,9 +193,8 @@ def _require_known_hosts(snapshot: Snapshot, request: Request) -> None:
     hosts = ", ".join(sorted({address.host for address in snapshot.servers}))
     raise refuse(
         [
-            Check(
+            refusal(
                 "avoid_unknown",
-                "critical",
                 f"no server of {request.master_name} is on {', '.join(request.avoid)}; its servers are on {hosts}",
                 "Name the host as Sentinel shows it. All addresses of a host may be given (ansible_all_ipv4_addresses): one of them must be among these.",
             )

@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Callable
 
-from .._checks.access import access_check, by_certificate
+from .._checks.access import access_check
 from .._checks.commands import (
     NEW_MASTER_COMMANDS,
     OLD_MASTER_COMMANDS,
@@ -23,7 +23,8 @@ from .._checks.commands import (
 from .._checks.master import MINIMUM_SERVER, check_connections, check_master_node
 from .._checks.min_replicas import check_writes_after
 from .._checks.replicas import check_hidden_replicas
-from .._checks.result import Check, critical, refuse
+from .._checks.replication_login import by_certificate
+from .._checks.result import Check, critical, refusal, refuse
 from .._model.address import Address
 from .._model.request import AUTO
 from .._model.snapshot import NodeView, SentinelView, Snapshot
@@ -92,9 +93,8 @@ def _automatic(move: Move) -> Strategy:
     raise refuse(
         [
             *blockers,
-            Check(
+            refusal(
                 "no_lossless_way",
-                "critical",
                 "no strategy is left that loses nothing, and the master is not down",
                 _instead_of_losing(move.snapshot),
             ),
@@ -115,9 +115,8 @@ def _require_way_without_fence(move: Move, asked: Strategy, blockers: list[Check
         named = ", ".join(map(str, unsteerable))
         raise refuse(
             [
-                Check(
+                refusal(
                     "target_not_steerable",
-                    "critical",
                     f"Sentinel might choose {named} instead of {move.target.address}, and its priority cannot be set from here",
                     "Let this host reach the replicas with a user that may CONFIG SET, or do not name a target.",
                 ),
@@ -193,16 +192,15 @@ def _candidate_blockers(move: Move, master: NodeView | None, candidate: NodeView
     if move.promoter.by == PromotedBy.MODULE:
         checks += command_checks(node, NEW_MASTER_COMMANDS, "the replica to promote")
     if node.compatible_version < MINIMUM_SERVER:
-        checks.append(Check("server_too_old", "critical", f"{node.address} runs a version before 6.0", "Upgrade it."))
+        checks.append(refusal("server_too_old", f"{node.address} runs a version before 6.0", "Upgrade it."))
     return checks
 
 
 def _follow_checks(master: NodeView, candidate: NodeView) -> list[Check]:
     if candidate.password_set and master.master_auth_set is False and not by_certificate(master, candidate):
         return [
-            Check(
+            refusal(
                 "masterauth_missing",
-                "critical",
                 f"{candidate.address} requires a password, and {master.address} has no masterauth: once demoted, {master.address} could not follow",
                 "CONFIG SET masterauth (and masteruser) on every node, the master too, and CONFIG REWRITE.",
             )
@@ -288,9 +286,8 @@ def _coordinated(move: Move, blockers: list[Check]) -> Plan:
         versions = ", ".join(sorted({".".join(map(str, view.version)) for view in move.leaders}))
         raise refuse(
             [
-                Check(
+                refusal(
                     "strategy_unavailable",
-                    "critical",
                     f"no fit Sentinel knows COORDINATED ({versions}); Valkey 9 does",
                     "Use strategy=fenced.",
                 )
@@ -324,9 +321,8 @@ def _require_acceptance(move: Move) -> None:
     if node is not None and (node.reachable or node.error_code != "unreachable"):
         raise refuse(
             [
-                Check(
+                refusal(
                     "loss_not_accepted",
-                    "critical",
                     f"the master {address} is up: with strategy plain, what it acknowledges in the next eleven seconds would be lost",
                     "Use strategy=fenced, which loses nothing. Only if these writes do not matter, set accept_loss to true.",
                 )
@@ -335,9 +331,8 @@ def _require_acceptance(move: Move) -> None:
     if heard_ms < DEAD_AFTER_MS or request.expected_master is None:
         raise refuse(
             [
-                Check(
+                refusal(
                     "master_not_down",
-                    "critical",
                     f"the master {address} cannot be asked from here, and no Sentinel majority calls it down; a Sentinel last heard it {heard_ms} ms ago",
                     _instead_of_losing(snapshot)
                     + f" To move it sooner, give expected_master; that is accepted once no Sentinel has heard it for {DEAD_AFTER_MS // 1000} s.",

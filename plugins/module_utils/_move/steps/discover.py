@@ -10,8 +10,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..._checks.access import FOR_COORDINATED, failed_logins, sentinel_user_check
 from ..._checks.commands import PROBED_COMMANDS
+from ..._checks.permissions import FOR_COORDINATED, sentinel_user_check
+from ..._checks.replication_login import failed_logins
 from ..._checks.result import refuse
 from ..._client.logins import coordination_refused, try_logins
 from ..._client.snapshot_one import take_snapshot
