@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.context import parse_baseline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.baseline import parse_baseline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model import formats
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.no_log import MASKS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import record, table
