@@ -128,7 +128,7 @@
         ask_job_type_on_launch: "{{ item.check }}"
         # The results of the slices come as variables.
         ask_variables_on_launch: true
-        # Slices are jobs of one template, side by side.
+        # Slices are jobs of one template, in parallel.
         allow_simultaneous: true
       loop: "{{ awx_setup_deployments_job_templates if awx_setup_deployments_inventory | length > 0 else [] }}"
       loop_control:

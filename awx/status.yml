@@ -3,5 +3,5 @@
 
 ---
 # A job template cannot name a playbook of a collection; it can name this file.
-- name: Show masters, replicas and Sentinels, and how fit they are
+- name: Show masters, replicas and Sentinels, and their health
   ansible.builtin.import_playbook: redis_ha.sentinel.status

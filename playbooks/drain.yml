@@ -15,6 +15,6 @@
     # A localhost of the inventory would use the system's Python, which may lack redis-py.
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
-    - name: Plan, move, look again
+    - name: Plan, move, check again
       ansible.builtin.import_role:
         name: redis_ha.sentinel.drain

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# After jobs that AWX has sliced: ansible-playbook redis_ha.sentinel.fleet_report -i deployments.yml -e @handed_on.json
+# After jobs that AWX has sliced: ansible-playbook redis_ha.sentinel.fleet_report -i deployments.yml -e @artifacts.json
 - name: Write one report on many deployments
   hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
   gather_facts: false

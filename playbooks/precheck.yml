@@ -14,13 +14,13 @@
     # A localhost of the inventory would use the system's Python, which may lack redis-py.
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
-    - name: Check, and hand the result on
+    - name: Check, and export the result
       block:
         - name: Check
           ansible.builtin.import_role:
             name: redis_ha.sentinel.precheck
       always:
-        - name: Hand on the result and the present master
+        - name: Export the result and the present master
           ansible.builtin.set_stats:
             data:
               redis_ha_precheck:

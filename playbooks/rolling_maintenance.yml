@@ -19,7 +19,7 @@
         name: redis_ha.sentinel.rolling
 
 # The hosts have variables that localhost does not have.
-- name: Look at the variables of the hosts before the first one goes
+- name: Check the variables of the hosts before the first one goes
   hosts: redis_ha_rolling_now
   gather_facts: false
   # Another strategy, which ansible.cfg may set, ignores run_once and max_fail_percentage.

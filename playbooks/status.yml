@@ -3,7 +3,7 @@
 
 ---
 # ansible-playbook redis_ha.sentinel.status -e sentinels=192.0.2.11:26379
-- name: Show masters, replicas and Sentinels, and how fit they are
+- name: Show masters, replicas and Sentinels, and their health
   hosts: localhost
   gather_facts: false
   become: false
@@ -30,10 +30,10 @@
         fail_on: "{{ redis_ha_fail_on }}"
       delegate_to: localhost
       register: __status_found
-      # With fail_on the last task fails instead, when the result is handed on.
+      # With fail_on the last task fails instead, when the result is exported.
       failed_when: __status_found.masters is not defined
 
-    - name: Hand it on
+    - name: Export the result
       ansible.builtin.set_stats:
         data:
           redis_ha_status:

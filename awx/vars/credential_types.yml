@@ -21,10 +21,10 @@ awx_setup_credential_types:
         REDIS_SENTINEL_PASSWORD: !unsafe "{{ sentinel_password }}"
         REDIS_TLS: !unsafe "{{ tls }}"
   - name: Authorities of Redis and Valkey
-    description: Certificates of the authorities to trust
+    description: CA certificates to trust
     inputs:
       fields:
-        - {id: ca_certs, type: string, label: Certificates of the authorities, multiline: true}
+        - {id: ca_certs, type: string, label: CA certificates, multiline: true}
       required: [ca_certs]
     injectors:
       file:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..plugin_utils._action.live import LiveAction
-from ..plugin_utils._action.progress import DrainNarrator
+from ..plugin_utils._action.progress import DrainFormatter
 
 
 class ActionModule(LiveAction):
@@ -16,9 +16,9 @@ class ActionModule(LiveAction):
 
     module_name = "redis_ha.sentinel.drain"
 
-    def teller(self) -> DrainNarrator:
+    def formatter(self) -> DrainFormatter:
         """The object that turns the entries of the module into lines."""
-        return DrainNarrator()
+        return DrainFormatter()
 
     def ended(self, result: dict[str, Any]) -> str:
         """The message of the result, which sums up all moves."""

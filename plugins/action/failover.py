@@ -10,7 +10,7 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..plugin_utils._action.live import LiveAction
-from ..plugin_utils._action.progress import Narrator
+from ..plugin_utils._action.progress import MoveFormatter
 from ..plugin_utils._common.text import address
 
 
@@ -19,9 +19,9 @@ class ActionModule(LiveAction):
 
     module_name = "redis_ha.sentinel.failover"
 
-    def teller(self) -> Narrator:
+    def formatter(self) -> MoveFormatter:
         """The object that turns the entries of the module into lines."""
-        return Narrator(boolean(self._task.args.get("brief", False), strict=False))
+        return MoveFormatter(boolean(self._task.args.get("brief", False), strict=False))
 
     def ended(self, result: dict[str, Any]) -> str:
         """The outcome, with the new master or with what went wrong."""

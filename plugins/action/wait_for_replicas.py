@@ -10,19 +10,19 @@ from typing import Any
 
 from ..module_utils._ansible.argspec import WAIT
 from ..module_utils._wait.replicas import ReplicasWait, gave_up
-from ..plugin_utils._action.polling import RepeatingAction
+from ..plugin_utils._action.polling import PollingAction
 
 
-class ActionModule(RepeatingAction):
+class ActionModule(PollingAction):
     """Waits for every replica."""
 
     module_name = "redis_ha.sentinel.wait_for_replicas"
     options = WAIT
-    watch = ReplicasWait
+    wait = ReplicasWait
     gave_up = staticmethod(gave_up)
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
-        """Whether to stop looking: the first look has failed, or the module could not look at all.
+        """Whether to stop polling: the first poll has failed, or the module could not poll at all.
 
         Sentinels that fall silent later may come back. Nothing moves until then, so ``stall_timeout`` limits the wait.
         """

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from ..module_utils._ansible.argspec import SERVERS
 from ..module_utils._wait.servers import ServersWait, gave_up
-from ..plugin_utils._action.polling import RepeatingAction
+from ..plugin_utils._action.polling import PollingAction
 
 
-class ActionModule(RepeatingAction):
+class ActionModule(PollingAction):
     """Waits for every server."""
 
     module_name = "redis_ha.sentinel.wait_for_servers"
     options = SERVERS
-    watch = ServersWait
+    wait = ServersWait
     gave_up = staticmethod(gave_up)

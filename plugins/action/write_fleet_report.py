@@ -21,8 +21,8 @@ OPTIONS = options(
 class ActionModule(ReportAction):
     """Writes the report on many deployments."""
 
-    taken = OPTIONS
-    told = ("headline", "lines", "done")
+    argument_spec = OPTIONS
+    result_keys = ("headline", "lines", "done")
 
     def make(self, given: dict[str, Any], made_at: str) -> dict[str, Any]:
         """The report, made from the entries of the deployments."""

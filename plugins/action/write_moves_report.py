@@ -17,7 +17,7 @@ OPTIONS = options({"verdict": {"type": "dict", "required": True}, **OF_A_HOST})
 class ActionModule(ReportAction):
     """Writes the report on a run that may move many masters."""
 
-    taken = OPTIONS
+    argument_spec = OPTIONS
 
     def make(self, given: dict[str, Any], made_at: str) -> dict[str, Any]:
         """The report, made from the verdict."""

@@ -24,7 +24,7 @@ OPTIONS = options(
 class ActionModule(ReportAction):
     """Writes the report on one failover."""
 
-    taken = OPTIONS
+    argument_spec = OPTIONS
 
     def make(self, given: dict[str, Any], made_at: str) -> dict[str, Any]:
         """The report, made from the results of the modules."""

@@ -31,7 +31,7 @@ DOCUMENTATION:
       default: {}
 
 EXAMPLES: |
-  - name: Hand the result on
+  - name: Export the result
     ansible.builtin.set_stats:
       data:
         moved: "{{ moved | redis_ha.sentinel.failover_summary('mymaster') }}"

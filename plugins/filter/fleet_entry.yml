@@ -7,7 +7,7 @@ DOCUMENTATION:
   author:
     - The redis_ha.sentinel authors (@redis-ha)
   version_added: 0.1.0
-  short_description: '[INTERNAL] What one deployment of a fleet hands on'
+  short_description: '[INTERNAL] What one deployment of a fleet exports'
   description:
     - Serves the role P(redis_ha.sentinel.fleet#role). Takes what a role left on one deployment, and makes of it a row for each master.
   positional: _input
@@ -21,11 +21,11 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Show what is handed on, and by which variable
+  - name: Show what is exported, and by which variable
     ansible.builtin.debug:
       msg: "{{ seen | redis_ha.sentinel.fleet_entry }}"
 
 RETURN:
   _value:
-    description: The C(entry), and in C(handed_on_as) the name of the variable by which it is handed on to a later job.
+    description: The C(entry), and in C(handed_on_as) the name of the variable by which it is exported to a later job.
     type: dict

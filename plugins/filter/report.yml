@@ -53,7 +53,7 @@ DOCUMENTATION:
     drill:
       description:
         - What the role P(redis_ha.sentinel.drill#role) left in C(drill_result). The report is then on that automatic failover. O(_input) is the
-          planned move that gave the master back, and is shown beside it.
+          switchover that gave the master back, and is shown beside it.
       type: dict
       default: {}
     title:

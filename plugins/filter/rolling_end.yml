@@ -7,7 +7,7 @@ DOCUMENTATION:
   author:
     - The redis_ha.sentinel authors (@redis-ha)
   version_added: 0.1.0
-  short_description: '[INTERNAL] What the role rolling hands on when every host is done'
+  short_description: '[INTERNAL] What the role rolling exports when every host is done'
   description:
     - Serves the role P(redis_ha.sentinel.rolling#role). Reads its state file.
   positional: _input, now

@@ -118,7 +118,14 @@ from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
 from ..plugin_utils._guard.names import nearest
 from ..plugin_utils._inventory.connect import opened_fleet
-from ..plugin_utils._inventory.hosts import GroupNameTakenError, Inventory, Row, inventory_of, server_rows, warnings
+from ..plugin_utils._inventory.hosts import (
+    GroupNameTakenError,
+    Inventory,
+    ServerRow,
+    inventory_of,
+    server_rows,
+    warnings,
+)
 
 ENDINGS = ("sentinel.yml", "sentinel.yaml")
 BRACES = "If it has braces of its own, write !unsafe before it, or give it in the environment."
@@ -197,13 +204,13 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         if faults:
             raise AnsibleParserError(f"{' '.join(faults)} `ansible-doc -t inventory {self.NAME}` lists the options.")
 
-    def _cached_rows(self, path: str, cache: bool) -> list[Row]:
+    def _cached_rows(self, path: str, cache: bool) -> list[ServerRow]:
         deployments = self._deployments()
         key = f"{self.get_cache_key(path)}_{_digest(deployments, self.get_option('master_names'))}"
         kept = self.get_option("cache")
         if kept and cache:
             try:
-                rows: list[Row] = self._cache[key]
+                rows: list[ServerRow] = self._cache[key]
                 return rows
             except KeyError:
                 pass  # the cache has no entry, or an old one
@@ -212,7 +219,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             self._cache[key] = asked
         return asked
 
-    def _rows(self, deployments: Mapping[str, Mapping[str, Any]]) -> list[Row]:
+    def _rows(self, deployments: Mapping[str, Mapping[str, Any]]) -> list[ServerRow]:
         rows = [row for name, options in deployments.items() for row in self._rows_of(name, options)]
         watched = {name for row in rows for name in row["master_names"]}
         if missing := sorted(set(self.get_option("master_names")) - watched):
@@ -255,7 +262,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         # The error quotes the value. Raised within the block above, this one would carry it along.
         raise AnsibleParserError(f"{label}. The reason is not shown, because it could hold the secret. {BRACES}")
 
-    def _rows_of(self, deployment: str, options: Mapping[str, Any]) -> list[Row]:
+    def _rows_of(self, deployment: str, options: Mapping[str, Any]) -> list[ServerRow]:
         label = _label(deployment)
         try:
             with opened_fleet(options) as pool:

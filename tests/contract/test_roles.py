@@ -29,7 +29,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.ranges import RANGES
 from ansible_collections.redis_ha.sentinel.plugins.modules import failover as failover_module
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import HANDED_ON, ROLE_RESULTS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import ARTIFACTS, ROLE_RESULTS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import EMPTY_RESULT
 from jinja2 import Undefined
@@ -347,12 +347,12 @@ def test_a_relative_path_begins_where_ansible_was_started() -> None:
 
 
 def test_a_rolling_maintenance_stops_at_the_first_step_that_has_failed() -> None:
-    """The tasks that run once for all hosts do not fail by themselves. Without a stop, own tasks would put a host to work that is not well."""
+    """The tasks that run once for all hosts do not fail by themselves. Without a stop, hooks would put a host to work that is not well."""
     (block,) = (task["block"] for task in load(ROOT / "roles/rolling/tasks/host.yml") if "block" in task)
     steps = [
         "stop" if "stop.yml" in task.values() else "step"
         for task in block
-        if task.get("failed_when") is False or {"stop.yml", "own.yml"} & {str(value) for value in task.values()}
+        if task.get("failed_when") is False or {"stop.yml", "hook.yml"} & {str(value) for value in task.values()}
     ]
     assert steps == ["step", "stop"] * (len(steps) // 2)
 
@@ -494,9 +494,9 @@ def test_the_workflow_asks_what_the_failover_asks_but_for_the_master_that_the_ch
     assert "expected_master" in play["tasks"][0]["always"][0]["ansible.builtin.set_stats"]["data"]
 
 
-def test_what_is_handed_on_can_be_no_variable_of_a_role() -> None:
+def test_what_is_exported_can_be_no_variable_of_a_role() -> None:
     """AWX hands it to the next node of a workflow as an extra variable. Nothing can override an extra variable."""
-    names = set(HANDED_ON)
+    names = set(ARTIFACTS)
     for role in (*ROLES, "report"):
         text = "".join(path.read_text() for path in (ROOT / f"roles/{role}").rglob("*.yml"))
         used = set(re.findall(r"\bredis_ha_\w+", text)) & names

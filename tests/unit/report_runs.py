@@ -3,7 +3,7 @@
 
 """Results of `redis_ha.sentinel.failover`, one of each kind, with readable addresses.
 
-`Script` makes their timelines. It accepts only the steps and the kinds of entries that the program has.
+`Script` makes their timelines. It accepts only the steps and the kinds of entries that the module has.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ class Script:
         return self.say(at_ms, EntryKind.STEP_BEGINS)
 
     def say(self, at_ms: float, kind: str, subject: str = "", detail: str = "") -> Script:
-        """Add an entry of the program."""
+        """Add an entry of the module."""
         assert kind in ENTRY_KINDS
         self._entries.append(TimelineEntry(round(at_ms, 1), WHO_MODULE, kind, self._step, subject, detail))
         return self
@@ -96,7 +96,7 @@ def checks(*failed: str, warned: tuple[str, ...] = ()) -> dict[str, Any]:
     listed = []
     for name in names:
         status = "critical" if name in failed else "warning" if name in warned else "ok"
-        remedy = "" if status == "ok" else f"Mend {name}."
+        remedy = "" if status == "ok" else f"Fix {name}."
         listed.append({"name": name, "status": status, "detail": f"{name} was looked at", "remedy": remedy})
     return {"healthy": not failed, "checks": listed, "snapshot": {"master_name": "orders"}, "changed": False}
 
@@ -398,7 +398,7 @@ INCOMPLETE = failed(
     "incomplete",
     "left_to_do",
     f"the master is {NEW}; left to do: {OTHER}: it cannot be asked: {OTHER}: it does not answer in time",
-    "Mend what is named; a replica that is only slow needs nothing but time. Look with topology_info.",
+    "Fix what is named; a replica that is only slow needs nothing but time. Look with topology_info.",
     lossless=True,
     lossless_reason=f"{NEW} had applied offset 2449, the last that {OLD} reached when it stopped being a master",
     promotion="sentinel",
@@ -481,7 +481,7 @@ ABORTED = failed(
     "aborted",
     "catch_up_timeout",
     f"not caught up within 1000 ms: {OTHER}: it does not answer in time",
-    "Nothing was moved; writes stood still for 1005 ms. Look at what slows this replica, or raise catch_up_timeout.",
+    "Nothing was moved; write pause 1005 ms. Look at what slows this replica, or raise catch_up_timeout.",
     phase="catch_up",
     leader=None,
     plan=plan(steering={}),

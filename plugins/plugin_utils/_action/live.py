@@ -20,7 +20,8 @@ from ansible.plugins.action import ActionBase
 
 from ...module_utils._client.progress_file import ENTRIES_FILE
 from .._common.display import quiet, show
-from .progress import Teller, Telling
+from .progress import ProgressFormatter
+from .progress_printer import ProgressPrinter
 
 
 class LiveAction(ActionBase):
@@ -29,7 +30,7 @@ class LiveAction(ActionBase):
     TRANSFERS_FILES = False
     module_name: str
 
-    def teller(self) -> Teller:
+    def formatter(self) -> ProgressFormatter:
         """The object that turns the entries of the module into lines."""
         raise NotImplementedError
 
@@ -41,19 +42,19 @@ class LiveAction(ActionBase):
         """Run the module, and show what it does."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
-        tell = self._run_here if self._connection.transport == "local" else self._run_elsewhere
-        result.update(tell(task_vars or {}))
+        run_module = self._run_here if self._connection.transport == "local" else self._run_elsewhere
+        result.update(run_module(task_vars or {}))
         return quiet(result, self._display.verbosity)
 
     def _run_here(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        with self._entries_file() as path, Telling(self._show, self._where(task_vars), path, self.teller()):
+        with self._entries_file() as path, ProgressPrinter(self._show, self._where(task_vars), path, self.formatter()):
             return self._run_module(task_vars)
 
     def _run_elsewhere(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Run the module on another host. Its file of entries cannot be read from here, so only the beginning and the end are shown."""
         where = self._where(task_vars)
         self._show(f"The run is on {where}. Its steps cannot be shown before it has ended.")
-        with Telling(self._show, where, None, self.teller()):
+        with ProgressPrinter(self._show, where, None, self.formatter()):
             result = self._run_module(task_vars)
         self._show(f"The run on {where} has ended, {self.ended(result)}")
         return result

@@ -18,50 +18,50 @@ from ...module_utils._wait.deadline import Verdict
 from .._common.display import show
 
 
-class Watch(Protocol):
-    """Judges the looks one after the other. A look is one run of the module."""
+class Wait(Protocol):
+    """Assesses one poll after the other. A poll is one run of the module."""
 
     def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[str, list[str]]:
         """The verdict, which says whether to wait on, and the lines to show."""
 
     def waited_s(self, now_s: float) -> float:
-        """Seconds since the first look."""
+        """Seconds since the first poll."""
 
 
-class RepeatingAction(ActionBase):
+class PollingAction(ActionBase):
     """Repeats a module and prints what it sees. A module itself cannot print while it runs.
 
     Attributes:
-        module_name: The module that takes one look.
+        module_name: The module that polls once.
         options: The specifications of its options. They give the defaults of ``timeout``, ``stall_timeout`` and ``poll_interval``.
-        watch: Makes a watch from ``timeout`` and ``stall_timeout``, in seconds.
+        wait: Makes the wait from ``timeout`` and ``stall_timeout``, in seconds.
         gave_up: Returns what the result says besides if the plugin gives up waiting.
     """
 
     TRANSFERS_FILES = False
     module_name: str
     options: Mapping[str, Mapping[str, Any]]
-    watch: Callable[[float, float], Watch]
+    wait: Callable[[float, float], Wait]
     gave_up: Callable[[str, Mapping[str, Any], float], dict[str, Any]]
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Look until nothing is missing, or until it is time to give up."""
+        """Poll until nothing is missing, or until it is time to give up."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
-        watch: Watch | None = None
+        wait: Wait | None = None
         shown: list[str] = []
         changed: dict[str, bool] = {}
         while True:
             seen = self._execute_module(module_name=self.module_name, task_vars=task_vars)
-            # A later look does not undo what an earlier one has changed.
+            # A later poll does not undo what an earlier one has changed.
             changed = {"changed": True} if seen.get("changed") else changed
             seen = {**seen, **changed}
-            if self.is_end(seen, first=watch is None):
+            if self.is_end(seen, first=wait is None):
                 return {**result, **seen}
             # The module has already checked the types and the ranges of the options.
-            watch = watch or self.watch(self._seconds("timeout"), self._seconds("stall_timeout"))
+            wait = wait or self.wait(self._seconds("timeout"), self._seconds("stall_timeout"))
             now_s = time.monotonic()
-            verdict, lines = watch.assess(now_s, seen)
+            verdict, lines = wait.assess(now_s, seen)
             for line in lines:
                 shown.append(line)
                 if not self._task.no_log:
@@ -69,7 +69,7 @@ class RepeatingAction(ActionBase):
             if verdict != Verdict.WAIT:
                 break
             time.sleep(self._seconds("poll_interval"))
-        waited_s = watch.waited_s(now_s)
+        waited_s = wait.waited_s(now_s)
         ended = {"waited_ms": round(1000 * waited_s, 1), "progress": shown}
         return {
             **result,
@@ -79,7 +79,7 @@ class RepeatingAction(ActionBase):
         }
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
-        """Whether a look has failed in a way that a further look cannot mend. ``first`` is true for the first look."""
+        """Whether a poll has failed in a way that a further poll cannot fix. ``first`` is true for the first poll."""
         del first
         return bool(seen.get("failed"))
 

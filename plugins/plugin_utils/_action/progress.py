@@ -1,73 +1,26 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Show a run while it goes on: turn the entries that its module writes to a file into lines for the terminal.
+"""Turn the entries that a module writes while it runs into lines for the terminal.
 
 This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-import json
-import threading
-import time
 from collections.abc import Mapping
-from pathlib import Path
-from typing import Any, Callable, Protocol
+from typing import Any, Protocol
 
 from ...module_utils._model.entry_kinds import ENTRY_KINDS, WHO_MODULE, EntryKind
 from ...module_utils._model.steps import STEPS
 from .._common.text import escaped
 from .._terminal.drain import master_lines
 
-LOOK_EVERY_S = 0.25
-LONGEST_SILENCE_S = 2.5
-
 PURPOSES = {step.name: step.purpose for step in STEPS}
 
-SHOWN = frozenset(
-    {
-        *(
-            EntryKind.STEP_BEGINS,
-            EntryKind.REPAIRED,
-            EntryKind.PRIORITY_RAISED,
-            EntryKind.FENCE_RAISED,
-            EntryKind.FENCE_LIFTED,
-            EntryKind.LATE_WRITES,
-            EntryKind.DEMOTED,
-            EntryKind.DEMOTION_IN_DOUBT,
-        ),
-        *(
-            EntryKind.ROLLED_BACK,
-            EntryKind.TRIGGERED,
-            EntryKind.TRIGGER_REFUSED,
-            EntryKind.TRIGGER_IN_DOUBT,
-            EntryKind.TRIGGER_NOT_REACHED,
-            EntryKind.CONCURRENT_FAILOVER_SEEN,
-            EntryKind.PROMOTED,
-        ),
-        *(
-            EntryKind.ANNOUNCE_FAILED,
-            EntryKind.STRAY_DEMOTED,
-            EntryKind.AGREED,
-            EntryKind.SETTLED,
-            EntryKind.NOT_SETTLED,
-            EntryKind.MOVED_ON,
-            EntryKind.GOES_ON,
-            EntryKind.EVENTS_LOST,
-            EntryKind.WAITING,
-        ),
-    }
-)
-"""Kinds of entries that are shown as a line."""
 
-NOT_SHOWN: dict[str, str] = {
-    EntryKind.PRIORITY_RESTORED: "that it is done is the purpose of its step",
-    EntryKind.ANNOUNCED: "one for every Sentinel; that all agree is shown",
-    EntryKind.FOLLOWING: "one for every replica; that all follow is shown",
-    EntryKind.DISCONNECTED: "that it is done is the purpose of its step",
-}
-"""Kind of an entry -> why it is not shown."""
+NEVER_SHOWN = frozenset({EntryKind.PRIORITY_RESTORED, EntryKind.DISCONNECTED, EntryKind.ANNOUNCED, EntryKind.FOLLOWING})
+"""Kinds of entries that another line covers: the purpose of their step, or the line that says that all servers agree or follow."""
 
 USUAL = frozenset(
     {
@@ -103,7 +56,7 @@ _SENTENCES = (
 """Kinds whose detail is already a sentence about the subject."""
 
 
-class Narrator:
+class MoveFormatter:
     """Turns the entries of one run into lines, in the order in which they arrive."""
 
     def __init__(self, is_brief: bool = False) -> None:
@@ -114,7 +67,7 @@ class Narrator:
     def line(self, entry: Mapping[str, Any]) -> str | None:
         """The line for an entry that the module wrote; ``None`` if the entry is not shown."""
         kind = entry["kind"]
-        if entry["who"] != WHO_MODULE or kind not in SHOWN:
+        if entry["who"] != WHO_MODULE or kind not in ENTRY_KINDS or kind in NEVER_SHOWN:
             return None
         self.step = entry["step"]
         if kind == EntryKind.FENCE_RAISED:
@@ -136,7 +89,7 @@ class Narrator:
         return text
 
 
-class DrainNarrator:
+class DrainFormatter:
     """Turns the moves of a drain into lines, each as soon as it has ended."""
 
     def __init__(self) -> None:
@@ -148,90 +101,10 @@ class DrainNarrator:
         return escaped(f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {master_lines(entry['master'])[0]}")
 
 
-class Teller(Protocol):
+class ProgressFormatter(Protocol):
     """Turns the entries of a module into lines. ``step`` is the step that the run is in, and empty before the first entry."""
 
     step: str
 
     def line(self, entry: Mapping[str, Any]) -> str | None:
         """The line for an entry; ``None`` if the entry is not shown."""
-
-
-class Growing:
-    """A file that another process appends to, with one JSON object per line."""
-
-    def __init__(self, path: Path) -> None:
-        self._path = path
-        self._read_bytes = 0
-
-    def news(self) -> list[dict[str, Any]]:
-        """The objects of all lines that were completed since the last call.
-
-        Raises:
-            OSError, ValueError: The file cannot be read, or a line is not JSON.
-        """
-        with self._path.open("rb") as file:
-            file.seek(self._read_bytes)
-            whole, newline, _begun = file.read().rpartition(b"\n")
-        self._read_bytes += len(whole) + len(newline)
-        return [json.loads(line) for line in whole.splitlines()]
-
-
-class Telling:
-    """Shows what a run does, in a thread of its own, while the caller waits for the run. An error in here never ends the run.
-
-    Args:
-        show: Shows a line on the terminal.
-        where: The host that the run is on.
-        path: The file that the module writes to; ``None`` if it cannot be read from here.
-        teller: Turns the entries into lines.
-    """
-
-    def __init__(self, show: Callable[[str], None], where: str, path: Path | None, teller: Teller) -> None:
-        self._show = show
-        self._where = where
-        self._file = Growing(path) if path else None
-        self._narrator = teller
-        self._over = threading.Event()
-        self._began_s = self._shown_s = time.monotonic()
-        self._teller = threading.Thread(target=self._tell_until_over, daemon=True)
-
-    def __enter__(self) -> Telling:
-        self._teller.start()
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self._over.set()
-        self._teller.join()
-
-    def _tell_until_over(self) -> None:
-        while not self._over.wait(LOOK_EVERY_S):
-            self.look()
-        self._tell_news()
-
-    def look(self) -> None:
-        """Show the new entries. If nothing was shown for a while, say that the run is still at work."""
-        self._tell_news()
-        self._break_silence()
-
-    def _tell_news(self) -> None:
-        try:
-            for entry in self._file.news() if self._file else ():
-                if not self._narrator.step:
-                    self._began_s = time.monotonic() - entry["at_ms"] / 1000
-                if (line := self._narrator.line(entry)) is not None:
-                    self._say(line)
-        except (OSError, ValueError, LookupError, TypeError) as error:
-            self._file = None
-            self._say(f"The steps cannot be shown while they are taken: {error}")
-
-    def _break_silence(self) -> None:
-        now_s = time.monotonic()
-        if now_s - self._shown_s >= LONGEST_SILENCE_S:
-            step = self._narrator.step
-            doing = f"{step:<10}  still at work" if step else f"at work on {self._where}"
-            self._say(f"{f'{now_s - self._began_s:.1f} s':>11}  {doing}")
-
-    def _say(self, line: str) -> None:
-        self._shown_s = time.monotonic()
-        self._show(line)

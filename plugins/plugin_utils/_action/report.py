@@ -54,17 +54,17 @@ class ReportAction(ActionBase):
     The module ``copy`` is not used for the files: it would start Python four times for two files, and render the pages anew each time.
 
     Attributes:
-        taken: The options of the plugin.
-        told: The keys of the report that the result has besides the paths of the files.
+        argument_spec: The options of the plugin.
+        result_keys: The keys of the report that the result has besides the paths of the files.
     """
 
     TRANSFERS_FILES = False
     _requires_connection = False
-    taken: Options
-    told: tuple[str, ...] = ("headline",)
+    argument_spec: Options
+    result_keys: tuple[str, ...] = ("headline",)
 
     def make(self, given: dict[str, Any], made_at: str) -> dict[str, Any]:
-        """The report: a text for each format, and the values that ``told`` names."""
+        """The report: a text for each format, and the values that ``result_keys`` names."""
         raise NotImplementedError
 
     def about(self, given: dict[str, Any], made: dict[str, Any]) -> str:
@@ -75,7 +75,7 @@ class ReportAction(ActionBase):
         """Make the report and write its files."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
-        _checked, given = self.validate_argument_spec(self.taken)
+        _checked, given = self.validate_argument_spec(self.argument_spec)
         now = datetime.now(timezone.utc)
         made = self.make(given, now.strftime("%Y-%m-%d %H:%M:%S UTC"))
         wanted = {name: made[name] for name in given["formats"]}
@@ -87,5 +87,5 @@ class ReportAction(ActionBase):
                 f"The report cannot be written to {error.filename or folder}: {error.strerror}. Correct report_directory, or its rights."
             ) from error
         # "changed" stands for a change of the deployment, and a report changes none.
-        told = {name: made[name] for name in self.told}
-        return quiet({**result, **told, "changed": False, "files": files}, self._display.verbosity)
+        result_keys = {name: made[name] for name in self.result_keys}
+        return quiet({**result, **result_keys, "changed": False, "files": files}, self._display.verbosity)

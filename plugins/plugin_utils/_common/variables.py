@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The variables that the collection sets: results of roles, facts of the inventory, and what one job hands on to the next.
+"""The variables that the collection sets: results of roles, facts of the inventory, and what one job exports to the next.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -35,13 +35,13 @@ INVENTORY_VARIABLES = frozenset(
 )
 """Variables that the inventory plugin gives to hosts."""
 
-HANDED_ON = frozenset(
+ARTIFACTS = frozenset(
     {
         *("redis_ha_failover", "redis_ha_precheck", "redis_ha_status"),
         *("redis_ha_drain", "redis_ha_drill", "redis_ha_rolling", "redis_ha_move_back"),
     }
 )
-"""Variables in which one job hands on its results. The next job gets them among its extra variables."""
+"""Variables in which one job exports its results. The next job gets them among its extra variables."""
 
-HANDED_ON_BY_A_DEPLOYMENT = "redis_ha_fleet_of_"
-"""The prefix of the variable in which one deployment of a fleet hands on its result."""
+DEPLOYMENT_ARTIFACT_PREFIX = "redis_ha_fleet_of_"
+"""The prefix of the variable in which one deployment of a fleet exports its result."""

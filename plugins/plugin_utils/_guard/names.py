@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 
 from ...module_utils._checks.names import CHECK_NAMES
-from .._common.variables import HANDED_ON, HANDED_ON_BY_A_DEPLOYMENT, INVENTORY_VARIABLES, ROLE_RESULTS
+from .._common.variables import ARTIFACTS, DEPLOYMENT_ARTIFACT_PREFIX, INVENTORY_VARIABLES, ROLE_RESULTS
 
 PREFIXES = (
     "redis_ha_",
@@ -38,7 +38,7 @@ INTERNAL = re.compile(
 FOREIGN_PREFIXES = ("ansible_", "awx_", "tower_")
 """The prefixes of variables that Ansible and AWX set."""
 
-NOT_SET_BY_HAND = INVENTORY_VARIABLES | HANDED_ON
+NOT_SET_BY_HAND = INVENTORY_VARIABLES | ARTIFACTS
 """Variables that are valid, but that nobody means who has misspelt another one."""
 
 RESERVED_BY_ANSIBLE = {name: f"failover_{name}, or drain_{name} for a drain" for name in ("strategy", "timeout")}
@@ -93,7 +93,7 @@ class _Found:
     warnings: list[str] = field(default_factory=list)
 
 
-def one_slip(typed: str, meant: str) -> bool:
+def is_one_typo(typed: str, meant: str) -> bool:
     """Whether two names differ by one typing error: a letter is missing, added or wrong, or two letters are swapped."""
     if typed == meant or abs(len(typed) - len(meant)) > 1:
         return False
@@ -112,9 +112,9 @@ def one_slip(typed: str, meant: str) -> bool:
 def nearest(typed: str, known: Iterable[str], similar: float = SIMILAR) -> str:
     """The known name that was probably meant; empty if none is similar enough."""
     names = sorted(known)
-    slips = [name for name in names if one_slip(typed, name)]
-    if slips:
-        return slips[0]
+    typos = [name for name in names if is_one_typo(typed, name)]
+    if typos:
+        return typos[0]
     close = difflib.get_close_matches(typed, names, 1, similar)
     return close[0] if close else ""
 
@@ -139,7 +139,7 @@ def _examine_one(name: str, is_extra: bool, known: Known, found: _Found) -> None
         name in known.roles
         or name in known.plain
         or name in NOT_SET_BY_HAND
-        or name.startswith(HANDED_ON_BY_A_DEPLOYMENT)
+        or name.startswith(DEPLOYMENT_ARTIFACT_PREFIX)
     ):
         return
     if name in ROLE_RESULTS or INTERNAL.match(name):
@@ -149,7 +149,7 @@ def _examine_one(name: str, is_extra: bool, known: Known, found: _Found) -> None
     if name.startswith(PREFIXES):
         _examine_prefixed(name, is_extra, known, found)
         return
-    if meant := next((meant for meant in known.roles if one_slip(name, meant)), ""):
+    if meant := next((meant for meant in known.roles if is_one_typo(name, meant)), ""):
         found.refused.append(_unknown(name, meant))
         return
     if known.plain:
@@ -157,7 +157,7 @@ def _examine_one(name: str, is_extra: bool, known: Known, found: _Found) -> None
 
 
 def _examine_prefixed(name: str, is_extra: bool, known: Known, found: _Found) -> None:
-    """Judge an unknown name with a prefix of this collection. Other roles and tasks may have variables such as ``report_output``."""
+    """Examine an unknown name with a prefix of this collection. Other roles and tasks may have variables such as ``report_output``."""
     has_our_word = any(name.removeprefix(prefix) in known.words for prefix in PREFIXES)
     if nearest(name, known.roles) or (is_extra and (has_our_word or nearest(name, known.plain))):
         found.refused.append(_unknown(name, nearest(name, known.roles | known.plain, 0.6)))
@@ -175,7 +175,7 @@ def _examine_plain(name: str, is_extra: bool, known: Known, found: _Found) -> No
     if is_extra:
         if meant := nearest(name, known.plain):
             found.refused.append(_unknown(name, meant))
-    elif meant := next((meant for meant in sorted(known.plain) if len(meant) > 3 and one_slip(name, meant)), ""):
+    elif meant := next((meant for meant in sorted(known.plain) if len(meant) > 3 and is_one_typo(name, meant)), ""):
         found.warnings.append(f"The variable {name} is not used. If {meant} is meant, correct it.")
 
 

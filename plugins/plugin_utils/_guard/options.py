@@ -80,7 +80,7 @@ def _names(value: Any) -> list[str]:
 
 
 def _targets(value: Mapping[Any, Any]) -> dict[str, str]:
-    return {trimmed(name): str(addresses.one(place) or "") for name, place in value.items()}
+    return {trimmed(name): str(addresses.one(target) or "") for name, target in value.items()}
 
 
 _READERS: dict[str, Callable[[Any], Any]] = {

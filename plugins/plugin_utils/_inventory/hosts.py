@@ -26,7 +26,7 @@ PARTS = {MASTER: "master_of_", REPLICA: "replicas_of_", SENTINEL: "sentinels_of_
 
 MACHINE, SERVER = "machine", "server"
 
-Row = dict[str, Any]
+ServerRow = dict[str, Any]
 
 
 @dataclass(frozen=True)
@@ -58,7 +58,7 @@ def votes(snapshot: Snapshot) -> Agreement:
     return agreement(snapshot.master_name, snapshot.reachable_sentinels, snapshot.identity)
 
 
-def server_rows(deployment: str, snapshots: Mapping[str, Snapshot], options: ConnectionOptions) -> list[Row]:
+def server_rows(deployment: str, snapshots: Mapping[str, Snapshot], options: ConnectionOptions) -> list[ServerRow]:
     """Every server of a deployment.
 
     Args:
@@ -66,7 +66,7 @@ def server_rows(deployment: str, snapshots: Mapping[str, Snapshot], options: Con
         snapshots: The snapshot of each master, by the name of the master.
         options: How the deployment is reached.
     """
-    rows: dict[str, Row] = {}
+    rows: dict[str, ServerRow] = {}
     for name, snapshot in snapshots.items():
         for row in (*_node_rows(snapshot, options), *_sentinel_rows(snapshot, options)):
             known = rows.setdefault(
@@ -76,12 +76,12 @@ def server_rows(deployment: str, snapshots: Mapping[str, Snapshot], options: Con
     return [{name: value for name, value in row.items() if name not in ("key", "concerned")} for row in rows.values()]
 
 
-def _node_rows(snapshot: Snapshot, options: ConnectionOptions) -> Iterable[Row]:
+def _node_rows(snapshot: Snapshot, options: ConnectionOptions) -> Iterable[ServerRow]:
     master = votes(snapshot).master
     for node in own_nodes(snapshot):
         replication = node.replication
         yield {
-            **_place(node.address, snapshot, options),
+            **_location(node.address, snapshot, options),
             "key": str(snapshot.identity(node.address)),
             "concerned": True,
             "role": None if master is None else MASTER if snapshot.same(node.address, master) else REPLICA,
@@ -94,14 +94,14 @@ def _node_rows(snapshot: Snapshot, options: ConnectionOptions) -> Iterable[Row]:
         }
 
 
-def _sentinel_rows(snapshot: Snapshot, options: ConnectionOptions) -> Iterable[Row]:
+def _sentinel_rows(snapshot: Snapshot, options: ConnectionOptions) -> Iterable[ServerRow]:
     for view in snapshot.present_sentinels:
-        place, listed = (
-            _place(address, snapshot, options) for address in (view.address, snapshot.listed(view) or view.address)
+        location, listed = (
+            _location(address, snapshot, options) for address in (view.address, snapshot.listed(view) or view.address)
         )
         yield {
             # A Sentinel that was asked at another address than the others know is on the machine that the others know.
-            **(listed if is_loopback(view.address.host) else {**place, "machine": listed["machine"]}),
+            **(listed if is_loopback(view.address.host) else {**location, "machine": listed["machine"]}),
             "key": view.process_id or str(snapshot.identity(view.address)),
             # A Sentinel that does not answer may watch this master, so it counts as one that does.
             "concerned": view.master is not None or not view.reachable,
@@ -115,7 +115,7 @@ def _sentinel_rows(snapshot: Snapshot, options: ConnectionOptions) -> Iterable[R
         }
 
 
-def _place(address: Address, snapshot: Snapshot, options: ConnectionOptions) -> Row:
+def _location(address: Address, snapshot: Snapshot, options: ConnectionOptions) -> ServerRow:
     reached = options.reachable(address)
     resolved = snapshot.identity(address).host
     return {
@@ -135,7 +135,7 @@ def _version(view: NodeView | SentinelView) -> str | None:
 # ---- hosts ---------------------------------------------------------------------------------------------------------
 
 
-def inventory_of(rows: Sequence[Row], host_for: str, prefix: str) -> Inventory:
+def inventory_of(rows: Sequence[ServerRow], host_for: str, prefix: str) -> Inventory:
     """The hosts and groups of the inventory.
 
     Args:
@@ -146,7 +146,7 @@ def inventory_of(rows: Sequence[Row], host_for: str, prefix: str) -> Inventory:
     Raises:
         GroupNameTakenError: Two different things would have the same group.
     """
-    together: dict[tuple[Any, ...], list[Row]] = {}
+    together: dict[tuple[Any, ...], list[ServerRow]] = {}
     for row in rows:
         key = (row["machine"],) if host_for == MACHINE else (row["machine"], row["port"], row["role"] == SENTINEL)
         together.setdefault(key, []).append(row)
@@ -161,7 +161,7 @@ def inventory_of(rows: Sequence[Row], host_for: str, prefix: str) -> Inventory:
     return Inventory(hosts, dict(groups.parents))
 
 
-def _host_name(members: Sequence[Row], host_for: str) -> str:
+def _host_name(members: Sequence[ServerRow], host_for: str) -> str:
     """The name of a host: a host name if one of its servers announces one, else an IP address."""
     called = min((row["host"] for row in members), key=_is_ip_address)
     return str(called) if host_for == MACHINE else f"{called}_{members[0]['port']}"
@@ -171,7 +171,7 @@ def _is_ip_address(host: str) -> bool:
     return ":" in host or bool(re.fullmatch(r"[0-9.]+", host))
 
 
-def _unique(named: Sequence[tuple[str, list[Row]]]) -> list[tuple[str, list[Row]]]:
+def _unique(named: Sequence[tuple[str, list[ServerRow]]]) -> list[tuple[str, list[ServerRow]]]:
     """Add to names that occur twice the address at which each machine is reached. Separate private networks may use the same addresses."""
     names = [name for name, _members in named]
     return [
@@ -179,7 +179,7 @@ def _unique(named: Sequence[tuple[str, list[Row]]]) -> list[tuple[str, list[Row]
     ]
 
 
-def _variables(members: Sequence[Row]) -> dict[str, Any]:
+def _variables(members: Sequence[ServerRow]) -> dict[str, Any]:
     nodes = [row for row in members if row["role"] != SENTINEL] or list(members)
     lags = [row["lag_bytes"] for row in nodes if row["lag_bytes"] is not None]
     return {
@@ -200,13 +200,13 @@ def _variables(members: Sequence[Row]) -> dict[str, Any]:
     }
 
 
-def _common(rows: Sequence[Row], name: str) -> Any:
+def _common(rows: Sequence[ServerRow], name: str) -> Any:
     """The value that all of them have; ``None`` where they differ."""
     first = rows[0][name]
     return first if all(row[name] == first for row in rows) else None
 
 
-def _names(rows: Iterable[Row], role: str) -> list[str]:
+def _names(rows: Iterable[ServerRow], role: str) -> list[str]:
     return sorted({name for row in rows if row["role"] == role for name in row["master_names"]})
 
 
@@ -218,7 +218,7 @@ class _Groups:
         self._taken = {name: f"every {role}" for role, name in FIXED_GROUPS.items()}
         self.parents: dict[str, str] = {}
 
-    def of(self, row: Row) -> Iterable[str]:
+    def of(self, row: ServerRow) -> Iterable[str]:
         """The groups that a server's host is directly in."""
         if row["role"] is not None:
             yield FIXED_GROUPS[row["role"]]

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The report on a drill: the automatic failover, with a planned move of the same master beside it.
+"""The report on a drill: the automatic failover, with a switchover of the same master beside it.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -13,21 +13,24 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils._model.entry_kinds import EntryKind
+from ...module_utils._model.outcome import Outcome
 from .._common.text import clean
 from .._terminal.drill import PARTS
-from .parse import SWITCHED, Run, read_number
-from .summary import ATTENTION, BAD, GOOD, NEUTRAL, Fact, Todo, duration
+from .facts import Fact
+from .parse import ParsedRun, read_number
+from .summary import Todo
+from .wording import ATTENTION, BAD, GOOD, NEUTRAL, duration
 
 NONE_NEEDED = "none is needed"
 UNNEEDED = ("detected", "agreed", "elected")
-"""Parts of an automatic failover that a planned move does not need."""
+"""Parts of an automatic failover that a switchover does not need."""
 
 
 @dataclass(frozen=True)
 class Part:
     """One part of a failover, and when it was over.
 
-    Times of the drill count from the last answer of the old master, times of the planned move from the write stop.
+    Times of the drill count from the last answer of the old master, times of the switchover from the start of the write pause.
     """
 
     label: str
@@ -36,7 +39,7 @@ class Part:
 
 
 @dataclass(frozen=True)
-class Told:
+class DrillEvent:
     """One line of what the Sentinels and the nodes said."""
 
     at_ms: float
@@ -50,7 +53,7 @@ class DrillPage:
 
     Attributes:
         tone: ``good``, ``attention`` or ``bad``.
-        beside: The name of the planned move that stands beside the drill; empty if there is none.
+        beside: The name of the switchover that stands beside the drill; empty if there is none.
     """
 
     tone: str
@@ -64,15 +67,15 @@ class DrillPage:
     parts: tuple[Part, ...]
     facts: tuple[Fact, ...]
     todos: tuple[Todo, ...]
-    timeline: tuple[Told, ...]
+    timeline: tuple[DrillEvent, ...]
 
 
-def read_drill(drill: Mapping[str, Any], run: Run) -> DrillPage:
+def read_drill(drill: Mapping[str, Any], run: ParsedRun) -> DrillPage:
     """Read from the result of a drill what its page shows.
 
     Args:
         drill: The ``drill_result`` of the role drill.
-        run: The planned move that gave the master back. If there was none, its outcome is ``not_run``.
+        run: The switchover that gave the master back. If there was none, its outcome is ``not_run``.
     """
     old, new = clean(drill.get("old_master"), 260), clean(drill.get("new_master"), 260)
     proven = drill.get("proven") is True
@@ -102,11 +105,11 @@ def _headline(name: str, old: str, new: str, gap_ms: float | None, proven: bool)
     subject = name or "the master"
     if not proven:
         return f"The drill of {subject} has not shown that Sentinel moves the master by itself."
-    stood = f" Writes stood still for {duration(gap_ms)}." if gap_ms is not None else ""
-    return f"Sentinel moved {subject} by itself from {old} to {new}.{stood}"
+    pause = f" The write pause was {duration(gap_ms)}." if gap_ms is not None else ""
+    return f"Sentinel moved {subject} by itself from {old} to {new}.{pause}"
 
 
-def _parts(drill: Mapping[str, Any], run: Run, planned_ms: float | None) -> tuple[Part, ...]:
+def _parts(drill: Mapping[str, Any], run: ParsedRun, planned_ms: float | None) -> tuple[Part, ...]:
     figures = drill.get("figures_ms")
     automatic: Mapping[str, Any] = figures if isinstance(figures, Mapping) else {}
     planned = _planned_ms(run)
@@ -129,14 +132,14 @@ def _said(ms: float | None, otherwise: str) -> str:
     return otherwise if ms is None else duration(ms)
 
 
-def _planned_ms(run: Run) -> dict[str, float]:
-    """When each part of the planned move was over, in milliseconds from the write stop; empty if there was no such move."""
-    fenced = next((entry.at_ms for entry in run.said(EntryKind.FENCE_RAISED)), None)
-    if run.outcome != SWITCHED or fenced is None:
+def _planned_ms(run: ParsedRun) -> dict[str, float]:
+    """When each part of the switchover was over, in milliseconds from the start of the write pause; empty if there was no such move."""
+    fenced = next((entry.at_ms for entry in run.entries(EntryKind.FENCE_RAISED)), None)
+    if run.outcome != Outcome.SWITCHED or fenced is None:
         return {}
     found = {
-        "promoted": [it.at_ms for it in run.said(EntryKind.PROMOTED)],
-        "followed": [it.at_ms for it in run.said(EntryKind.FOLLOWING)],
+        "promoted": [it.at_ms for it in run.entries(EntryKind.PROMOTED)],
+        "followed": [it.at_ms for it in run.entries(EntryKind.FOLLOWING)],
     }
     planned = {part: max(moments) - fenced for part, moments in found.items() if moments}
     return planned | ({"named": run.write_gap_ms} if run.write_gap_ms is not None else {})
@@ -148,9 +151,9 @@ def _facts(
     facts = []
     if automatic_ms is not None:
         since = "from the last answer of the old master until every Sentinel named the new one"
-        facts.append(Fact("Automatic failover: writes stood still", duration(automatic_ms), since, NEUTRAL))
+        facts.append(Fact("Automatic failover: write pause", duration(automatic_ms), since, NEUTRAL))
     if planned_ms is not None:
-        facts.append(Fact("Planned move: writes stood still", duration(planned_ms), what, NEUTRAL))
+        facts.append(Fact("Switchover: write pause", duration(planned_ms), what, NEUTRAL))
     missing = drill.get("missing_bytes")
     if missing is not None and not isinstance(missing, bool):
         lost = "nothing was seen" if not missing else f"at least {clean(missing, 20)} bytes of the replication stream"
@@ -158,7 +161,7 @@ def _facts(
         facts.append(Fact("Automatic failover: lost", lost, proof, ATTENTION if missing else NEUTRAL))
     if planned_ms is not None:
         tone = GOOD if lossless is True else ATTENTION
-        facts.append(Fact("Planned move: lost", "nothing" if lossless is True else "not ruled out", "", tone))
+        facts.append(Fact("Switchover: lost", "nothing" if lossless is True else "not ruled out", "", tone))
     return tuple(facts)
 
 
@@ -169,9 +172,11 @@ def _todos(message: str, stays_away: bool, old: str) -> tuple[Todo, ...]:
     return tuple(found)
 
 
-def _timeline(value: Any) -> tuple[Told, ...]:
+def _timeline(value: Any) -> tuple[DrillEvent, ...]:
     rows: Sequence[Any] = value if isinstance(value, (list, tuple)) else ()
     found = [(read_number(row.get("at_ms")), row) for row in rows if isinstance(row, Mapping)]
     return tuple(
-        Told(at_ms, clean(row.get("who"), 260), clean(row.get("what"))) for at_ms, row in found if at_ms is not None
+        DrillEvent(at_ms, clean(row.get("who"), 260), clean(row.get("what")))
+        for at_ms, row in found
+        if at_ms is not None
     )

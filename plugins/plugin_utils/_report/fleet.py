@@ -17,7 +17,7 @@ from .._common.results import NOT_KNOWN_WHY, Result, may_have_lost
 from .._common.text import clean
 from .._roles.fleet import DONE, LONGEST_MESSAGE
 from .parse import read_number
-from .summary import ATTENTION, BAD, GOOD, NEUTRAL, count, duration
+from .wording import ATTENTION, BAD, GOOD, NEUTRAL, count, duration
 
 
 @dataclass(frozen=True)
@@ -69,7 +69,7 @@ class Deployment:
 
 
 @dataclass(frozen=True)
-class Words:
+class FleetSummary:
     """The summary of all deployments: its tone (``good``, ``neutral``, ``attention`` or ``bad``), a word, a symbol, and a headline."""
 
     tone: str
@@ -82,7 +82,7 @@ def read(entries: Iterable[Any], expected: Sequence[str] = ()) -> list[Deploymen
     """The deployments: first the expected ones in their order, then any others by name.
 
     Args:
-        entries: The entries that the deployments handed on. Anything else in the list is ignored.
+        entries: The entries that the deployments exported. Anything else in the list is ignored.
         expected: The names of all deployments of the run. One without an entry has not begun.
     """
     told = [it for it in entries if isinstance(it, Mapping) and it.get("deployment")]
@@ -115,7 +115,7 @@ def _master(row: Result) -> Master:
     )
 
 
-def in_words(deployments: Sequence[Deployment]) -> Words:
+def summarize(deployments: Sequence[Deployment]) -> FleetSummary:
     """Summarise all deployments. A possible loss of writes comes first."""
     masters = [master for deployment in deployments for master in deployment.masters]
     tone = _tone(deployments, masters)
@@ -127,7 +127,7 @@ def in_words(deployments: Sequence[Deployment]) -> Words:
         GOOD: "All done",
     }
     symbol = {BAD: "incomplete", ATTENTION: "incomplete", NEUTRAL: "planned" if planned else "unchanged"}
-    return Words(tone, word[tone], symbol.get(tone, "switched"), " ".join(_sentences(deployments, masters)))
+    return FleetSummary(tone, word[tone], symbol.get(tone, "switched"), " ".join(_sentences(deployments, masters)))
 
 
 def _tone(deployments: Sequence[Deployment], masters: Sequence[Master]) -> str:
@@ -157,7 +157,7 @@ def _sentences(deployments: Sequence[Deployment], masters: Sequence[Master]) -> 
         f"Failed: {', '.join(failed)}." if failed else "",
         f"Not begun: {', '.join(waiting)}." if waiting else "",
         _nothing_lost(deployments, masters) if moved and not lost else "",
-        f"Writes stood still for {duration(max(gaps_ms))} at most." if gaps_ms else "",
+        f"The longest write pause was {duration(max(gaps_ms))}." if gaps_ms else "",
     ]
     return [sentence for sentence in told if sentence]
 
@@ -179,7 +179,7 @@ def _counted(masters: Sequence[Master]) -> list[tuple[str, int]]:
 
 def lines(deployments: Sequence[Deployment]) -> list[str]:
     """The lines for the terminal: the headline, then a line for each master with what is left to do."""
-    found = [in_words(deployments).headline]
+    found = [summarize(deployments).headline]
     width = max((len(deployment.name) for deployment in deployments), default=0)
     for deployment in deployments:
         rows = [_line(master) for master in deployment.masters]
@@ -196,7 +196,7 @@ def _line(master: Master) -> str:
         f" -> {master.new}" if master.new and master.new != master.old else ""
     )
     if master.outcome == "switched":
-        gap = "" if master.write_gap_ms is None else f"  writes stood still for {duration(master.write_gap_ms)}"
+        gap = "" if master.write_gap_ms is None else f"  write pause {duration(master.write_gap_ms)}"
         return f"{way}{gap}  {'nothing lost' if master.lossless else 'LOSS NOT RULED OUT'}"
     said = f": {master.message or NOT_KNOWN_WHY}" if master.left else ""
     return f"{way}  {master.outcome.replace('_', ' ')}{said}"

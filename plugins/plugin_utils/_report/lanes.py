@@ -35,7 +35,7 @@ from ...module_utils._model.steps import (
     TRIGGER,
     Step,
 )
-from .parse import Entry, Run
+from .parse import ParsedEntry, ParsedRun
 
 MASTER = "master"
 STOPPED = "stopped"
@@ -73,7 +73,7 @@ STAGES: dict[str, str] = {
     **{step.name: spoken(step) for step in (FENCE, CATCH_UP, DEMOTE, TRIGGER, PROMOTE, ANNOUNCE, AGREE, JOIN, FINISH)},
     **{step.name: "settle" for step in (FOLLOW, DISCONNECT, SETTLE)},
 }
-"""Step -> the stage that the picture shows. Steps in which writes may stand still have a stage each; the others share one."""
+"""Step -> the stage that the SVG shows. Steps that may lie in the write pause have a stage each; the others share one."""
 
 
 @dataclass(frozen=True)
@@ -87,11 +87,11 @@ class Segment:
 
 @dataclass(frozen=True)
 class Lane:
-    """One server over time, or the program itself. The states of the program's lane are its stages.
+    """One server over time, or the module itself. The states of the module's lane are its stages.
 
     Attributes:
         kind: `program`, `node` or `sentinel`.
-        address: `host:port`; empty for the program.
+        address: `host:port`; empty for the module.
         role: Its part in this run, for example `master before`.
     """
 
@@ -103,7 +103,7 @@ class Lane:
 
 @dataclass(frozen=True)
 class WriteStop:
-    """A time in which writes stood still. `end_ms` is ``None`` if the run did not see them go on."""
+    """A write pause. `end_ms` is ``None`` if the run did not see them go on."""
 
     start_ms: float
     end_ms: float | None
@@ -123,7 +123,7 @@ class Trace:
 
     Attributes:
         zero_ms: The zero of the time axis: when writes stopped, else when Sentinel was told to fail over, else the start of the run.
-        focus_ms: The start and the end of the time that the picture enlarges.
+        focus_ms: The start and the end of the time that the SVG enlarges.
     """
 
     lanes: tuple[Lane, ...]
@@ -172,7 +172,7 @@ class _Track:
         )
 
 
-def trace(run: Run) -> Trace | None:
+def trace(run: ParsedRun) -> Trace | None:
     """Derive the lanes from the events of a run; ``None`` if no failover was tried."""
     if not any(_tells_of_a_failover(it) for it in run.timeline):
         return None
@@ -192,7 +192,7 @@ _TRIED = (
 _TOLD_OF = ("+try-failover", "+promoted-slave", "+switch-master")
 
 
-def _tells_of_a_failover(it: Entry) -> bool:
+def _tells_of_a_failover(it: ParsedEntry) -> bool:
     if it.sentinel:
         return it.kind in _TOLD_OF
     return it.kind in _TRIED or (it.kind == EntryKind.STEP_BEGINS and it.step == JOIN.name)
@@ -201,14 +201,14 @@ def _tells_of_a_failover(it: Entry) -> bool:
 class _Walk:
     """One pass over the entries of a run."""
 
-    def __init__(self, run: Run) -> None:
+    def __init__(self, run: ParsedRun) -> None:
         self._run = run
         self._nodes = _node_tracks(run)
         self._sentinels = _sentinel_tracks(run)
         self._program = _Track("program", "")
-        # The program looks every few milliseconds, Sentinel once a second. If both report a change, the program's time counts.
-        self._seen_promoted = bool(run.said(EntryKind.PROMOTED))
-        self._seen_triggered = bool(run.said(EntryKind.TRIGGERED))
+        # The module polls every few milliseconds, Sentinel once a second. If both report a change, the module's time counts.
+        self._seen_promoted = bool(run.entries(EntryKind.PROMOTED))
+        self._seen_triggered = bool(run.entries(EntryKind.TRIGGERED))
         self._stops: list[WriteStop] = []
         self._marks: dict[str, float] = {}
         self._fenced_ms: float | None = None
@@ -239,69 +239,69 @@ class _Walk:
             end_ms=end_ms,
         )
 
-    # Entries of the program
+    # Entries of the module
 
-    def enter(self, it: Entry) -> None:
+    def enter(self, it: ParsedEntry) -> None:
         if it.step in STAGES:
             self._program.turn(it.at_ms, STAGES[it.step])
         if it.step == DEMOTE.name and self._fenced_ms is not None:
             self._mark(it.at_ms, spoken(CATCH_UP))
 
-    def fence(self, it: Entry) -> None:
+    def fence(self, it: ParsedEntry) -> None:
         self._fenced_ms = it.at_ms
         self._stops.append(WriteStop(it.at_ms, None))
         _turn(self._nodes.get(it.subject), it.at_ms, STOPPED)
         self._mark(it.at_ms, spoken(FENCE))
 
-    def lift(self, it: Entry) -> None:
+    def lift(self, it: ParsedEntry) -> None:
         self._write_again(it, "writes go on")
 
-    def roll_back(self, it: Entry) -> None:
+    def roll_back(self, it: ParsedEntry) -> None:
         self._write_again(it, "rolled back")
         self._end_promotion(it.at_ms)
 
-    def _write_again(self, it: Entry, label: str) -> None:
+    def _write_again(self, it: ParsedEntry, label: str) -> None:
         self._calm_again_ms = it.at_ms
         self._end_stop(it.at_ms)
         _turn(self._nodes.get(it.subject), it.at_ms, MASTER)
         self._mark(it.at_ms, label)
 
-    def demote(self, it: Entry) -> None:
+    def demote(self, it: ParsedEntry) -> None:
         _turn(self._nodes.get(it.subject), it.at_ms, REPLICA)
         self._mark(it.at_ms, spoken(DEMOTE))
 
-    def doubt(self, it: Entry) -> None:
+    def doubt(self, it: ParsedEntry) -> None:
         _turn(self._nodes.get(it.subject), it.at_ms, DOUBT)
         self._mark(it.at_ms, "in doubt")
 
-    def trigger(self, it: Entry) -> None:
+    def trigger(self, it: ParsedEntry) -> None:
         self._triggered_ms = it.at_ms
         self._mark(it.at_ms, spoken(TRIGGER))
         candidate = self._nodes.get(self._run.plan.new_master or self._run.new_master)
         if candidate is not None and candidate.state != MASTER:
             candidate.turn(it.at_ms, PROMOTING)
 
-    def promote(self, it: Entry) -> None:
+    def promote(self, it: ParsedEntry) -> None:
         self._promoted(it.at_ms, it.subject)
 
-    def announce(self, it: Entry) -> None:
+    def announce(self, it: ParsedEntry) -> None:
         _turn(self._sentinels.get(it.subject), it.at_ms, NAMES_NEW)
         self._mark(it.at_ms, spoken(ANNOUNCE))
 
-    def agree(self, it: Entry) -> None:
+    def agree(self, it: ParsedEntry) -> None:
         self._agreed_ms = it.at_ms
         self._end_stop(it.at_ms)
         self._mark(it.at_ms, spoken(AGREE))
         for sentinel in self._sentinels.values():
             sentinel.turn(it.at_ms, NAMES_NEW)
 
-    def redirect(self, it: Entry) -> None:
+    def redirect(self, it: ParsedEntry) -> None:
         _turn(self._nodes.get(it.subject), it.at_ms, REDIRECTED)
 
-    def stray_demoted(self, it: Entry) -> None:
+    def stray_demoted(self, it: ParsedEntry) -> None:
         _turn(self._nodes.get(it.subject), it.at_ms, REPLICA)
 
-    def settle(self, it: Entry) -> None:
+    def settle(self, it: ParsedEntry) -> None:
         for replica in self._run.replicas:
             node = self._nodes.get(replica.address)
             if node is not None:
@@ -339,7 +339,7 @@ class _Walk:
 
     # Events of the Sentinels
 
-    def _hear(self, it: Entry) -> None:
+    def _hear(self, it: ParsedEntry) -> None:
         node = self._nodes.get(it.subject)
         if it.kind == "+try-failover" and not self._seen_triggered and self._triggered_ms is None:
             self._triggered_ms = it.at_ms
@@ -353,13 +353,13 @@ class _Walk:
         elif it.kind in ("+sdown", "-sdown"):
             self._down(it, node or self._sentinels.get(it.subject))
 
-    def _hear_of_promotion(self, it: Entry, node: _Track | None) -> None:
+    def _hear_of_promotion(self, it: ParsedEntry, node: _Track | None) -> None:
         self._sentinels[it.sentinel].turn(it.at_ms, NAMES_NEW)
         if not self._seen_promoted and self._promoted_ms is None and node is not None:
             self._promoted(it.at_ms, it.subject)
 
     @staticmethod
-    def _down(it: Entry, track: _Track | None) -> None:
+    def _down(it: ParsedEntry, track: _Track | None) -> None:
         if track is None:
             return
         if it.kind == "+sdown" and track.state not in (DOWN, STOPPED, MASTER):
@@ -404,7 +404,7 @@ _NODE_STATES = {
 }
 """Event of a Sentinel about a node -> the state of the node after it."""
 
-DRAWN: dict[str, Callable[[_Walk, Entry], None]] = {
+DRAWN: dict[str, Callable[[_Walk, ParsedEntry], None]] = {
     EntryKind.STEP_BEGINS: _Walk.enter,
     EntryKind.FENCE_RAISED: _Walk.fence,
     EntryKind.FENCE_LIFTED: _Walk.lift,
@@ -423,22 +423,7 @@ DRAWN: dict[str, Callable[[_Walk, Entry], None]] = {
     EntryKind.SETTLED: _Walk.settle,
     EntryKind.NOT_SETTLED: _Walk.settle,
 }
-"""Kind of an entry of the program -> what it does to the lanes."""
-
-NOT_DRAWN: dict[str, str] = {
-    EntryKind.REPAIRED: "it comes before the move and changes no role",
-    EntryKind.PRIORITY_RAISED: "a priority is no role",
-    EntryKind.PRIORITY_RESTORED: "a priority is no role",
-    EntryKind.TRIGGER_REFUSED: "nothing has changed by it",
-    EntryKind.TRIGGER_NOT_REACHED: "nothing has changed by it",
-    EntryKind.CONCURRENT_FAILOVER_SEEN: "its own events tell what it does",
-    EntryKind.ANNOUNCE_FAILED: "it names whom it named before",
-    EntryKind.DISCONNECTED: "clients have no lane",
-    EntryKind.GOES_ON: "the steps that follow are drawn",
-    EntryKind.EVENTS_LOST: "silence is no state",
-    EntryKind.WAITING: "nothing changes while it waits",
-}
-"""Kind of an entry of the program -> why the lanes do not show it."""
+"""Kind of an entry of the module -> what it does to the lanes."""
 
 
 def _turn(track: _Track | None, at_ms: float, state: str) -> None:
@@ -446,7 +431,7 @@ def _turn(track: _Track | None, at_ms: float, state: str) -> None:
         track.turn(at_ms, state)
 
 
-def _node_tracks(run: Run) -> dict[str, _Track]:
+def _node_tracks(run: ParsedRun) -> dict[str, _Track]:
     excused = {replica.address for replica in run.replicas if replica.excused}
     heir = run.plan.new_master or run.new_master
     tracks: dict[str, _Track] = {}
@@ -474,7 +459,7 @@ def _node_tracks(run: Run) -> dict[str, _Track]:
     return tracks
 
 
-def _sentinel_tracks(run: Run) -> dict[str, _Track]:
+def _sentinel_tracks(run: ParsedRun) -> dict[str, _Track]:
     return {
         address: _Track("sentinel", "Sentinel, leads" if address == run.leader else "Sentinel", [(0.0, NAMES_OLD)])
         for address in run.sentinels

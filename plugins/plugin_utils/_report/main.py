@@ -15,9 +15,9 @@ from typing import Any
 from .._common.text import clean
 from . import fleet as _fleet
 from .drill import read_drill
-from .parse import Run, read_run
+from .parse import ParsedRun, read_run
 from .render import Pages, fill, render
-from .summary import GOOD, NEUTRAL
+from .wording import GOOD, NEUTRAL
 
 
 def report(
@@ -48,7 +48,7 @@ def report(
     }
 
 
-def _pages(run: Run, drill: Any, title: str, made_at: str) -> Pages:
+def _pages(run: ParsedRun, drill: Any, title: str, made_at: str) -> Pages:
     if not isinstance(drill, Mapping) or not drill:
         return render(run, title, made_at)
     page = read_drill(drill, run)
@@ -67,25 +67,25 @@ def fleet_report(
     """Both pages, the headline, the lines for the terminal, and whether nothing is left to do.
 
     Args:
-        entries: The entry that each deployment handed on.
+        entries: The entry that each deployment exported.
         expected: The names of all deployments of the run. One without an entry has not begun.
     """
     deployments = _fleet.read(entries, expected)
-    words = _fleet.in_words(deployments)
+    summary = _fleet.summarize(deployments)
     about = (("Run by", clean(operator, 120)), ("Job", clean(job, 200)))
     context = {
         "deployments": deployments,
-        "page": words,
+        "page": summary,
         "title": clean(title, 200) or "Fleet under Sentinel",
         "made_at": clean(made_at, 60),
         "about": [(label, value) for label, value in about if value],
         # All reports are in one folder. A link has only the name of the file, so it cannot lead anywhere else.
         "links": {it.name: PurePath(it.report).name for it in deployments if it.report},
     }
-    pages = fill("fleet", words.headline, context)
+    pages = fill("fleet", summary.headline, context)
     return {
         "headline": pages.headline,
-        "done": words.tone in (GOOD, NEUTRAL),
+        "done": summary.tone in (GOOD, NEUTRAL),
         "lines": _fleet.lines(deployments),
         "html": pages.html,
         "markdown": pages.markdown,

@@ -16,9 +16,9 @@ from ...module_utils._input.times import time_s
 from .._common.text import clean
 from .._roles.fleet import LONGEST_MESSAGE
 from .._roles.window import notes
-from .fleet import Master, Words, read
+from .fleet import FleetSummary, Master, read
 from .render import fill
-from .summary import ATTENTION, BAD, GOOD, NEUTRAL
+from .wording import ATTENTION, BAD, GOOD, NEUTRAL
 
 TITLES = {"drain": "Drain", "move_back": "Move back", "rolling": "Rolling maintenance", "drill": "Drill"}
 LONGEST_COMMAND = 100_000
@@ -99,11 +99,11 @@ def moves_report(
     masters = _masters(verdict["moves"])
     lost = any(master.may_have_lost for master in masters)
     tone, word, symbol = (BAD, "Writes may be lost", "incomplete") if lost else _WORDS[verdict["outcome"]]
-    words = Words(tone, word, symbol, clean(verdict["headline"], LONGEST_COMMAND))
+    summary = FleetSummary(tone, word, symbol, clean(verdict["headline"], LONGEST_COMMAND))
     failure = clean(verdict["failure"], LONGEST_MESSAGE)
     about = (("Deployment", clean(host, 120)), ("Run by", clean(operator, 120)), ("Job", clean(job, 200)))
     context = {
-        "page": words,
+        "page": summary,
         "title": clean(title, 200) or TITLES[verdict["role"]],
         "made_at": clean(made_at, 60),
         "left": _left(failure, masters),
@@ -113,5 +113,5 @@ def moves_report(
         "way_back": clean(verdict["way_back"], LONGEST_COMMAND),
         "about": [(label, value) for label, value in about if value],
     }
-    pages = fill("moves", words.headline, context)
+    pages = fill("moves", summary.headline, context)
     return {"headline": pages.headline, "html": pages.html, "markdown": pages.markdown}

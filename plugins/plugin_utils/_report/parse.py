@@ -17,20 +17,13 @@ from typing import Any
 from ...module_utils._model.address import Address
 from ...module_utils._model.entry_kinds import EntryKind
 from ...module_utils._model.former_keys import is_only_former
+from ...module_utils._model.outcome import Outcome
 from ...module_utils._model.replies import Event, parse_event
 from .._common.text import clean
 
-SWITCHED = "switched"
-UNCHANGED = "unchanged"
-PLANNED = "planned"
-REFUSED = "refused"
-ABORTED = "aborted"
-INCOMPLETE = "incomplete"
-UNKNOWN = "unknown"
 NOT_RUN = "not_run"
 """There is no result: the failover was never called."""
 
-OUTCOMES = (SWITCHED, UNCHANGED, PLANNED, REFUSED, ABORTED, INCOMPLETE, UNKNOWN)
 
 OK = "ok"
 WARNING = "warning"
@@ -106,12 +99,12 @@ class Health:
 
 
 @dataclass(frozen=True)
-class Entry:
+class ParsedEntry:
     """One entry of the timeline.
 
     Attributes:
         at_ms: Milliseconds since the run began.
-        sentinel: The Sentinel that reported it, as `host:port`; empty for an entry of the program.
+        sentinel: The Sentinel that reported it, as `host:port`; empty for an entry of the module.
         kind: One of `ENTRY_KINDS`; for an entry of a Sentinel, the channel of its event.
         step: The step that the run was in.
         subject: The server that the entry is about, as `host:port`; empty if it is about none.
@@ -163,7 +156,7 @@ class Plan:
 
 
 @dataclass(frozen=True)
-class Run:
+class ParsedRun:
     """One run of `redis_ha.sentinel.failover`, with the checks before and after.
 
     Attributes:
@@ -177,7 +170,7 @@ class Run:
         understood: The request as the run understood it, in one line.
         operator: Who ran it.
         job: The job of an automation controller in which it ran.
-        failure: What went wrong around the run, for example the operator's own task that refused it.
+        failure: What went wrong around the run, for example a hook that refused it.
         left_out: How many entries of a very long timeline are missing here.
     """
 
@@ -209,7 +202,7 @@ class Run:
     operator: str = ""
     job: str = ""
     phases: tuple[tuple[str, float], ...] = ()
-    timeline: tuple[Entry, ...] = ()
+    timeline: tuple[ParsedEntry, ...] = ()
     left_out: int = 0
     replicas: tuple[Replica, ...] = ()
     repaired: tuple[str, ...] = ()
@@ -221,10 +214,15 @@ class Run:
     @property
     def moved(self) -> bool:
         """Whether the master was moved, by this run or by somebody else."""
-        joined = self.plan.action == "join" and self.outcome == INCOMPLETE
+        joined = self.plan.action == "join" and self.outcome == Outcome.INCOMPLETE
         # The hello comes before the promotion, so it shows a move only in a run that ended with a new master.
-        announced = self.outcome == INCOMPLETE and any(self.said(EntryKind.ANNOUNCED))
-        return self.outcome == SWITCHED or joined or announced or any(self.said(EntryKind.PROMOTED, EntryKind.MOVED_ON))
+        announced = self.outcome == Outcome.INCOMPLETE and any(self.entries(EntryKind.ANNOUNCED))
+        return (
+            self.outcome == Outcome.SWITCHED
+            or joined
+            or announced
+            or any(self.entries(EntryKind.PROMOTED, EntryKind.MOVED_ON))
+        )
 
     @property
     def master_before(self) -> str:
@@ -235,14 +233,14 @@ class Run:
         """The master now; empty where it is not known."""
         if self.moved:
             return self.new_master
-        return self.old_master if self.outcome in (UNCHANGED, PLANNED) else ""
+        return self.old_master if self.outcome in (Outcome.UNCHANGED, Outcome.PLANNED) else ""
 
     @property
     def sentinels(self) -> tuple[str, ...]:
         """Every Sentinel that the result names, the leading one first."""
         told = {
             it.subject
-            for it in self.said(
+            for it in self.entries(
                 EntryKind.ANNOUNCED, EntryKind.ANNOUNCE_FAILED, EntryKind.TRIGGERED, EntryKind.TRIGGER_REFUSED
             )
             if it.subject
@@ -250,8 +248,8 @@ class Run:
         known = {it.sentinel for it in self.timeline if it.sentinel} | told | set(self.plan.leaders)
         return tuple(sorted(known | ({self.leader} - {""}), key=lambda it: (it != self.leader, it)))
 
-    def said(self, *kinds: str) -> tuple[Entry, ...]:
-        """The program's own entries of these kinds."""
+    def entries(self, *kinds: str) -> tuple[ParsedEntry, ...]:
+        """The module's own entries of these kinds."""
         return tuple(it for it in self.timeline if not it.sentinel and it.kind in kinds)
 
 
@@ -263,7 +261,7 @@ def read_run(
     failure: str = "",
     operator: str = "",
     job: str = "",
-) -> Run:
+) -> ParsedRun:
     """Read from a result what a report shows.
 
     Args:
@@ -278,7 +276,7 @@ def read_run(
     fields = _mapping(result)
     timeline, left_out = _timeline(fields.get("timeline"))
     remedy = clean(fields.get("remedy"))
-    return Run(
+    return ParsedRun(
         outcome=_outcome(fields),
         master_name=clean(master_name, 120) or _master_name(fields, timeline),
         changed=fields.get("changed") is True,
@@ -329,13 +327,13 @@ def read_run(
 
 def _outcome(fields: Mapping[str, Any]) -> str:
     outcome = clean(fields.get("outcome"))
-    if outcome in OUTCOMES:
+    if outcome in tuple(Outcome):
         return outcome
     never_called = not fields or fields.get("skipped") is True
-    return NOT_RUN if never_called else UNKNOWN
+    return NOT_RUN if never_called else Outcome.UNKNOWN
 
 
-def _master_name(fields: Mapping[str, Any], timeline: Sequence[Entry]) -> str:
+def _master_name(fields: Mapping[str, Any], timeline: Sequence[ParsedEntry]) -> str:
     asked = clean(_mapping(fields.get("request")).get("master_name"), 120)
     told = (it.event.master_name for it in timeline if it.sentinel)
     return asked or next((name for name in told if name), "")
@@ -389,7 +387,7 @@ def _plan(fields: Mapping[str, Any]) -> Plan:
     )
 
 
-def _timeline(value: object) -> tuple[tuple[Entry, ...], int]:
+def _timeline(value: object) -> tuple[tuple[ParsedEntry, ...], int]:
     read = (_entry(_mapping(it)) for it in _sequence(value))
     entries = sorted((it for it in read if it is not None), key=lambda it: it.at_ms)
     left_out = max(0, len(entries) - MOST_ENTRIES)
@@ -399,12 +397,12 @@ def _timeline(value: object) -> tuple[tuple[Entry, ...], int]:
     return tuple(entries), left_out
 
 
-def _entry(fields: Mapping[str, Any]) -> Entry | None:
+def _entry(fields: Mapping[str, Any]) -> ParsedEntry | None:
     at_ms, kind = read_number(fields.get("at_ms")), clean(fields.get("kind"), 60)
     if at_ms is None or not kind:
         return None
     who = clean(fields.get("who"), 260)
-    return Entry(
+    return ParsedEntry(
         at_ms=at_ms,
         sentinel=who[len(_LISTENERS) :] if who.startswith(_LISTENERS) else "",
         kind=kind,

@@ -15,7 +15,7 @@ from typing import Callable
 from ...module_utils._model.entry_kinds import EntryKind
 from ...module_utils._model.steps import DEMOTE
 from .lanes import Trace
-from .parse import NO_REWRITE, Entry, Run
+from .parse import NO_REWRITE, ParsedEntry, ParsedRun
 from .timeline_svg import moment, short_names
 
 CALL = "call"
@@ -96,7 +96,7 @@ class Message:
 
 
 @dataclass(frozen=True)
-class Conversation:
+class SequenceDiagram:
     """The participants, and the messages between them."""
 
     participants: tuple[Participant, ...]
@@ -109,27 +109,27 @@ class Conversation:
 
     def between(self, message: Message) -> str:
         """Who told whom, in words."""
-        people = {it.key: it.called(self.participants) for it in self.participants}
+        columns = {it.key: it.called(self.participants) for it in self.participants}
         if message.kind == NOTE:
-            return people[message.source]
-        return f"{people[message.source]} → {people[message.target]}"
+            return columns[message.source]
+        return f"{columns[message.source]} → {columns[message.target]}"
 
 
-def converse(run: Run, traced: Trace) -> Conversation:
+def sequence_diagram(run: ParsedRun, traced: Trace) -> SequenceDiagram:
     """Derive the messages from the events of a run."""
-    people = _People(run)
-    said = list(_merged(_speak(run, people)))
+    columns = _Participants(run)
+    said = list(_merged(_messages(run, columns)))
     left_out = max(0, len(said) - MOST_MESSAGES)
     said = said[:MOST_MESSAGES]
     spoken = {key for message in said for key in (message.source, message.target)}
-    participants = tuple(it for it in people.participants if it.key in spoken)
-    return Conversation(participants, tuple(said), left_out, traced.zero_ms)
+    participants = tuple(it for it in columns.participants if it.key in spoken)
+    return SequenceDiagram(participants, tuple(said), left_out, traced.zero_ms)
 
 
-class _People:
+class _Participants:
     """The participants, and the column that each server has."""
 
-    def __init__(self, run: Run) -> None:
+    def __init__(self, run: ParsedRun) -> None:
         heir = run.new_master if run.moved else run.plan.new_master or run.new_master
         self._keys = {run.old_master: OLD}
         self._keys.setdefault(heir, NEW)
@@ -181,34 +181,34 @@ def _merged(messages: Iterator[Message]) -> Iterator[Message]:
         yield last
 
 
-def _speak(run: Run, people: _People) -> Iterator[Message]:
+def _messages(run: ParsedRun, columns: _Participants) -> Iterator[Message]:
     missed: set[tuple[str, str]] = set()
-    told = {it.subject for it in run.said(EntryKind.ANNOUNCED, EntryKind.ANNOUNCE_FAILED)}
+    told = {it.subject for it in run.entries(EntryKind.ANNOUNCED, EntryKind.ANNOUNCE_FAILED)}
     for it in run.timeline:
         if it.kind == "+sdown":
             missed.add((it.sentinel, it.subject))
         elif it.kind == "-sdown" and (it.sentinel, it.subject) not in missed:
             continue  # when told to fail over, Valkey 9 marks the master as down without a +sdown, so this -sdown says nothing
         if not it.sentinel:
-            spoken = SPOKEN.get(it.kind)
-            yield from spoken(_Said(run, people, it)) if spoken else ()
+            spoken = MESSAGES.get(it.kind)
+            yield from spoken(_ModuleEntry(run, columns, it)) if spoken else ()
         elif it.kind != "+config-update-from" or it.sentinel not in told:
-            # +config-update-from is left out if the program told this Sentinel: the event names another Sentinel, which sent nothing.
-            yield from _event_messages(run, people, it)
+            # +config-update-from is left out if the module told this Sentinel: the event names another Sentinel, which sent nothing.
+            yield from _event_messages(run, columns, it)
 
 
 @dataclass(frozen=True)
-class _Said:
-    """An entry of the program, with what it takes to turn it into messages."""
+class _ModuleEntry:
+    """An entry of the module, with what it takes to turn it into messages."""
 
-    run: Run
-    people: _People
-    it: Entry
+    run: ParsedRun
+    columns: _Participants
+    it: ParsedEntry
 
     @property
     def subject(self) -> str:
-        """The column of the server that the entry is about; the program's own column if that server has none."""
-        return self.people.key(self.it.subject) or PROGRAM
+        """The column of the server that the entry is about; the module's own column if that server has none."""
+        return self.columns.key(self.it.subject) or PROGRAM
 
     @property
     def by_settings(self) -> bool:
@@ -227,82 +227,82 @@ class _Said:
         yield Message(self.it.at_ms, self.subject, self.subject, NOTE, said)
 
 
-def _step_begins(said: _Said) -> Iterator[Message]:
+def _step_begins(said: _ModuleEntry) -> Iterator[Message]:
     if said.it.step == DEMOTE.name:
         yield from said.reply(NEW, PROGRAM, "has applied every write")
 
 
-def _fence_raised(said: _Said) -> Iterator[Message]:
+def _fence_raised(said: _ModuleEntry) -> Iterator[Message]:
     command = "CONFIG SET min-replicas-to-write" if said.by_settings else "CLIENT PAUSE … WRITE"
     yield from said.call(said.subject, command)
     yield from said.reply(said.subject, CLIENTS, "writes are refused" if said.by_settings else "writes wait")
 
 
-def _fence_lifted(said: _Said) -> Iterator[Message]:
+def _fence_lifted(said: _ModuleEntry) -> Iterator[Message]:
     yield from said.call(said.subject, "CONFIG SET min-replicas-to-write" if said.by_settings else "CLIENT UNPAUSE")
     yield from said.reply(said.subject, CLIENTS, "writes go on")
 
 
-def _demoted(said: _Said) -> Iterator[Message]:
+def _demoted(said: _ModuleEntry) -> Iterator[Message]:
     yield from said.call(said.subject, "REPLICAOF, and the fence is lifted")
     yield from said.reply(said.subject, CLIENTS, "READONLY: look for the master")
 
 
-def _rolled_back(said: _Said) -> Iterator[Message]:
+def _rolled_back(said: _ModuleEntry) -> Iterator[Message]:
     yield from said.call(said.subject, "REPLICAOF NO ONE: the master again")
     yield from said.reply(said.subject, CLIENTS, "writes go on")
 
 
-def _triggered(said: _Said) -> Iterator[Message]:
+def _triggered(said: _ModuleEntry) -> Iterator[Message]:
     coordinated = " … COORDINATED" if said.run.strategy == "coordinated" else ""
     yield from said.call(said.subject, f"SENTINEL FAILOVER{coordinated}")
 
 
-def _trigger_refused(said: _Said) -> Iterator[Message]:
+def _trigger_refused(said: _ModuleEntry) -> Iterator[Message]:
     yield from _triggered(said)
     yield from said.reply(said.subject, PROGRAM, f"refused: {said.it.detail}")
 
 
-def _promoted(said: _Said) -> Iterator[Message]:
+def _promoted(said: _ModuleEntry) -> Iterator[Message]:
     if said.run.promotion == "program":
         yield from said.call(said.subject, "REPLICAOF NO ONE")
     yield from said.reply(said.subject, PROGRAM, "ROLE: master")
 
 
-def _announced(said: _Said) -> Iterator[Message]:
+def _announced(said: _ModuleEntry) -> Iterator[Message]:
     yield from said.call(said.subject, "PUBLISH hello: the new master")
     if said.subject == LEADER:  # for the others, one message follows when all of them do
         yield from said.reply(LEADER, CLIENTS, "names the new master")
 
 
-def _announce_failed(said: _Said) -> Iterator[Message]:
+def _announce_failed(said: _ModuleEntry) -> Iterator[Message]:
     yield from said.call(said.subject, "PUBLISH hello: the new master")
     yield from said.note("does not name the new master")
 
 
-def _agreed(said: _Said) -> Iterator[Message]:
-    leader = LEADER if said.people.key(said.run.leader) else PROGRAM
+def _agreed(said: _ModuleEntry) -> Iterator[Message]:
+    leader = LEADER if said.columns.key(said.run.leader) else PROGRAM
     yield from said.reply(leader, CLIENTS, "every Sentinel names the new master")
 
 
-def _disconnected(said: _Said) -> Iterator[Message]:
+def _disconnected(said: _ModuleEntry) -> Iterator[Message]:
     yield from said.call(
         said.subject, "CLIENT KILL" if NO_REWRITE in said.run.request else "CONFIG REWRITE, CLIENT KILL"
     )
     yield from said.reply(said.subject, CLIENTS, "connections closed")
 
 
-def _calling(text: str) -> Callable[[_Said], Iterator[Message]]:
+def _calling(text: str) -> Callable[[_ModuleEntry], Iterator[Message]]:
     return lambda said: said.call(said.subject, text)
 
 
-def _noting(text: str) -> Callable[[_Said], Iterator[Message]]:
+def _noting(text: str) -> Callable[[_ModuleEntry], Iterator[Message]]:
     return lambda said: said.note(text)
 
 
-SPOKEN: dict[str, Callable[[_Said], Iterator[Message]]] = {
+MESSAGES: dict[str, Callable[[_ModuleEntry], Iterator[Message]]] = {
     EntryKind.STEP_BEGINS: _step_begins,
-    EntryKind.REPAIRED: _noting("put back"),
+    EntryKind.REPAIRED: _noting("restored"),
     EntryKind.PRIORITY_RAISED: _calling("CONFIG SET replica-priority: not to be chosen"),
     EntryKind.PRIORITY_RESTORED: _calling("CONFIG SET replica-priority: as it was"),
     EntryKind.FENCE_RAISED: _fence_raised,
@@ -330,14 +330,14 @@ SPOKEN: dict[str, Callable[[_Said], Iterator[Message]]] = {
     EntryKind.EVENTS_LOST: _noting("sends no events any more"),
     EntryKind.WAITING: _noting("waits"),
 }
-"""Kind of an entry of the program -> the messages that it stands for."""
+"""Kind of an entry of the module -> the messages that it stands for."""
 
 
-def _event_messages(run: Run, people: _People, it: Entry) -> Iterator[Message]:
-    sentinel, subject = people.key(it.sentinel), people.key(it.subject)
+def _event_messages(run: ParsedRun, columns: _Participants, it: ParsedEntry) -> Iterator[Message]:
+    sentinel, subject = columns.key(it.sentinel), columns.key(it.subject)
     if sentinel is None:
         return
-    note = _event_note(people, it)
+    note = _event_note(columns, it)
     if note:
         yield Message(it.at_ms, sentinel, sentinel, NOTE, note)
     elif subject is None:
@@ -352,10 +352,10 @@ def _event_messages(run: Run, people: _People, it: Entry) -> Iterator[Message]:
         yield Message(it.at_ms, subject, sentinel, CALL, "the new master's address")
 
 
-def _event_note(people: _People, it: Entry) -> str:
+def _event_note(columns: _Participants, it: ParsedEntry) -> str:
     """The note for an event that is no message to another server; empty if it is one."""
     if it.kind.startswith(_GIVES_UP):
         return f"gives up: {it.kind[len(_GIVES_UP) :].replace('-', ' ')}"
     if it.kind in _SEEN_BY_SENTINEL:
-        return f"{_SEEN_BY_SENTINEL[it.kind]} {people.name(it.subject)}"
+        return f"{_SEEN_BY_SENTINEL[it.kind]} {columns.name(it.subject)}"
     return _TOLD_BY_SENTINEL.get(it.kind, "")

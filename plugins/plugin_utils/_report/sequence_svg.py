@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from .sequence import NOTE, Conversation, Message
-from .summary import duration
+from .sequence import NOTE, Message, SequenceDiagram
 from .timeline_svg import CHARACTER_PX, short_names, shorten
+from .wording import duration
 
 WIDTH = 960
 TIME_WIDTH = 84.0
@@ -64,8 +64,8 @@ class Silence:
 
 
 @dataclass(frozen=True)
-class Diagram:
-    """The conversation, ready to be drawn."""
+class SequenceSvg:
+    """The sequence, ready to be drawn."""
 
     width: int
     height: float
@@ -75,11 +75,11 @@ class Diagram:
     silences: tuple[Silence, ...]
 
 
-def draw_conversation(conversation: Conversation) -> Diagram:
+def draw_sequence(sequence: SequenceDiagram) -> SequenceSvg:
     """Compute the position of every message."""
-    people = conversation.participants
-    spacing = (WIDTH - TIME_WIDTH) / max(1, len(people))
-    names = short_names(it.name for it in people if ":" in it.name)
+    participants = sequence.participants
+    spacing = (WIDTH - TIME_WIDTH) / max(1, len(participants))
+    names = short_names(it.name for it in participants if ":" in it.name)
     columns = {
         it.key: Column(
             TIME_WIDTH + spacing * (number + 0.5),
@@ -88,22 +88,22 @@ def draw_conversation(conversation: Conversation) -> Diagram:
             it.name,
             it.key,
         )
-        for number, it in enumerate(people)
+        for number, it in enumerate(participants)
     }
     arrows, silences = [], []
     y = HEAD_HEIGHT + 4
     last_ms: float | None = None
-    for message in conversation.messages:
+    for message in sequence.messages:
         if last_ms is not None and message.at_ms - last_ms > LONG_SILENCE_MS:
             silences.append(Silence(y + 6, f"{duration(message.at_ms - last_ms)} later"))
             y += GAP_ROW
         last_ms = message.at_ms
         y += ROW
-        arrows.append(_arrow(conversation, columns, message, y))
-    return Diagram(WIDTH, y + 16, spacing, tuple(columns.values()), tuple(arrows), tuple(silences))
+        arrows.append(_arrow(sequence, columns, message, y))
+    return SequenceSvg(WIDTH, y + 16, spacing, tuple(columns.values()), tuple(arrows), tuple(silences))
 
 
-def _arrow(conversation: Conversation, columns: dict[str, Column], message: Message, y: float) -> Arrow:
+def _arrow(sequence: SequenceDiagram, columns: dict[str, Column], message: Message, y: float) -> Arrow:
     x, end_x = columns[message.source].x, columns[message.target].x
     text = shorten(message.full_text, 70)
     width = len(text) * CHARACTER_PX
@@ -113,5 +113,5 @@ def _arrow(conversation: Conversation, columns: dict[str, Column], message: Mess
         x, end_x = middle - half, middle + half
     middle = (x + end_x) / 2
     text_x = min(max(middle, TIME_WIDTH + width / 2), WIDTH - width / 2 - 2)
-    sentence = f"{conversation.between(message)}: {message.full_text}"
-    return Arrow(y, x, end_x, message.kind, conversation.when(message), text, text_x, width * PRINTED, sentence)
+    sentence = f"{sequence.between(message)}: {message.full_text}"
+    return Arrow(y, x, end_x, message.kind, sequence.when(message), text, text_x, width * PRINTED, sentence)

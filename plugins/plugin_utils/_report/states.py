@@ -11,9 +11,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ...module_utils._model.entry_kinds import EntryKind
+from ...module_utils._model.outcome import Outcome
 from .lanes import Trace
-from .parse import ABORTED, INCOMPLETE, REFUSED, UNKNOWN, Run
-from .summary import duration
+from .parse import ParsedRun
+from .wording import duration
 
 
 @dataclass(frozen=True)
@@ -34,7 +35,7 @@ class State:
 
 
 @dataclass(frozen=True)
-class Step:
+class Transition:
     """The change from one state to another."""
 
     source: str
@@ -43,11 +44,11 @@ class Step:
 
 
 @dataclass(frozen=True)
-class Course:
-    """The course of the deployment: Ready -> Promoting -> Ready, or another end."""
+class StateDiagram:
+    """The states of the deployment: Ready -> Promoting -> Ready, or another end."""
 
     states: tuple[State, ...]
-    steps: tuple[Step, ...]
+    steps: tuple[Transition, ...]
     promoting_ms: float | None
 
     @property
@@ -59,7 +60,7 @@ class Course:
         return tuple(state for state in self.states if not state.inner)
 
     @property
-    def inner_steps(self) -> tuple[Step, ...]:
+    def inner_steps(self) -> tuple[Transition, ...]:
         """The steps within Promoting."""
         inside = {state.key for state in self.inner_states}
         return tuple(step for step in self.steps if step.source in inside and step.target in inside)
@@ -73,16 +74,16 @@ _INNER: dict[str, tuple[str, str, str]] = {
 }
 
 
-def course(run: Run, traced: Trace) -> Course:
+def state_diagram(run: ParsedRun, traced: Trace) -> StateDiagram:
     """The states that the deployment went through."""
     states = [State("Ready", "Ready", f"{run.old_master or 'the old master'} is the master")]
     entered: list[tuple[str, float]] = []
-    for it in run.said(*_INNER):
+    for it in run.entries(*_INNER):
         key, title, detail = _INNER[it.kind]
         if all(state.key != key for state in states):
             states.append(State(key, title, detail, inner=True))
             entered.append((key, it.at_ms))
-    if not entered and (told := run.said(EntryKind.ANNOUNCED)):
+    if not entered and (told := run.entries(EntryKind.ANNOUNCED)):
         states.append(State("Promoted", "Promoted before", "the Sentinels are told", inner=True))
         entered.append(("Promoted", told[0].at_ms))
     if not entered:
@@ -90,14 +91,14 @@ def course(run: Run, traced: Trace) -> Course:
         entered.append(("Failover", traced.zero_ms))
     end_ms = _end_ms(traced)
     states.append(_end(run))
-    steps = [Step("Ready", "Promoting", "")]
+    steps = [Transition("Ready", "Promoting", "")]
     steps += [
-        Step(source, target, _after(until_ms - from_ms))
+        Transition(source, target, _after(until_ms - from_ms))
         for (source, from_ms), (target, until_ms) in zip(entered, entered[1:])
     ]
     promoting_ms = end_ms - entered[0][1] if end_ms is not None else None
-    steps.append(Step("Promoting", states[-1].key, _after(promoting_ms)))
-    return Course(tuple(states), tuple(steps), promoting_ms)
+    steps.append(Transition("Promoting", states[-1].key, _after(promoting_ms)))
+    return StateDiagram(tuple(states), tuple(steps), promoting_ms)
 
 
 def _end_ms(traced: Trace) -> float | None:
@@ -105,15 +106,15 @@ def _end_ms(traced: Trace) -> float | None:
     return traced.agreed_ms or traced.promoted_ms or (max(closed) if closed else None)
 
 
-def _end(run: Run) -> State:
+def _end(run: ParsedRun) -> State:
     if run.moved:
         ready = f"{run.new_master} is the master"
-        if run.outcome == INCOMPLETE:
+        if run.outcome == Outcome.INCOMPLETE:
             return State("ReadyAgain", "Ready, work left", ready)
         return State("ReadyAgain", "Ready", ready)
-    if run.outcome in (ABORTED, REFUSED):
+    if run.outcome in (Outcome.ABORTED, Outcome.REFUSED):
         return State("NotMoved", "Not moved", f"{run.error or run.outcome}".replace("_", " "))
-    if run.outcome == UNKNOWN:
+    if run.outcome == Outcome.UNKNOWN:
         return State("NotKnown", "Not known", "it may still finish")
     return State("Ended", run.outcome.capitalize(), run.error.replace("_", " "))
 
@@ -122,3 +123,6 @@ def _after(ms: float | None) -> str:
     if ms is None:
         return ""
     return f"after {duration(ms)}" if ms >= 0.05 else "at once"
+
+
+course = state_diagram

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compute the position of everything in the picture of the timeline.
+"""Compute the position of everything in the SVG of the timeline.
 
 The milliseconds that matter are a hundredth of a run. So the axis has up to three panels (before, close up and after), each with
 its own scale. Pure. This module is private to the collection redis_ha.sentinel.
@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from .lanes import STATES, Lane, Trace
-from .summary import duration
+from .wording import duration
 
 CHARACTER_PX = 6.6
 """The width of an average character at 11 px, in a font that is rather wide."""
@@ -23,7 +23,7 @@ _STEPS_MS = tuple(base * 10.0**power for power in range(-1, 7) for base in (1, 2
 
 @dataclass(frozen=True)
 class Style:
-    """The measures of one variant of the picture. The name of a lane stands beside it, or above it on a narrow page."""
+    """The measures of one variant of the SVG. The name of a lane stands beside it, or above it on a narrow page."""
 
     name: str
     width: int
@@ -59,7 +59,7 @@ class Bar:
 
 
 @dataclass(frozen=True)
-class Row:
+class LaneRow:
     """One lane."""
 
     y: float
@@ -99,7 +99,7 @@ class Panel:
 
 @dataclass(frozen=True)
 class Stop:
-    """The time in which writes stood still, marked over all lanes and named above them."""
+    """The write pause, marked over all lanes and named above them."""
 
     x: float
     width: float
@@ -131,7 +131,7 @@ class Legend:
 
 
 @dataclass(frozen=True)
-class Picture:
+class TimelineSvg:
     """The timeline, ready to be drawn."""
 
     style: Style
@@ -139,7 +139,7 @@ class Picture:
     lanes_top: float
     lanes_bottom: float
     panels: tuple[Panel, ...]
-    rows: tuple[Row, ...]
+    rows: tuple[LaneRow, ...]
     stop: Stop | None
     flags: tuple[Flag, ...]
     legend: tuple[Legend, ...]
@@ -154,8 +154,8 @@ CAPTION_ROW = 18.0
 AXIS_ROW = 24.0
 
 
-def draw(trace: Trace, style: Style) -> Picture:
-    """Compute the picture of a run."""
+def draw(trace: Trace, style: Style) -> TimelineSvg:
+    """Compute the timeline of a run."""
     panels = _panels(trace, style, 0.0)
     spare, sticks_out = 0.0, 1.0
     while sticks_out > 0 and spare < style.width / 3:
@@ -174,7 +174,7 @@ def draw(trace: Trace, style: Style) -> Picture:
     )
     lanes_bottom = lanes_top + style.row_height * len(rows)
     used = {segment.state for lane in trace.lanes for segment in lane.segments}
-    return Picture(
+    return TimelineSvg(
         style=style,
         height=lanes_bottom + AXIS_ROW + (CAPTION_ROW if len(panels) > 1 else 0),
         lanes_top=lanes_top,
@@ -270,18 +270,18 @@ def _ticks(start_ms: float, end_ms: float, x: float, width: float, zero_ms: floa
     ticks = []
     for number in range(first, first + 40):
         ms = zero_ms + number * step_ms
-        place = x + (ms - start_ms) * scale
+        tick_x = x + (ms - start_ms) * scale
         # At the right edge, a label would run into the label of the next panel.
-        if ms > end_ms or place > x + width - 16:
+        if ms > end_ms or tick_x > x + width - 16:
             break
         label = relative(number * step_ms)
-        if place >= x + 12 or number == 0:
-            # A long label would be cut at the edge of the picture.
-            ticks.append(Tick(place, min(max(place, x + 4), x + width - len(label) * CHARACTER_PX / 2), label))
+        if tick_x >= x + 12 or number == 0:
+            # A long label would be cut at the edge of the SVG.
+            ticks.append(Tick(tick_x, min(max(tick_x, x + 4), x + width - len(label) * CHARACTER_PX / 2), label))
     return tuple(ticks)
 
 
-def _row(lane: Lane, names: Mapping[str, str], panels: tuple[Panel, ...], style: Style, y: float) -> Row:
+def _row(lane: Lane, names: Mapping[str, str], panels: tuple[Panel, ...], style: Style, y: float) -> LaneRow:
     bars = [
         _bar(lane, panel, segment.state, max(segment.start_ms, panel.start_ms), min(segment.end_ms, panel.end_ms))
         for panel in panels
@@ -289,7 +289,7 @@ def _row(lane: Lane, names: Mapping[str, str], panels: tuple[Panel, ...], style:
         if segment.end_ms > panel.start_ms and segment.start_ms < panel.end_ms
     ]
     name = shorten(names.get(lane.address, "this run"), style.longest_name)
-    return Row(y, lane.kind, lane.role, name, lane.address or name, tuple(bars))
+    return LaneRow(y, lane.kind, lane.role, name, lane.address or name, tuple(bars))
 
 
 def _bar(lane: Lane, panel: Panel, state: str, start_ms: float, end_ms: float) -> Bar:
@@ -297,11 +297,11 @@ def _bar(lane: Lane, panel: Panel, state: str, start_ms: float, end_ms: float) -
     width = panel.at(end_ms) - x
     label = state if lane.kind == "program" else STATES[state][0]
     shown = label if len(label) * CHARACTER_PX + 8 <= width else ""
-    return Bar(x, max(width, 1.0), _look(lane, state), shown, f"{label}, {duration(end_ms - start_ms)}")
+    return Bar(x, max(width, 1.0), _colour(lane, state), shown, f"{label}, {duration(end_ms - start_ms)}")
 
 
-def _look(lane: Lane, state: str) -> str:
-    """The colour of a state. The steps of the program alternate between two colours, whatever they are called."""
+def _colour(lane: Lane, state: str) -> str:
+    """The colour of a state. The steps of the module alternate between two colours, whatever they are called."""
     if lane.kind != "program":
         return state
     felt = [segment.state for segment in lane.segments if segment.state not in _QUIET_STAGES]
@@ -326,7 +326,7 @@ def _stop(trace: Trace, panels: tuple[Panel, ...], y: float) -> Stop | None:
     x = panel.at(start_ms)
     if end_ms is None:
         return Stop(x, panel.at(panel.end_ms) - x, y, "writes stopped")
-    return Stop(x, panel.at(end_ms) - x, y, f"writes stood still: {duration(end_ms - start_ms)}")
+    return Stop(x, panel.at(end_ms) - x, y, f"write pause: {duration(end_ms - start_ms)}")
 
 
 def _flags(trace: Trace, panels: tuple[Panel, ...], top: float) -> tuple[Flag, ...]:

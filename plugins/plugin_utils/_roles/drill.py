@@ -29,8 +29,8 @@ def refusal(seen: Result) -> str:
     expected = str(seen.get("expected_master") or "")
     if not seen.get("allowed"):
         return (
-            "A drill stops the master of a deployment and waits until Sentinel has moved it: writes stand still for seconds, and writes that were not "
-            "replicated are lost. Set drill: true (drill_allowed in a role or a survey) if this deployment may be hurt. Nothing was done."
+            "A drill stops the master of a deployment and waits until Sentinel has moved it: writes pause for seconds, and writes that were not "
+            "replicated are lost. Set drill: true (drill_allowed in a role or a survey) if this deployment may be disrupted. Nothing was done."
         )
     if not expected:
         return "Set expected_master, so that the drill stops the right server and no other. Nothing was done."
@@ -70,7 +70,7 @@ def plan_lines(seen: Result) -> list[str]:
         f"start     {seen.get('start_command')}, whatever happens",
     ]
     if down_after_s:
-        lines.append(f"writes    stand still for some {down_after_s + 1:.0f} to {down_after_s + 4:.0f} s")
+        lines.append(f"writes    pause for some {down_after_s + 1:.0f} to {down_after_s + 4:.0f} s")
     lines.append(
         "loss      writes that the master has not replicated when it stops, and writes that still reach it after its restart"
     )
@@ -78,7 +78,7 @@ def plan_lines(seen: Result) -> list[str]:
 
 
 def conclude(seen: Result) -> dict[str, Any]:
-    """The result of the drill: what the watch saw, whether the master was given back, and a planned move to compare with.
+    """The result of the drill: what the watch saw, whether the master was given back, and a switchover to compare with.
 
     Args:
         seen: ``watch``, ``stop``, ``start``, ``back``, ``give_back``, ``failed``, ``cause``, ``history``, ``precheck``, ``master_name``,
@@ -116,7 +116,7 @@ def _message(seen: Result) -> str:
         text += f" The master {seen.get('expected_master')} may still be stopped: run {seen.get('start_command')} on {host_to_stop(seen)}."
     new = unless_skipped(seen.get("watch")).get("new_master")
     if new and seen.get("give_back") and not unless_skipped(seen.get("back")):
-        text += f" The master is on {address(new)} and was not moved back. When all is mended, run {_way_back(seen, Address(**new))}"
+        text += f" The master is on {address(new)} and was not moved back. When all is fixed, run {_way_back(seen, Address(**new))}"
     return text
 
 
@@ -128,7 +128,7 @@ def _way_back(seen: Result, new_master: Address) -> str:
 
 
 def planned(back: Result, history: str, master_name: str) -> dict[str, Any] | None:
-    """The planned move to compare the drill with: the one that gave the master back, else the newest one of this master in the history."""
+    """The switchover to compare the drill with: the one that gave the master back, else the newest one of this master in the history."""
     if back.get("outcome") == "switched":
         return _figures("the move back", back)
     for move in reversed(read_history(history).moves):

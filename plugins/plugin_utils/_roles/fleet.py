@@ -15,7 +15,7 @@ from typing import Any
 
 from .._common.results import Result, waive
 from .._common.text import address, clean
-from .._common.variables import HANDED_ON_BY_A_DEPLOYMENT
+from .._common.variables import DEPLOYMENT_ARTIFACT_PREFIX
 
 DONE = ("switched", "unchanged", "planned", "fit")
 """Outcomes after which nothing is left to do for a master."""
@@ -24,12 +24,12 @@ LONGEST_MESSAGE = 1200
 
 
 def fleet_entry(seen: Mapping[str, Any]) -> dict[str, Any]:
-    """The entry, and the name of the variable that hands it on."""
-    return {"entry": entry(seen), "handed_on_as": handed_on_as(str(seen["deployment"]))}
+    """The entry, and the name of the variable that exports it."""
+    return {"entry": entry(seen), "handed_on_as": artifact_name(str(seen["deployment"]))}
 
 
 def entry(seen: Result) -> dict[str, Any]:
-    """The entry that one deployment hands on. It is small, and has the same keys for every role.
+    """The entry that one deployment exports. It is small, and has the same keys for every role.
 
     Args:
         seen: ``deployment`` (its inventory host), ``role`` (``failover``, ``drain`` or ``precheck``), ``failure`` (the message if the role failed),
@@ -46,14 +46,14 @@ def entry(seen: Result) -> dict[str, Any]:
     }
 
 
-def handed_on_as(deployment: str) -> str:
-    """The name of the variable that hands on the entry of a deployment.
+def artifact_name(deployment: str) -> str:
+    """The name of the variable that exports the entry of a deployment.
 
     Each deployment needs a name of its own, because AWX keeps only one value for each name.
     """
     plain = re.sub(r"\W", "_", deployment, flags=re.ASCII)
     mark = "" if plain == deployment else f"_{hashlib.sha256(deployment.encode()).hexdigest()[:8]}"
-    return f"{HANDED_ON_BY_A_DEPLOYMENT}{plain}{mark}"
+    return f"{DEPLOYMENT_ARTIFACT_PREFIX}{plain}{mark}"
 
 
 def _of_failover(seen: Result) -> list[dict[str, Any]]:
@@ -85,9 +85,9 @@ def _row(name: str, move: Result) -> dict[str, Any]:
     return {
         "name": name,
         "outcome": str(move["outcome"]),
-        "old_master": _place(move.get("old_master")),
-        "new_master": _place(move.get("planned_master") if move["outcome"] == "planned" else None)
-        or _place(move.get("new_master")),
+        "old_master": _address(move.get("old_master")),
+        "new_master": _address(move.get("planned_master") if move["outcome"] == "planned" else None)
+        or _address(move.get("new_master")),
         "write_gap_ms": move.get("write_gap_ms"),
         "lossless": move.get("lossless"),
         "msg": "" if done else _inert(move.get("msg")),
@@ -95,7 +95,7 @@ def _row(name: str, move: Result) -> dict[str, Any]:
     }
 
 
-def _place(value: Any) -> str:
+def _address(value: Any) -> str:
     return address(value) if isinstance(value, Mapping) else str(value or "")
 
 

@@ -42,7 +42,7 @@ def read_text(given: str) -> str:
 
 
 def append(given: str, records: Sequence[Mapping[str, Any]]) -> None:
-    """Add records in one write, so that two runs side by side do not lose each other's lines. They begin on a new line, even after a torn one.
+    """Add records in one write, so that two runs in parallel do not lose each other's lines. They begin on a new line, even after a torn one.
 
     Raises:
         OSError: The file cannot be written.

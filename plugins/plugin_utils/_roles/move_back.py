@@ -51,7 +51,7 @@ def way_back(seen: Result) -> dict[str, Any]:
 
 
 def _refuse_unknown_target(name: str, address: str, masters: Mapping[str, Result]) -> None:
-    """Refuse a master, or a place for it, that the Sentinels do not know.
+    """Refuse a master, or a target for it, that the Sentinels do not know.
 
     Raises:
         RefusalError: The master is unknown, the Sentinels do not agree on it, or it has no node at this address.

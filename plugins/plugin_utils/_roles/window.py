@@ -152,7 +152,7 @@ def way_back(moves: Sequence[Result], seen: Result) -> str:
         if move["outcome"] in ("switched", "incomplete") and move["old_master"] and move["new_master"]:
             was.setdefault(move["name"], move["old_master"])
             now[move["name"]] = move["new_master"]
-    targets = {name: place for name, place in was.items() if now[name] != place}
+    targets = {name: target for name, target in was.items() if now[name] != target}
     # Nobody could run a command in which Ansible has masked a part.
     if not targets or is_masked(json.dumps(targets)):
         return ""
@@ -163,7 +163,7 @@ def way_back(moves: Sequence[Result], seen: Result) -> str:
     }
     words = [f"{name}={value}" for name, value in options.items() if value]
     if all(_PLAIN_WORD.fullmatch(name) for name in targets):
-        words.append("move_back_targets=" + ",".join(f"{name}={place}" for name, place in targets.items()))
+        words.append("move_back_targets=" + ",".join(f"{name}={target}" for name, target in targets.items()))
     else:
         words.append(json.dumps({"move_back_targets": targets}))
     return " ".join(["ansible-playbook redis_ha.sentinel.move_back", *(f"-e {shlex.quote(word)}" for word in words)])

@@ -15,7 +15,7 @@ from .._common.text import address
 
 
 def candidate_lines(planned: Mapping[str, Any], checks: Sequence[Mapping[str, str]]) -> list[str]:
-    """The lines: which replica would be promoted, how long writes would stand still, and why each other replica would not be promoted."""
+    """The lines: which replica would be promoted, how long the write pause would be, and why each other replica would not be promoted."""
     chosen = address(planned.get("new_master")) if planned.get("outcome") == "planned" else ""
     lines = [f"would be promoted: {chosen}{_write_stop(planned)}"] if chosen else [_nobody(planned)]
     for check in checks:
@@ -34,7 +34,7 @@ def _why_not(said: str) -> str:
 def _write_stop(planned: Mapping[str, Any]) -> str:
     plan = planned.get("plan") or {}
     expected, worst = plan.get("expected_write_stop_ms"), plan.get("worst_case_write_stop_ms")
-    said = f"; writes would stand still for about {expected:g} ms" if expected else ""
+    said = f"; the write pause would be about {expected:g} ms" if expected else ""
     return said + (f", {worst:g} ms at most" if said and worst else "")
 
 

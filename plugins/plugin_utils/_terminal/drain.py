@@ -15,14 +15,14 @@ from .._common.results import Result
 
 
 def drain_lines(result: Result) -> list[str]:
-    """The lines for a drain: the headline, each master that is not unchanged, what was put back, and the number of masters on each host."""
+    """The lines for a drain: the headline, each master that is not unchanged, what was restored, and the number of masters on each host."""
     masters = result.get("masters", [])
     actions = {row["name"]: row["action"] for row in result.get("plan", [])}
     lines = [_headline(result)]
     for master in masters:
         if master["outcome"] != "unchanged":
             lines += master_lines(master, actions.get(master["name"], ""))
-    lines += [f"{master['name']}: put back: {it}" for master in masters for it in master["repaired"]]
+    lines += [f"{master['name']}: restored: {it}" for master in masters for it in master["repaired"]]
     lines += [_host_line(host, masters) for host in result.get("hosts", [])]
     unknown = result.get("unknown_hosts")
     return lines + ([f"No server is on {', '.join(unknown)}."] if unknown else [])
@@ -42,7 +42,7 @@ def master_lines(master: Result, action: str = "") -> list[str]:
     """
     way = f"{master['name']}  {master['old_master']} -> {master['new_master']}"
     if master["outcome"] == "planned":
-        other = "wait for the failover in progress" if action == "join" else "put back what was left"
+        other = "wait for the failover in progress" if action == "join" else "restore what was left"
         return [f"{master['name']}  {master['old_master']} -> {master['planned_master'] or other}"]
     if master["outcome"] == "switched":
         return [f"{way}  {_write_stop_and_loss(master)}"]
@@ -57,7 +57,7 @@ def _cause(master: Result) -> str:
 def _write_stop_and_loss(master: Result) -> str:
     kept = "nothing lost" if master["lossless"] else f"LOSS POSSIBLE: {master['lossless_reason']}"
     gap_ms = master["write_gap_ms"]
-    return kept if gap_ms is None else f"writes stood still for {gap_ms:g} ms, {kept}"
+    return kept if gap_ms is None else f"write pause {gap_ms:g} ms, {kept}"
 
 
 def _host_line(host: Result, masters: Iterable[Result]) -> str:

@@ -30,11 +30,11 @@ def drill_lines(result: Result) -> list[str]:
     figures = result.get("figures_ms") or {}
     headline = f"{name}: Sentinel moved the master by itself from {old} to {new}" if new else f"{name}: not proven"
     rows = [(text, _ms(figures.get(part))) for part, text in PARTS if figures.get(part) is not None]
-    rows += [("writes stood still", _ms(result.get("write_gap_ms")))] if result.get("write_gap_ms") else []
+    rows += [("write pause", _ms(result.get("write_gap_ms")))] if result.get("write_gap_ms") else []
     beside = result.get("planned") or {}
     if beside.get("write_gap_ms") is not None:
         loss = "nothing lost" if beside.get("lossless") else "no proof that nothing was lost"
-        rows.append((f"beside it, {beside['what']}: writes stood still", f"{_ms(beside['write_gap_ms'])}, {loss}"))
+        rows.append((f"beside it, {beside['what']}: write pause", f"{_ms(beside['write_gap_ms'])}, {loss}"))
     width = max((len(text) for text, _figure in rows), default=0)
     return [headline, *(f"  {text.ljust(width)}  {figure}" for text, figure in rows), *_loss(result), *_back(result)]
 

@@ -24,7 +24,7 @@ def failover_lines(
         ("when", _when(result)),
         *(("plan", line) for line in _plan_lines(result)),
         *(("note", str(note)) for note in result.get("notes") or ()),
-        *(("put back", str(text)) for text in result.get("repaired") or ()),
+        *(("restored", str(text)) for text in result.get("repaired") or ()),
         ("way back", str(result.get("way_back") or "")),
         *(("report", path) for path in (report_files or {}).values()),
     ]
@@ -48,7 +48,7 @@ def _loss(result: Result) -> str:
 
 def _writes(result: Result) -> str:
     gap_ms = result.get("write_gap_ms")
-    return "" if gap_ms is None else f"stood still for {gap_ms:g} ms"
+    return "" if gap_ms is None else f"paused for {gap_ms:g} ms"
 
 
 def _when(result: Result) -> str:
@@ -64,4 +64,4 @@ def _plan_lines(result: Result) -> Sequence[str]:
         str(step.get("text", step.get("name", step)) if isinstance(step, Mapping) else step) for step in plan["steps"]
     ]
     longest = plan.get("worst_case_write_stop_ms")
-    return [*steps, *([f"writes stand still for {longest:g} ms at most"] if longest else [])]
+    return [*steps, *([f"writes pause for {longest:g} ms at most"] if longest else [])]

@@ -15,7 +15,7 @@ from .._common.results import Result
 from .._common.text import escaped
 from .table import NO_VALUE, table
 
-HEADER = ("ENDED", "MASTER", "OUTCOME", "FROM", "TO", "WRITES STOOD STILL", "LOST NOTHING", "BY", "ROLE", "DEPLOYMENT")
+HEADER = ("ENDED", "MASTER", "OUTCOME", "FROM", "TO", "WRITE PAUSE", "LOST NOTHING", "BY", "ROLE", "DEPLOYMENT")
 
 MOST_WARNINGS = 10
 

@@ -92,7 +92,7 @@ argument_specs:
         default: 10485760
       drain_catch_up_timeout:
         description:
-          - How many seconds writes may stand still until the replicas have caught up.
+          - How many seconds the write pause may last until the replicas have caught up.
         type: float
         default: 1.0
       drain_timeout:
@@ -129,7 +129,7 @@ argument_specs:
         default: true
       drain_set_stats:
         description:
-          - Whether to hand the result on as C(redis_ha_drain) with M(ansible.builtin.set_stats), for the next node of a workflow.
+          - Whether to export the result as C(redis_ha_drain) with M(ansible.builtin.set_stats), for the next node of a workflow.
         type: bool
         default: true
       drain_delegate_to:

@@ -4,7 +4,7 @@
 ---
 galaxy_info:
   author: The redis_ha.sentinel authors
-  description: "Move every master away from some hosts: plan, move, look again"
+  description: "Move every master away from some hosts: plan, move, check again"
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

@@ -43,8 +43,8 @@
 
     - name: Stop before anything is moved
       ansible.builtin.fail:
-        msg: "{{ __drain_course.failure }}"
-      when: __drain_course.stop
+        msg: "{{ __drain_flow.failure }}"
+      when: __drain_flow.stop
 
     - name: See which other masters are on these hosts
       ansible.builtin.include_tasks: others.yml
@@ -57,7 +57,7 @@
         - not __drain_guard.check_mode
         - drain_plan.counts.planned | default(0) > 0
 
-    - name: Move them, and look again
+    - name: Move them, and check again
       ansible.builtin.include_tasks: move.yml
       when: not __drain_guard.check_mode
   rescue:
@@ -66,10 +66,10 @@
         value: "{{ ansible_failed_result }}"
       register: __drain_failure
   always:
-    - name: Hand the result on
+    - name: Export the result
       ansible.builtin.set_stats:
         data:
-          redis_ha_drain: "{{ __drain_course.summary }}"
+          redis_ha_drain: "{{ __drain_flow.summary }}"
         aggregate: false
         per_host: "{{ not drain_run_once | redis_ha.sentinel.switch }}"
       when: __drain_options.set_stats

@@ -12,7 +12,7 @@
     value: "{{ __drain_module }}"
   register: drain_result
 
-- name: Look again
+- name: Check again
   ansible.builtin.import_tasks: module.yml
   vars:
     __drain_plan_only: true

@@ -5,7 +5,7 @@
 # The options as the first task has read them.
 __drain_options: "{{ __drain_guard.options }}"
 # The filter decides what follows from the results of the module.
-__drain_course: >-
+__drain_flow: >-
   {{ drain_plan | redis_ha.sentinel.drain_course(drain_result, __drain_after, __drain_options.stop_on_failure, __drain_failure.msg | default('')) }}
 
 # What the tasks of the role window need.
@@ -20,7 +20,7 @@ __drain_window:
   waivers: "{{ __drain_options.waivers }}"
   rewrite_config: "{{ __drain_options.rewrite_config }}"
   results: "{{ [drain_result or drain_plan] }}"
-  failure: "{{ __drain_course.failure }}"
+  failure: "{{ __drain_flow.failure }}"
   is_open_ended: "{{ drain_result | length > 0 and 'masters' not in drain_result }}"
   asked_for: "{{ __drain_options.master_names }}"
   all_masters: "{{ __drain_others }}"

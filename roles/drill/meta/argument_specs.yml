@@ -4,14 +4,14 @@
 ---
 argument_specs:
   main:
-    short_description: Prove the automatic failover of a deployment that one may hurt
+    short_description: Prove the automatic failover of a deployment that may be disrupted
     version_added: 0.1.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
       - Pauses the master, times how Sentinel moves it by itself, starts it again whatever happens, waits until all is well, and moves the master
         back.
-      - Writes stand still for seconds, and what the master had not replicated is lost. It refuses without O(drill_allowed) and O(drill_expected_master),
+      - Writes pause for seconds, and what the master had not replicated is lost. It refuses without O(drill_allowed) and O(drill_expected_master),
         and on a deployment that does not pass the role P(redis_ha.sentinel.precheck#role).
       - In check mode it checks, and says what it would do.
       - Leaves what was seen in the variable C(drill_result).
@@ -23,7 +23,7 @@ argument_specs:
         required: true
       drill_allowed:
         description:
-          - Whether this deployment may be hurt. The playbook takes it as C(drill).
+          - Whether this deployment may be disrupted. The playbook takes it as C(drill).
         type: bool
         default: false
       drill_expected_master:
@@ -115,7 +115,7 @@ argument_specs:
         default: ""
       drill_set_stats:
         description:
-          - Whether to hand the result on as C(redis_ha_drill) with M(ansible.builtin.set_stats), for the next node of a workflow.
+          - Whether to export the result as C(redis_ha_drill) with M(ansible.builtin.set_stats), for the next node of a workflow.
         type: bool
         default: true
       drill_delegate_to:

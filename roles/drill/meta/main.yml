@@ -4,7 +4,7 @@
 ---
 galaxy_info:
   author: The redis_ha.sentinel authors
-  description: Prove the automatic failover of a deployment that one may hurt
+  description: Prove the automatic failover of a deployment that may be disrupted
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   platforms:

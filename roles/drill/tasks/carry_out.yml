@@ -47,7 +47,7 @@
     - name: Stop {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
       ansible.builtin.command:
         cmd: "{{ __drill_options.stop_command }}"
-      delegate_to: "{{ __drill_course.host }}"
+      delegate_to: "{{ __drill_flow.host }}"
       become: "{{ __drill_options.become }}"
       changed_when: true
       # Even if the host is lost with its master, the tasks that undo everything must run.
@@ -73,7 +73,7 @@
         - name: Start again {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
           ansible.builtin.command:
             cmd: "{{ __drill_options.start_command }}"
-          delegate_to: "{{ __drill_course.host }}"
+          delegate_to: "{{ __drill_flow.host }}"
           become: "{{ __drill_options.become }}"
           changed_when: true
           ignore_unreachable: true
@@ -133,7 +133,7 @@
   redis_ha.sentinel.failover:
     master_name: "{{ __drill_options.master_name }}"
     target: "{{ __drill_options.expected_master }}"
-    expected_master: "{{ __drill_course.new_master }}"
+    expected_master: "{{ __drill_flow.new_master }}"
     not_after: "{{ __drill_options.not_after | default(omit, true) }}"
     min_sentinels: "{{ __drill_options.min_sentinels | default(omit, true) }}"
     max_lag_bytes: "{{ __drill_options.max_lag_bytes }}"

@@ -44,7 +44,7 @@
 
     - name: Say what is about to happen
       redis_ha.sentinel.say:
-        lines: "{{ __drill_course.plan }}"
+        lines: "{{ __drill_flow.plan }}"
 
     - name: Ask a person
       ansible.builtin.include_tasks: confirm.yml
@@ -61,12 +61,12 @@
 
     - name: Work out the result
       redis_ha.sentinel.keep:
-        value: "{{ __drill_course.result }}"
+        value: "{{ __drill_flow.result }}"
       register: drill_result
   rescue:
     - name: Work out the result after a failure
       redis_ha.sentinel.keep:
-        value: "{{ __drill_course.result }}"
+        value: "{{ __drill_flow.result }}"
       vars:
         __drill_failed: true
       register: drill_result
@@ -84,8 +84,8 @@
             __report_instead: "{{ __drill_guard.report }}"
             report_drill: "{{ drill_result }}"
             report_result: "{{ __drill_back }}"
-            report_before: "{{ __drill_course.seen_before }}"
-            report_after: "{{ __drill_course.seen_after }}"
+            report_before: "{{ __drill_flow.seen_before }}"
+            report_after: "{{ __drill_flow.seen_after }}"
             report_run_once: "{{ drill_run_once }}"
       rescue:
         - name: Note that there is no report
@@ -96,13 +96,13 @@
       ansible.builtin.import_tasks: ../../window/tasks/history.yml
       vars:
         __window: "{{ __drill_window }}"
-        __window_moves: "{{ __drill_course.history }}"
+        __window_moves: "{{ __drill_flow.history }}"
         __drill_failed: "{{ drill_result.error is not none }}"
       when:
         - drill_result.changed
         - __drill_options.history_file | length > 0
 
-    - name: Hand the result on
+    - name: Export the result
       ansible.builtin.set_stats:
         data:
           redis_ha_drill: "{{ drill_result | combine({'report_files': report_files}) }}"
@@ -114,12 +114,12 @@
 
     - name: Say what came of it
       redis_ha.sentinel.say:
-        lines: "{{ [] if __drill_told else __drill_guard.check_mode | ternary(['Nothing was stopped.'], __drill_course.lines) }}"
-        failure: "{{ __drill_told }}"
-      when: drill_result.changed or not __drill_told
+        lines: "{{ [] if __drill_message else __drill_guard.check_mode | ternary(['Nothing was stopped.'], __drill_flow.lines) }}"
+        failure: "{{ __drill_message }}"
+      when: drill_result.changed or not __drill_message
 
     - name: Report on the refusal
       ansible.builtin.import_tasks: ../../window/tasks/close.yml
       vars:
         __window: "{{ __drill_window }}"
-      when: not drill_result.changed and __drill_told | length > 0
+      when: not drill_result.changed and __drill_message | length > 0

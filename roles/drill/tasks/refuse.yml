@@ -4,5 +4,5 @@
 ---
 - name: Refuse, if something speaks against it
   ansible.builtin.fail:
-    msg: "{{ __drill_course.refusal }}"
-  when: __drill_course.refusal | length > 0
+    msg: "{{ __drill_flow.refusal }}"
+  when: __drill_flow.refusal | length > 0

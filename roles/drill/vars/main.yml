@@ -29,8 +29,8 @@ __drill_seen:
   failed: "{{ __drill_failed | default(false) }}"
   cause: "{{ ansible_failed_result | default({}) }}"
 __drill_history: "{{ __drill_options.history_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
-__drill_course: "{{ __drill_seen | redis_ha.sentinel.drill_course }}"
-__drill_told: "{{ [drill_result.msg, __drill_unwritten, __window_history.unwritten | default('')] | select | join(' ') }}"
+__drill_flow: "{{ __drill_seen | redis_ha.sentinel.drill_course }}"
+__drill_message: "{{ [drill_result.msg, __drill_unwritten, __window_history.unwritten | default('')] | select | join(' ') }}"
 
 # What the tasks of the role window need.
 __drill_window:
@@ -43,4 +43,4 @@ __drill_window:
   sentinels: "{{ redis_ha_sentinels | default([]) }}"
   waivers: "{{ __drill_options.waivers }}"
   rewrite_config: "{{ __drill_options.rewrite_config }}"
-  failure: "{{ __drill_told }}"
+  failure: "{{ __drill_message }}"

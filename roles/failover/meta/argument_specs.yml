@@ -9,8 +9,8 @@ argument_specs:
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Checks, moves the master with M(redis_ha.sentinel.failover), waits until every replica follows, verifies, writes a report, and hands the result
-        on with M(ansible.builtin.set_stats). Each of these can be switched off.
+      - Checks, moves the master with M(redis_ha.sentinel.failover), waits until every replica follows, verifies, writes a report, and exports the result
+        with M(ansible.builtin.set_stats). Each of these can be switched off.
       - Fails with the module's own message if the failover fails; the report is written all the same.
       - In check mode it checks and plans, and reports the plan.
       - Leaves what the module returned in the variable C(failover_result), and what went wrong, if anything did, in C(failover_failure).
@@ -86,7 +86,7 @@ argument_specs:
         default: 10485760
       failover_catch_up_timeout:
         description:
-          - How many seconds writes may stand still until the replicas have caught up.
+          - How many seconds the write pause may last until the replicas have caught up.
         type: float
         default: 1.0
       failover_timeout:
@@ -124,7 +124,7 @@ argument_specs:
         default: true
       failover_set_stats:
         description:
-          - Whether to hand the result on as C(redis_ha_failover) with M(ansible.builtin.set_stats), for the next node of a workflow.
+          - Whether to export the result as C(redis_ha_failover) with M(ansible.builtin.set_stats), for the next node of a workflow.
         type: bool
         default: true
       failover_confirm:

@@ -73,7 +73,7 @@
         - not __failover_guard.check_mode
         - __failover_options.history_file | length > 0 or __failover_later_hooks | length > 0
 
-    - name: Hand the result on
+    - name: Export the result
       ansible.builtin.set_stats:
         data:
           redis_ha_failover: "{{ failover_result | redis_ha.sentinel.failover_summary(__failover_options.master_name, report_files) }}"

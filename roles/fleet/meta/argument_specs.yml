@@ -11,9 +11,9 @@ argument_specs:
     description:
       - Each host of the play stands for a deployment of its own, and has the variables of it, C(redis_ha_sentinels) for one. Nothing is done on the hosts
         themselves.
-      - Runs one role for each, side by side as far as Ansible's forks go. One that fails does not stop the others. At the end there is one report on all of
+      - Runs one role for each, in parallel as far as Ansible's forks go. One that fails does not stop the others. At the end there is one report on all of
         them, and those fail that have failed.
-      - Leaves what became of a deployment in the variable C(fleet_result) of its host, and hands it on with M(ansible.builtin.set_stats) as
+      - Leaves what became of a deployment in the variable C(fleet_result) of its host, and exports it with M(ansible.builtin.set_stats) as
         C(redis_ha_fleet_of_) and the name of the host, so that jobs that AWX has sliced can be put together by C(redis_ha.sentinel.fleet_report).
     options:
       fleet_role:
@@ -30,6 +30,6 @@ argument_specs:
         default: true
       fleet_set_stats:
         description:
-          - Whether to hand on what became of each with M(ansible.builtin.set_stats). In check mode nothing is handed on.
+          - Whether to export what became of each with M(ansible.builtin.set_stats). In check mode nothing is exported.
         type: bool
         default: true

@@ -47,14 +47,14 @@
 
 - name: Keep what became of it
   redis_ha.sentinel.keep:
-    value: "{{ __fleet_told.entry }}"
+    value: "{{ __fleet_artifact.entry }}"
   register: fleet_result
 
-- name: Hand it on
+- name: Export the result
   ansible.builtin.set_stats:
-    data: "{{ {__fleet_told.handed_on_as: __fleet_told.entry} }}"
+    data: "{{ {__fleet_artifact.handed_on_as: __fleet_artifact.entry} }}"
     aggregate: false
-  # A later job would take a plan that was handed on for a move.
+  # A later job would take a plan that was exported for a move.
   when:
     - __fleet_options.set_stats
     - not __fleet_guard.check_mode

@@ -4,7 +4,7 @@
 ---
 # The options as the first task has read them.
 __fleet_options: "{{ __fleet_guard.options }}"
-# What was done with this deployment, and the results that the role has left. The filter makes of it what is handed on.
+# What was done with this deployment, and the results that the role has left. The filter makes of it what is exported.
 __fleet_seen:
   deployment: "{{ inventory_hostname }}"
   role: "{{ fleet_role }}"
@@ -16,4 +16,4 @@ __fleet_seen:
   precheck: "{{ precheck_result | default({}) }}"
   waivers: "{{ __precheck_guard.options.waivers | default([]) }}"
   report_files: "{{ report_files | default({}) }}"
-__fleet_told: "{{ __fleet_seen | redis_ha.sentinel.fleet_entry }}"
+__fleet_artifact: "{{ __fleet_seen | redis_ha.sentinel.fleet_entry }}"

@@ -9,7 +9,7 @@ argument_specs:
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Moves every master that is not where it is to be, several at once, as M(redis_ha.sentinel.drain) does. What is in its place stays.
+      - Moves every master that is not where it is to be, several at once, as M(redis_ha.sentinel.drain) does. The others stay.
       - In check mode it plans.
       - Leaves what the module returned, for each host that masters leave, in the variable C(move_back_result), under C(results).
     options:
@@ -73,7 +73,7 @@ argument_specs:
         default: true
       move_back_set_stats:
         description:
-          - Whether to hand the result on as C(redis_ha_move_back) with M(ansible.builtin.set_stats), for the next node of a workflow.
+          - Whether to export the result as C(redis_ha_move_back) with M(ansible.builtin.set_stats), for the next node of a workflow.
         type: bool
         default: true
       move_back_delegate_to:

@@ -27,7 +27,7 @@
       redis_ha.sentinel.topology_info:
       delegate_to: "{{ move_back_delegate_to }}"
       become: false
-      register: __move_back_look
+      register: __move_back_topology
 
     - name: Refuse what cannot be done
       ansible.builtin.fail:
@@ -68,7 +68,7 @@
         value: "{{ ansible_failed_result }}"
       register: __move_back_failure
   always:
-    - name: Hand the result on
+    - name: Export the result
       ansible.builtin.set_stats:
         data:
           redis_ha_move_back: "{{ move_back_result }}"

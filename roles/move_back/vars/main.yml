@@ -10,8 +10,8 @@ __move_back_no_state: "{{ 'unreadable' if __move_back_path is ansible.builtin.ex
 __move_back_seen:
   targets: "{{ __move_back_options.targets }}"
   state: "{{ __move_back_state if __move_back_options.state_file else '' }}"
-  masters: "{{ __move_back_look.masters }}"
-# This uses the places of the masters before the moves. From a later look it would follow that there is nothing to do.
+  masters: "{{ __move_back_topology.masters }}"
+# This uses the snapshot before the moves. From a later one it would follow that there is nothing to do.
 __move_back_way: "{{ __move_back_seen | redis_ha.sentinel.move_back_way }}"
 
 # What the tasks of the role window need.

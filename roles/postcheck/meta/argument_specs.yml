@@ -41,7 +41,7 @@ argument_specs:
         default: 300.0
       postcheck_poll_interval:
         description:
-          - How many seconds lie between two looks.
+          - How many seconds lie between two polls.
         type: float
         default: 2.0
       postcheck_excused:

@@ -20,7 +20,7 @@ argument_specs:
         required: true
       precheck_min_fit_replicas:
         description:
-          - How many replicas must be fit to be promoted.
+          - How many replicas must be eligible for promotion.
         type: int
         default: 1
       precheck_max_lag_bytes:

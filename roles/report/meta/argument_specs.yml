@@ -33,7 +33,7 @@ argument_specs:
       report_drill:
         description:
           - What the role P(redis_ha.sentinel.drill#role) left in C(drill_result). The report is then on that automatic failover. O(report_result) is the
-            planned move that gave the master back, and is shown beside it.
+            switchover that gave the master back, and is shown beside it.
         type: dict
         default: {}
       report_master_name:
@@ -97,7 +97,7 @@ argument_specs:
     options:
       report_fleet_entries:
         description:
-          - What the deployments handed on, the C(fleet_result) of each.
+          - What the deployments exported, the C(fleet_result) of each.
         type: list
         elements: dict
         required: true

@@ -107,7 +107,7 @@ argument_specs:
         default: 300.0
       rolling_poll_interval:
         description:
-          - How many seconds lie between two looks.
+          - How many seconds lie between two polls.
         type: float
         default: 2.0
       rolling_postcheck:
@@ -155,7 +155,7 @@ argument_specs:
         default: false
       rolling_set_stats:
         description:
-          - Whether to hand the result on as C(redis_ha_rolling) with M(ansible.builtin.set_stats), for the next node of a workflow.
+          - Whether to export the result as C(redis_ha_rolling) with M(ansible.builtin.set_stats), for the next node of a workflow.
         type: bool
         default: true
       rolling_delegate_to:

@@ -23,7 +23,7 @@
         value: "{{ __rolling_state | redis_ha.sentinel.rolling_end(__rolling_now) }}"
       register: rolling_result
 
-    - name: Hand the result on
+    - name: Export the result
       ansible.builtin.set_stats:
         data:
           redis_ha_rolling: "{{ rolling_result }}"
@@ -60,7 +60,7 @@
 
     # If the masters could not be given back, the next run with rolling_give_back does that, and maintains no host again.
     - name: Note that it has ended
-      ansible.builtin.import_tasks: note.yml
+      ansible.builtin.import_tasks: write_state.yml
       vars:
         __rolling_note: "{{ __rolling_state | redis_ha.sentinel.rolling_end(__rolling_now) }}"
   rescue:

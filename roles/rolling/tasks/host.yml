@@ -17,11 +17,11 @@
   ansible.builtin.set_fact:
     __rolling_batch: "{{ ansible_play_batch }}"
     __rolling_began_at: "{{ __rolling_now }}"
-    __rolling_look: {}
+    __rolling_topology: {}
     __rolling_drain: {}
     __rolling_wait: {}
     __rolling_health: {}
-    __rolling_hurt: {}
+    __rolling_task_failures: {}
 
 - name: Take these hosts away, and bring them back
   module_defaults:
@@ -34,7 +34,7 @@
       run_once: true
       vars:
         ansible_python_interpreter: "{{ rolling_python_interpreter }}"
-      register: __rolling_look
+      register: __rolling_topology
       failed_when: false
 
     - name: Stop where it cannot go on
@@ -42,11 +42,11 @@
 
     - name: Say what comes now
       redis_ha.sentinel.say:
-        lines: "{{ __rolling_course.step.lines }}"
+        lines: "{{ __rolling_flow.step.lines }}"
       run_once: true
 
-    - name: Run the operator's own tasks before
-      ansible.builtin.include_tasks: own.yml
+    - name: Run rolling_before_tasks
+      ansible.builtin.include_tasks: hook.yml
       vars:
         __rolling_file: "{{ __rolling_options.before_tasks | redis_ha.sentinel.rolling_file }}"
         __rolling_stage: before
@@ -57,10 +57,10 @@
 
     - name: Move every master away
       redis_ha.sentinel.drain:
-        hosts: "{{ __rolling_course.step.leave }}"
-        # Also the masters that are elsewhere: Sentinel may have moved one to these hosts since the look.
-        master_names: "{{ __rolling_course.step.touched }}"
-        targets: "{{ __rolling_course.step.targets }}"
+        hosts: "{{ __rolling_flow.step.leave }}"
+        # Also the masters that are elsewhere: Sentinel may have moved one to these hosts since the snapshot.
+        master_names: "{{ __rolling_flow.step.touched }}"
+        targets: "{{ __rolling_flow.step.targets }}"
         max_parallel: "{{ __rolling_options.max_parallel }}"
         waivers: "{{ __rolling_options.waivers }}"
         rewrite_config: "{{ __rolling_options.rewrite_config }}"
@@ -73,13 +73,13 @@
         ansible_python_interpreter: "{{ rolling_python_interpreter }}"
       register: __rolling_drain
       failed_when: false
-      when: __rolling_course.step.touched | length > 0
+      when: __rolling_flow.step.touched | length > 0
 
     - name: Write the history
       ansible.builtin.import_tasks: ../../window/tasks/history.yml
       vars:
         __window: "{{ __rolling_window }}"
-        __window_moves: "{{ __rolling_course.moves }}"
+        __window_moves: "{{ __rolling_flow.moves }}"
         __rolling_record: {}
         __rolling_why: ""
       run_once: true
@@ -89,7 +89,7 @@
       ansible.builtin.import_tasks: stop.yml
 
     - name: Maintain it
-      ansible.builtin.include_tasks: own.yml
+      ansible.builtin.include_tasks: hook.yml
       vars:
         __rolling_file: "{{ __rolling_options.maintenance_tasks | redis_ha.sentinel.rolling_file }}"
         __rolling_stage: maintenance
@@ -99,7 +99,7 @@
 
     - name: Wait until every server is back, in sync, and seen by every Sentinel
       redis_ha.sentinel.wait_for_servers:
-        expected: "{{ __rolling_course.step.expected }}"
+        expected: "{{ __rolling_flow.step.expected }}"
         demote: true
         rewrite_config: "{{ __rolling_options.rewrite_config }}"
         max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
@@ -128,7 +128,7 @@
       run_once: true
       vars:
         ansible_python_interpreter: "{{ rolling_python_interpreter }}"
-      loop: "{{ __rolling_course.step.touched }}"
+      loop: "{{ __rolling_flow.step.touched }}"
       register: __rolling_health
       failed_when: false
       when: __rolling_options.postcheck
@@ -136,8 +136,8 @@
     - name: Stop where a master is not well
       ansible.builtin.import_tasks: stop.yml
 
-    - name: Run the operator's own tasks after
-      ansible.builtin.include_tasks: own.yml
+    - name: Run rolling_after_tasks
+      ansible.builtin.include_tasks: hook.yml
       vars:
         __rolling_file: "{{ __rolling_options.after_tasks | redis_ha.sentinel.rolling_file }}"
         __rolling_stage: after
@@ -147,18 +147,18 @@
       ansible.builtin.import_tasks: stop.yml
 
     - name: Note that these hosts are done
-      ansible.builtin.import_tasks: note.yml
+      ansible.builtin.import_tasks: write_state.yml
       run_once: true
       vars:
-        __rolling_note: "{{ __rolling_course.end.state }}"
+        __rolling_note: "{{ __rolling_flow.end.state }}"
   rescue:
     - name: Keep where it has stopped
       redis_ha.sentinel.keep:
-        value: "{{ __rolling_course.end }}"
+        value: "{{ __rolling_flow.end }}"
       register: rolling_result
 
     - name: Note where it has stopped
-      ansible.builtin.import_tasks: note.yml
+      ansible.builtin.import_tasks: write_state.yml
       run_once: true
       vars:
         __rolling_note: "{{ rolling_result.state }}"
@@ -172,14 +172,14 @@
         value: "{{ ansible_failed_result }}"
       register: __rolling_failure
 
-    - name: Run the operator's own tasks after a failure
-      ansible.builtin.include_tasks: own.yml
+    - name: Run rolling_failure_tasks
+      ansible.builtin.include_tasks: hook.yml
       vars:
         __rolling_file: "{{ __rolling_options.failure_tasks | redis_ha.sentinel.rolling_file }}"
         __rolling_stage: failure
       when: __rolling_options.failure_tasks | length > 0
 
-    - name: Hand the result on
+    - name: Export the result
       ansible.builtin.set_stats:
         data:
           redis_ha_rolling: "{{ rolling_result }}"

@@ -23,7 +23,7 @@
       redis_ha.sentinel.topology_info:
       delegate_to: "{{ rolling_delegate_to }}"
       become: false
-      register: __rolling_look
+      register: __rolling_topology
 
     - name: Check every master before
       redis_ha.sentinel.health_check:
@@ -33,7 +33,7 @@
         max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
       delegate_to: "{{ rolling_delegate_to }}"
       become: false
-      loop: "{{ __rolling_look.masters.keys() }}"
+      loop: "{{ __rolling_topology.masters.keys() }}"
       register: __rolling_health
       failed_when: false # The plan reports what has failed for all masters together.
 
@@ -58,11 +58,11 @@
         - not __rolling_guard.check_mode
 
     - name: Note that it has begun
-      ansible.builtin.import_tasks: note.yml
+      ansible.builtin.import_tasks: write_state.yml
       vars:
         __rolling_note: "{{ rolling_plan.state }}"
 
-    - name: Hand the order on
+    - name: Give the order to the next play
       ansible.builtin.add_host:
         name: "{{ item }}"
         groups: redis_ha_rolling_now

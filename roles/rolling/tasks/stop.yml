@@ -4,5 +4,5 @@
 ---
 - name: Stop, if something speaks against going on
   ansible.builtin.fail:
-    msg: "{{ __rolling_course.stop.msg }}"
-  when: __rolling_course.stop.msg | length > 0
+    msg: "{{ __rolling_flow.stop.msg }}"
+  when: __rolling_flow.stop.msg | length > 0

@@ -14,7 +14,7 @@ __rolling_no_state: "{{ 'unreadable' if __rolling_path is ansible.builtin.exists
 __rolling_path: "{{ __rolling_options.state_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
 __rolling_now: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"
 
-# The operator's own files of tasks. Those of the role always exist, so nobody has to look for them.
+# The files of the hooks. Those of the role always exist, so nobody has to look for them.
 __rolling_files: >-
   {{ [__rolling_options.maintenance_tasks, __rolling_options.before_tasks, __rolling_options.after_tasks, __rolling_options.failure_tasks]
      | select | map('redis_ha.sentinel.rolling_file') | select('ansible.builtin.abs') }}
@@ -35,7 +35,7 @@ __rolling_asked:
   not_after: "{{ __rolling_options.not_after }}"
   resume: "{{ __rolling_options.resume }}"
   has_state_file: "{{ __rolling_path is ansible.builtin.exists }}"
-  masters: "{{ __rolling_look.masters }}"
+  masters: "{{ __rolling_topology.masters }}"
   health: "{{ __rolling_health.results }}"
 
 # The same for the hosts that are away now.
@@ -50,12 +50,12 @@ __rolling_seen:
   now: "{{ __rolling_now }}"
   began_at: "{{ __rolling_began_at }}"
   not_after: "{{ __rolling_of_the_run.not_after }}"
-  look: "{{ __rolling_look }}"
+  look: "{{ __rolling_topology }}"
   drain: "{{ __rolling_drain }}"
   wait: "{{ __rolling_wait }}"
   health: "{{ __rolling_health }}"
-  hurt: "{{ dict(__rolling_batch | zip(__rolling_batch | map('extract', hostvars, '__rolling_hurt'))) }}"
-__rolling_course: "{{ __rolling_seen | redis_ha.sentinel.rolling_course }}"
+  hurt: "{{ dict(__rolling_batch | zip(__rolling_batch | map('extract', hostvars, '__rolling_task_failures'))) }}"
+__rolling_flow: "{{ __rolling_seen | redis_ha.sentinel.rolling_course }}"
 
 # What the tasks of the role window need.
 __rolling_window:

@@ -102,7 +102,7 @@ def _verdict(stage: str, results: TaskResults, result: Result) -> dict[str, Any]
         "precheck": _refused(
             "precheck",
             str(results.cause.get("error") or "precheck_failed"),
-            str(results.cause.get("remedy") or "Mend what has failed, or accept it by its name in precheck_waivers."),
+            str(results.cause.get("remedy") or "Fix what has failed, or accept it by its name in precheck_waivers."),
         ),
         "plan": {}
         if results.plan.get("outcome")
@@ -114,7 +114,7 @@ def _verdict(stage: str, results: TaskResults, result: Result) -> dict[str, Any]
             "outcome": "incomplete" if result.get("outcome") == "switched" else result.get("outcome", "unknown"),
             "phase": "postcheck",
             "error": result.get("error") or "postcheck_failed",
-            "remedy": "Mend what is named, then run the check afterwards again; a replica that is only slow needs nothing but time.",
+            "remedy": "Fix what is named, then run the check afterwards again; a replica that is only slow needs nothing but time.",
         },
         "after": {
             "phase": "after",
@@ -157,7 +157,7 @@ def without_masked_way_back(result: Result) -> dict[str, Any]:
 
 
 def artifact(result: Result, master_name: str | None, report_files: Mapping[str, str] | None = None) -> dict[str, Any]:
-    """The result that is handed on to the next job: few values, with addresses as text."""
+    """The result that is exported to the next job: few values, with addresses as text."""
     keys = ("changed", "outcome", "error", "remedy", "strategy", "lossless", "write_gap_ms", "started_at", "way_back")
     return {
         "master_name": master_name,

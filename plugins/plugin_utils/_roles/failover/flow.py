@@ -67,7 +67,7 @@ def _needed(now: Result, ran_again: bool, postcheck: bool) -> list[str]:
 
 
 def _needs_restore(result: Result, settled: bool) -> bool:
-    """Whether to run the module again, because replicas that came late may have settings that it could not put back before.
+    """Whether to run the module again, because replicas that came late may have settings that it could not restore before.
 
     The module needs the address of the new master for that, so Ansible must not have masked it.
     """

@@ -64,12 +64,12 @@ class TaskResults:
         move: What the module returned.
         again: What the module returned in its second run. There is one if it is not known how the first one ended.
         location_check: What the module returned in check mode after its second run, when it was asked for ``target`` and ``avoid`` again.
-        finish: What the module returned when it was called to put back what was left.
+        finish: What the module returned when it was called to restore what was left.
         before: What health_check returned before the move.
         after: What health_check returned after the move.
         cause: The result of the task that failed.
         task: The name of that task.
-        hook_failed: Whether that task is one of the operator's own tasks after the move.
+        hook_failed: Whether that task is one of the hooks after the move.
     """
 
     request: Result = field(default_factory=dict)
@@ -120,9 +120,9 @@ def is_interrupted(move: Result) -> bool:
 
 
 def is_late(move: Result) -> bool:
-    """Whether the master was moved and the module has left something to do, as a rule a replica that is still on its way.
+    """Whether the master was moved and the module has left something to do, usually a replica that is still on its way.
 
-    A file that cannot be written is not late: time does not mend it, and the check afterwards does not see it.
+    A file that cannot be written is not late: time does not fix it, and the check afterwards does not see it.
     """
     is_left = move.get("outcome") == "incomplete" and move.get("error") == "left_to_do"
     return is_left and not (move.get("seen") or {}).get("unwritable")

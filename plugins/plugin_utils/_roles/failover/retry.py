@@ -37,7 +37,7 @@ def second_request(request: Mapping[str, Any], before: Result, now: Result) -> d
         now: What health_check sees now.
     """
     if moved_to := _moved_to(request, before, now):
-        # If the module is asked for the current master, it moves nothing and puts back what is left.
+        # If the module is asked for the current master, it moves nothing and restores what is left.
         return {"target": moved_to, "expected_master": moved_to, "avoid": []}
     return {**request, "expected_master": _master_before(request, before) or _reported_master(now)}
 

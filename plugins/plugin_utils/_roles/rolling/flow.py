@@ -36,7 +36,7 @@ def step(seen: Result) -> dict[str, Any]:
     """What to do with the hosts of this batch, or why to stop.
 
     Args:
-        seen: ``batch``, ``look`` (result of topology_info), ``hosts`` (inventory host -> its addresses), ``state`` (text of the state file),
+        seen: ``batch``, ``topology`` (result of topology_info), ``hosts`` (inventory host -> its addresses), ``state`` (text of the state file),
             ``min_replicas``, ``min_sentinels``, ``waivers``, ``lost`` (the hosts that Ansible can no longer reach). As soon as they exist: the
             results ``drain``, ``wait`` and ``health``, and in ``hurt`` the messages of failed tasks, by host and stage.
     """
@@ -50,14 +50,14 @@ def step(seen: Result) -> dict[str, Any]:
         "touched": [],
         "lines": [],
     }
-    look = seen.get("look") or {}
-    if "masters" not in look:
-        return {**found, "refusal": str(look.get("msg") or NOT_KNOWN_WHY)}
+    topology = seen.get("look") or {}
+    if "masters" not in topology:
+        return {**found, "refusal": str(topology.get("msg") or NOT_KNOWN_WHY)}
     try:
         record = read_record(seen.get("state"))
     except RefusalError as refusal:
         return {**found, "refusal": str(refusal)}
-    groups = read_groups(look["masters"], these_first(record.hosts, seen["hosts"]))
+    groups = read_groups(topology["masters"], these_first(record.hosts, seen["hosts"]))
     leaving = [group for group in groups if group.master_on(batch)]
     chosen = targets(groups, batch, record.done)
     back = expected(groups, batch, int(seen.get("min_sentinels") or 0))
@@ -172,7 +172,7 @@ def conclude(seen: Result) -> dict[str, Any]:
         message = (
             f"Stopped at {', '.join(batch)}, {STAGES[where['stage']]}: {where['msg'].rstrip('.')}. "
             f"Done: {', '.join(after.done) or 'none'}. Left: {', '.join(left)}. "
-            f"{'Run again in the next window' if where['stage'] == 'late' else 'Mend what is named and run again'}: the run goes on here."
+            f"{'Run again in the next window' if where['stage'] == 'late' else 'Fix what is named and run again'}: the run goes on here."
         )
     return {"state": after.as_result(), "done": list(after.done), "left": left, "stage": where["stage"], "msg": message}
 

@@ -114,7 +114,7 @@ def _rows(found: Mapping[str, Any], key: str, needed: set[str]) -> tuple[Mapping
 
 def _foreign(cause: str) -> RefusalError:
     return RefusalError(
-        f"The state file was not written by this role, or was changed since: {cause}. Mend it, name another one, or remove it."
+        f"The state file was not written by this role, or was changed since: {cause}. Fix it, name another one, or remove it."
     )
 
 

@@ -20,15 +20,15 @@ def test_what_failed_comes_first_then_what_was_waived_then_warnings() -> None:
     checks = [
         check("fine"),
         check("odd", "warning", "it is odd", "Look at it."),
-        check("accepted", "critical", "it is bad", "Mend it."),
+        check("accepted", "critical", "it is bad", "Fix it."),
         check("fine"),
-        check("bad", "critical", "it is worse", "Mend it first."),
+        check("bad", "critical", "it is worse", "Fix it first."),
     ]
     assert check_lines(checks, ["accepted", "unheard_of"]) == [
         "FAILED   bad: it is worse",
-        "         What to do: Mend it first.",
+        "         What to do: Fix it first.",
         "waived   accepted: it is bad",
-        "         What to do: Mend it.",
+        "         What to do: Fix it.",
         "warning  odd: it is odd",
         "         What to do: Look at it.",
         "ok       1 checks: fine",

@@ -70,14 +70,14 @@ def test_the_lines_come_while_the_module_works() -> None:
 def test_the_file_is_for_this_user_alone_and_gone_afterwards(local_tmp: Path) -> None:
     rights = []
 
-    def look(task: Any) -> dict[str, Any]:
+    def poll(task: Any) -> dict[str, Any]:
         path = entries_file(task)
         rights.extend([stat.S_IMODE(path.stat().st_mode), stat.S_IMODE(path.parent.stat().st_mode)])
         assert path.parent.parent == local_tmp
         return SWITCHED
 
     before = [{"REDIS_PASSWORD": "hidden"}]
-    started = Started(Failover, {}, look, environment=before)
+    started = Started(Failover, {}, poll, environment=before)
     started.run()
     assert rights == [0o600, 0o700]
     assert list(local_tmp.iterdir()) == []
@@ -87,11 +87,11 @@ def test_the_file_is_for_this_user_alone_and_gone_afterwards(local_tmp: Path) ->
 def test_the_environment_of_the_task_reaches_the_module_too() -> None:
     seen: list[Any] = []
 
-    def look(task: Any) -> dict[str, Any]:
+    def poll(task: Any) -> dict[str, Any]:
         seen.extend(task.environment)
         return SWITCHED
 
-    Started(Failover, {}, look, environment=[{"REDIS_PASSWORD": "hidden"}]).run()
+    Started(Failover, {}, poll, environment=[{"REDIS_PASSWORD": "hidden"}]).run()
     assert seen[0] == {"REDIS_PASSWORD": "hidden"}
     assert [list(row) for row in seen[1:]] == [[ENTRIES_FILE]]
 
@@ -177,7 +177,7 @@ def test_each_move_of_a_drain_is_told_when_it_has_ended() -> None:
     assert started.modules == ["redis_ha.sentinel.drain"]
     (line,) = started.terminal.lines
     assert line.startswith("    2.000 s  1 of 3      orders")
-    assert "writes stood still for 12 ms, nothing lost" in line
+    assert "write pause 12 ms, nothing lost" in line
 
 
 @pytest.mark.parametrize(

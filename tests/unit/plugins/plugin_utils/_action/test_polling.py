@@ -16,7 +16,7 @@ from unit.actions import Started
 LATE = {"master_name": "orders", "server": "192.0.2.22:6379", "detail": "catches up", "remedy": "It needs time."}
 
 
-def look(number: int = 0, missing: bool = True, **more: Any) -> dict[str, Any]:
+def poll(number: int = 0, missing: bool = True, **more: Any) -> dict[str, Any]:
     """The result of one look of wait_for_servers. Each new ``number`` means that something has moved."""
     return {
         "changed": False,
@@ -54,7 +54,7 @@ def waiting(looks: list[dict[str, Any]], kind: Any = WaitForServers, **task: Any
 
 
 def test_it_looks_until_all_is_settled_and_shows_what_it_waits_for(passing: Time) -> None:
-    started = waiting([look(1), look(2), look(3, missing=False)])
+    started = waiting([poll(1), poll(2), poll(3, missing=False)])
     result = started.run()
     assert started.modules == ["redis_ha.sentinel.wait_for_servers"] * 3
     assert passing.slept == [2.0, 2.0], "the default of poll_interval"
@@ -67,26 +67,26 @@ def test_it_looks_until_all_is_settled_and_shows_what_it_waits_for(passing: Time
 
 
 def test_poll_interval_is_how_long_it_waits_between_two_looks(passing: Time) -> None:
-    waiting([look(1), look(2, missing=False)], args={"poll_interval": "0.5"}).run()
+    waiting([poll(1), poll(2, missing=False)], args={"poll_interval": "0.5"}).run()
     assert passing.slept == [0.5]
 
 
 def test_where_nothing_moves_it_gives_up(passing: Time) -> None:
-    result = waiting([look(1)], args={"stall_timeout": 20, "timeout": 1000}).run()
+    result = waiting([poll(1)], args={"stall_timeout": 20, "timeout": 1000}).run()
     assert (result["failed"], result["error"], result["remedy"]) == (True, "servers_stalled", "It needs time.")
     assert passing.now_s == 120.0
     assert result["waited_ms"] == 20000.0
 
 
 def test_it_waits_no_longer_than_it_may_though_everything_moves(passing: Time) -> None:
-    result = waiting([look(number) for number in range(200)], args={"timeout": 30}).run()
+    result = waiting([poll(number) for number in range(200)], args={"timeout": 30}).run()
     assert result["error"] == "servers_timeout"
     assert passing.now_s == 130.0
 
 
 def test_a_look_that_fails_ends_it(passing: Time) -> None:
     failed = {"failed": True, "error": "no_sentinel", "msg": "no Sentinel answers"}
-    result = waiting([look(1), failed]).run()
+    result = waiting([poll(1), failed]).run()
     assert (result["error"], len(passing.slept)) == ("no_sentinel", 1)
 
 
@@ -97,7 +97,7 @@ def test_options_are_read_when_the_module_has_seen_them(passing: Time) -> None:
 
 
 def test_what_is_not_to_be_logged_is_in_the_result_alone(passing: Time) -> None:
-    started = waiting([look(1), look(2, missing=False)], no_log=True)
+    started = waiting([poll(1), poll(2, missing=False)], no_log=True)
     assert len(started.run()["progress"]) == 2
     assert started.terminal.lines == []
 
@@ -129,5 +129,5 @@ def test_a_module_that_was_killed_is_no_look(passing: Time) -> None:
 
 
 def test_what_an_earlier_look_has_changed_is_reported(passing: Time) -> None:
-    assert waiting([look(1, changed=True), look(2, missing=False)]).run()["changed"] is True
-    assert waiting([look(1), look(2, missing=False)]).run()["changed"] is False
+    assert waiting([poll(1, changed=True), poll(2, missing=False)]).run()["changed"] is True
+    assert waiting([poll(1), poll(2, missing=False)]).run()["changed"] is False

@@ -18,8 +18,8 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names imp
     ROLE_RESULTS,
     Known,
     examine,
+    is_one_typo,
     nearest,
-    one_slip,
     refusal,
     refusal_of_module_defaults,
     unknown_waivers,
@@ -156,7 +156,7 @@ def test_words_that_ansible_keeps_are_refused_for_they_would_be_ignored(name: st
     ],
 )
 def test_one_slip_whichever_of_the_two_is_the_wrong_one(typed: str, meant: str, expected: bool) -> None:
-    assert {one_slip(*pair) for pair in itertools.permutations((typed, meant))} == {expected}
+    assert {is_one_typo(*pair) for pair in itertools.permutations((typed, meant))} == {expected}
 
 
 def test_nothing_is_near_where_nothing_is() -> None:

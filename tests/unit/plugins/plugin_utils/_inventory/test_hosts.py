@@ -20,7 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.hosts
     SERVER,
     GroupNameTakenError,
     InventoryHost,
-    Row,
+    ServerRow,
     inventory_of,
     server_rows,
     warnings,
@@ -68,13 +68,15 @@ def moved_by(ports: int, name: str) -> Snapshot:
     )
 
 
-def rows(snapshots: Mapping[str, Snapshot], deployment: str = "", options: ConnectionOptions = REACHED) -> list[Row]:
+def rows(
+    snapshots: Mapping[str, Snapshot], deployment: str = "", options: ConnectionOptions = REACHED
+) -> list[ServerRow]:
     found = server_rows(deployment, snapshots, options)
     assert json.loads(json.dumps(found)) == found, "a cache could not keep it"
     return found
 
 
-def hosts(found: list[Row], host_for: str = MACHINE, prefix: str = "redis_") -> dict[str, InventoryHost]:
+def hosts(found: list[ServerRow], host_for: str = MACHINE, prefix: str = "redis_") -> dict[str, InventoryHost]:
     inventory = inventory_of(found, host_for, prefix)
     named = {host.name: host for host in inventory.hosts}
     assert len(named) == len(inventory.hosts), "two hosts have one name"
@@ -261,7 +263,7 @@ def test_several_deployments_have_groups_of_their_own() -> None:
 
 
 def test_inner_networks_that_use_the_same_addresses_do_not_become_one_host() -> None:
-    found: list[Row] = []
+    found: list[ServerRow] = []
     for deployment, outer in (("one", "192.0.2.1"), ("two", "198.51.100.1")):
         options = ConnectionOptions((L0,), address_map={OM.host: outer})
         shown = healthy(

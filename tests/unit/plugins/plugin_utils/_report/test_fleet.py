@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Many deployments: what each one hands on, and what is said of all of them."""
+"""Many deployments: what each one exports, and what is said of all of them."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.fleet import (
-    in_words,
     lines,
     read,
+    summarize,
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.main import fleet_report
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.fleet import entry, handed_on_as
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.fleet import artifact_name, entry
 
 OLD, NEW = {"host": "192.0.2.21", "port": 6379}, {"host": "192.0.2.22", "port": 6379}
 
@@ -77,11 +77,11 @@ def test_a_failover_a_drain_and_a_check_hand_on_rows_of_one_form() -> None:
 
 def test_a_check_that_was_waived_is_no_reason_why_a_master_is_not_fit() -> None:
     checks = [
-        {"name": name, "status": "critical", "detail": "none", "remedy": f"Mend {name}."}
+        {"name": name, "status": "critical", "detail": "none", "remedy": f"Fix {name}."}
         for name in ("modules", "quorum")
     ]
     (unfit,) = told(role="precheck", precheck={"checks": checks}, waivers="modules", failure="not fit")["masters"]
-    assert (unfit["msg"], unfit["remedy"]) == ("quorum: none", "Mend quorum.")
+    assert (unfit["msg"], unfit["remedy"]) == ("quorum: none", "Fix quorum.")
 
 
 @pytest.mark.parametrize("role", ["failover", "drain", "precheck"])
@@ -97,10 +97,10 @@ def test_what_servers_wrote_is_no_template_in_the_next_job() -> None:
 
 @pytest.mark.parametrize("names", [("mail-1", "mail_1"), ("shop.example", "shop_example"), ("müll", "m_ll")])
 def test_each_hands_on_under_a_name_of_its_own_that_a_variable_may_have(names: tuple[str, str]) -> None:
-    found = {handed_on_as(name) for name in names}
+    found = {artifact_name(name) for name in names}
     assert len(found) == 2
     assert all(re.fullmatch(r"redis_ha_fleet_of_\w+", name, re.ASCII) for name in found)
-    assert handed_on_as("shop") == "redis_ha_fleet_of_shop"
+    assert artifact_name("shop") == "redis_ha_fleet_of_shop"
 
 
 SAID: dict[str, tuple[list[dict[str, Any]], list[str], str, str]] = {
@@ -108,38 +108,38 @@ SAID: dict[str, tuple[list[dict[str, Any]], list[str], str, str]] = {
         [told(failover=switched()), told("mail", failover=switched(write_gap_ms=31.2))],
         [],
         "good",
-        "2 deployments, 2 masters: 2 switched. No acknowledged write was lost. Writes stood still for 31 ms at most.",
+        "2 deployments, 2 masters: 2 switched. No acknowledged write was lost. The longest write pause was 31 ms.",
     ),
     "one is refused": (
         [told(failover=switched()), told("mail", failover=REFUSED, failure="refused")],
         [],
         "attention",
-        "2 deployments, 2 masters: 1 switched, 1 refused. Failed: mail. No acknowledged write was lost. Writes stood still for 19 ms at most.",
+        "2 deployments, 2 masters: 1 switched, 1 refused. Failed: mail. No acknowledged write was lost. The longest write pause was 19 ms.",
     ),
     "a loss comes first": (
         [told(failover=switched(lossless=False)), told("mail", failure="no Sentinel answers")],
         [],
         "bad",
-        "Acknowledged writes may be lost: shop (mymaster). 2 deployments, 1 master: 1 switched. Failed: mail. Writes stood still for 19 ms at most.",
+        "Acknowledged writes may be lost: shop (mymaster). 2 deployments, 1 master: 1 switched. Failed: mail. The longest write pause was 19 ms.",
     ),
     "a move of which the proof is missing": (
         [told(failover=switched(lossless=None))],
         [],
         "bad",
-        "Acknowledged writes may be lost: shop (mymaster). 1 deployment, 1 master: 1 switched. Writes stood still for 19 ms at most.",
+        "Acknowledged writes may be lost: shop (mymaster). 1 deployment, 1 master: 1 switched. The longest write pause was 19 ms.",
     ),
     "one is not known": (
         [told(failover=switched()), told("mail", failover={**REFUSED, "outcome": "unknown"}, failure="unknown")],
         [],
         "attention",
         "2 deployments, 2 masters: 1 switched, 1 unknown. Failed: mail. No acknowledged write was lost where the master was switched. "
-        "Writes stood still for 19 ms at most.",
+        "The longest write pause was 19 ms.",
     ),
     "some have not begun": (
         [told(failover=switched())],
         ["mail", "shop"],
         "attention",
-        "2 deployments, 1 master: 1 switched. Not begun: mail. No acknowledged write was lost. Writes stood still for 19 ms at most.",
+        "2 deployments, 1 master: 1 switched. Not begun: mail. No acknowledged write was lost. The longest write pause was 19 ms.",
     ),
     "a plan": (
         [told(failover={**switched(), "outcome": "planned", "planned_master": None, "write_gap_ms": None})],
@@ -154,8 +154,8 @@ SAID: dict[str, tuple[list[dict[str, Any]], list[str], str, str]] = {
 @pytest.mark.parametrize("case", SAID)
 def test_what_is_said_of_all(case: str) -> None:
     entries, expected, tone, headline = SAID[case]
-    words = in_words(read(entries, expected))
-    assert (words.tone, words.headline) == (tone, headline)
+    summary = summarize(read(entries, expected))
+    assert (summary.tone, summary.headline) == (tone, headline)
     made = fleet_report(entries, expected)
     assert made["done"] is (tone in ("good", "neutral"))
     assert headline.partition(".")[0] in made["html"]
@@ -169,7 +169,7 @@ def test_each_master_and_each_failure_has_its_line() -> None:
         told("blog", role="drain"),
     ]
     assert lines(read(entries, ["shop", "mail", "wiki", "blog", "chat"]))[1:] == [
-        "shop  mymaster  192.0.2.21:6379 -> 192.0.2.22:6379  writes stood still for 19 ms  nothing lost",
+        "shop  mymaster  192.0.2.21:6379 -> 192.0.2.22:6379  write pause 19 ms  nothing lost",
         "mail  mymaster  192.0.2.21:6379  refused: Another one is master. Look again.",
         "wiki  FAILED: no Sentinel answers",
         "blog  nothing to do",

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reports of whole runs in the model. They are made from the program's own timeline, and must show what was true in the model."""
+"""Reports of whole runs in the model. They are made from the module's own timeline, and must show what was true in the model."""
 
 from __future__ import annotations
 
@@ -17,16 +17,16 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.lanes im
     Trace,
     trace,
 )
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import Run, read_run
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import ParsedRun, read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import render
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.sequence import converse
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.sequence import sequence_diagram
 from unit.builders import L0, L1, NAME, OM, R
 from unit.faults import Fault
 from unit.runs import masters, run
 from unit.world import World
 
 
-def reported(world: World, **request: Any) -> tuple[Run, Trace]:
+def reported(world: World, **request: Any) -> tuple[ParsedRun, Trace]:
     told = read_run(run(world, **request), master_name=NAME)
     traced = trace(told)
     assert traced is not None
@@ -51,7 +51,7 @@ def test_a_move_shows_who_was_what_and_when_writes_stood_still(promotion: str) -
     assert stop.end_ms is not None
     assert stop.end_ms - stop.start_ms == pytest.approx(told.write_gap_ms, abs=0.3)
     assert told.moved
-    assert converse(told, traced).messages
+    assert sequence_diagram(told, traced).messages
 
 
 def test_a_failover_that_is_rolled_back_ends_with_the_old_master() -> None:

@@ -184,7 +184,7 @@ def test_a_timeline_without_kinds_is_no_timeline() -> None:
 
 
 def test_no_word_of_a_detail_is_read() -> None:
-    """If the program used other sentences, the report would differ only in these sentences."""
+    """If the module used other sentences, the report would differ only in these sentences."""
     other = [{**it, "detail": "z"} if it["who"] == "program" and it["detail"] else it for it in SWITCHED["timeline"]]
     told, silent = (
         render(read_run({**SWITCHED, "timeline": timeline})).html.split("<details>")[0]

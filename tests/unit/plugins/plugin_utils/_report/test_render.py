@@ -15,13 +15,9 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.redis_ha.sentinel.plugins.filter.text import FilterModule, report
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.markdown import code, escape_markdown
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import (
-    Pages,
-    code,
-    escape_markdown,
-    render,
-)
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import Pages, render
 from markdown_it import MarkdownIt
 from unit.report_runs import EVERY_KIND, NEW, OLD, PLAIN, PLANNED, SWITCHED, WAY_BACK, Result, checks, run
 from unit.report_shapes import HOSTILE, hostile
@@ -210,7 +206,7 @@ def test_an_old_result_has_a_report_too() -> None:
         *("way_back", "understood"),
     }
     made = render(read_run({key: value for key, value in SWITCHED.items() if key not in added}))
-    assert "No acknowledged write was lost; writes stood still for 12 ms." in made.headline
+    assert "No acknowledged write was lost; the write pause was 12 ms." in made.headline
     assert "The way back" not in made.html + made.markdown
 
 

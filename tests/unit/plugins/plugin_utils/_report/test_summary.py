@@ -10,9 +10,11 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import STEPS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.results import waive
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.facts import Fact
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.lanes import trace
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.summary import Fact, Words, duration, in_words
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.summary import Summary, summarize
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.wording import duration
 from unit.report_runs import (
     ABORTED,
     COORDINATED,
@@ -36,20 +38,20 @@ from unit.report_runs import (
 )
 
 
-def words(result: Result, before: Any = None, after: Any = None, **more: Any) -> Words:
+def summary(result: Result, before: Any = None, after: Any = None, **more: Any) -> Summary:
     more.setdefault("master_name", "orders")
     run = read_run(result, before, after, **more)
-    return in_words(run, trace(run))
+    return summarize(run, trace(run))
 
 
-def fact(said: Words, label: str) -> Fact:
+def fact(said: Summary, label: str) -> Fact:
     return next(it for it in said.facts if it.label == label)
 
 
 HEADLINES = {
     "switched": (
         "good",
-        f"orders was moved from {OLD} to {NEW}. No acknowledged write was lost; writes stood still for 12 ms.",
+        f"orders was moved from {OLD} to {NEW}. No acknowledged write was lost; the write pause was 12 ms.",
     ),
     "plain": (
         "bad",
@@ -74,7 +76,7 @@ HEADLINES = {
     "planned": (
         "neutral",
         f"Only planned, nothing was changed. A run would move orders from {OLD} to {NEW}; "
-        "writes would stand still for about 15 ms.",
+        "the write pause would be about 15 ms.",
     ),
     "refused": (
         "attention",
@@ -84,7 +86,7 @@ HEADLINES = {
     "unchanged": ("neutral", f"There was nothing to do: orders was not moved, its master is {OLD}."),
     "repaired": (
         "neutral",
-        f"orders was not moved, its master is {OLD}. What an interrupted run had left was put back.",
+        f"orders was not moved, its master is {OLD}. What an interrupted run had left was restored.",
     ),
     "module_broke": ("bad", "It is not known whether orders was moved. The move may still happen."),
     "not_run": ("neutral", "No failover of orders was run."),
@@ -93,77 +95,77 @@ HEADLINES = {
 
 @pytest.mark.parametrize("kind", EVERY_KIND)
 def test_every_kind_has_its_headline(kind: str) -> None:
-    said = words(EVERY_KIND[kind])
+    said = summary(EVERY_KIND[kind])
     assert (said.tone, said.headline) == HEADLINES[kind]
 
 
 def test_shapes_differ_where_colours_do() -> None:
     """A reader who does not see colours still sees whether a switch went well."""
-    assert words(SWITCHED).symbol == "switched"
-    assert words(PLAIN).symbol != "switched"
-    assert words(SWITCHED, None, checks("quorum")).symbol != "switched"
+    assert summary(SWITCHED).symbol == "switched"
+    assert summary(PLAIN).symbol != "switched"
+    assert summary(SWITCHED, None, checks("quorum")).symbol != "switched"
 
 
 def test_no_headline_praises_what_the_checks_afterwards_found_wrong() -> None:
-    said = words(SWITCHED, checks(), checks("replica_fit", "quorum"))
+    said = summary(SWITCHED, checks(), checks("replica_fit", "quorum"))
     assert said.tone == "attention"
     assert said.headline.endswith("The checks afterwards found 2 problems.")
-    assert [todo.remedy for todo in said.todos] == ["Mend quorum.", "Mend replica_fit."]
+    assert [todo.remedy for todo in said.todos] == ["Fix quorum.", "Fix replica_fit."]
 
 
 def test_a_check_that_was_waived_is_no_problem_and_is_counted_as_waived() -> None:
-    said = words(SWITCHED, checks(), waive(checks("quorum"), "quorum"))
+    said = summary(SWITCHED, checks(), waive(checks("quorum"), "quorum"))
     assert (said.tone, said.todos) == ("good", ())
     assert "problem" not in said.headline
     assert ("Checks after", "1 waived", "5 of 6 passed") in [(it.label, it.value, it.explanation) for it in said.facts]
 
 
 def test_checks_afterwards_that_could_not_be_made_are_no_good_news() -> None:
-    said = words(SWITCHED, checks(), {"failed": True, "msg": "no Sentinel answers"})
+    said = summary(SWITCHED, checks(), {"failed": True, "msg": "no Sentinel answers"})
     assert said.tone == "attention"
     assert "could not be made" in said.headline
     assert "no Sentinel answers" in said.todos[0].what
 
 
 def test_checks_afterwards_can_be_better_news_than_the_run() -> None:
-    said = words(INCOMPLETE, checks(), checks())
+    said = summary(INCOMPLETE, checks(), checks())
     assert (said.tone, said.word) == ("attention", "Incomplete")
     assert said.headline.endswith("The checks afterwards found nothing wrong.")
 
 
 def test_a_loss_is_said_first_and_in_red() -> None:
     for result in (PLAIN, JOINED, {**SWITCHED, "lossless": False}, {**SWITCHED, "lossless": None}):
-        said = words(result, checks(), checks())
+        said = summary(result, checks(), checks())
         assert (said.tone, said.word) == ("bad", "Switched, writes may be lost")
         assert said.headline.startswith("Acknowledged writes may be lost")
         assert fact(said, "Acknowledged writes lost").tone == "bad"
 
 
 def test_a_loss_is_said_of_what_is_incomplete_too() -> None:
-    said = words({**INCOMPLETE, "lossless": False}, checks(), checks())
+    said = summary({**INCOMPLETE, "lossless": False}, checks(), checks())
     assert said.tone == "bad"
     assert said.headline.startswith("Acknowledged writes may be lost. orders was moved")
 
 
 def test_full_resynchronisations_are_discarded_history_where_a_healthy_master_was_left() -> None:
-    assert words(PLAIN).history_discarded
+    assert summary(PLAIN).writes_discarded
     assert (
-        fact(words(PLAIN), "Replicas").explanation
+        fact(summary(PLAIN), "Replicas").explanation
         == "2 full resynchronisations: writes that only they had were discarded"
     )
-    assert not words(SWITCHED).history_discarded
+    assert not summary(SWITCHED).writes_discarded
     dead = {**PLAIN, "timeline": [], "replicas": [replica(OTHER, "full"), replica(OLD, following=False, excused=True)]}
-    assert not words(dead).history_discarded
+    assert not summary(dead).writes_discarded
 
 
 def test_coordinated_claims_no_proof() -> None:
-    assert fact(words(COORDINATED), "Acknowledged writes lost").value == "not ruled out"
-    assert words(COORDINATED).word == "Switched, loss not ruled out"
+    assert fact(summary(COORDINATED), "Acknowledged writes lost").value == "not ruled out"
+    assert summary(COORDINATED).word == "Switched, loss not ruled out"
 
 
 def test_a_repair_without_a_fence_has_no_figure_for_writes() -> None:
     finished = {**SWITCHED, "write_gap_ms": None, "plan": plan(action="finish")}
-    assert words(finished).headline.endswith("No acknowledged write was lost.")
+    assert summary(finished).headline.endswith("No acknowledged write was lost.")
 
 
 @pytest.mark.parametrize(
@@ -172,12 +174,12 @@ def test_a_repair_without_a_fence_has_no_figure_for_writes() -> None:
         (plan(strategy="plain", expected_write_stop_ms=11000), "attention", "acknowledged writes may be lost"),
         (plan(action="finish"), "attention", "which finishes what an interrupted run began"),
         (no_plan("join"), "attention", "is in progress already"),
-        (no_plan("repair"), "neutral", "would put back what an interrupted run left"),
-        (no_plan("nothing", repairs=["x"]), "neutral", "would put back what an interrupted run left"),
+        (no_plan("repair"), "neutral", "would restore what an interrupted run left"),
+        (no_plan("nothing", repairs=["x"]), "neutral", "would restore what an interrupted run left"),
     ],
 )
 def test_plans(the_plan: dict[str, Any], tone: str, said: str) -> None:
-    planned = words({**PLANNED, "plan": the_plan})
+    planned = summary({**PLANNED, "plan": the_plan})
     assert planned.tone == tone
     assert said in planned.headline
     assert planned.headline.startswith("Only planned, nothing was changed.")
@@ -185,38 +187,38 @@ def test_plans(the_plan: dict[str, Any], tone: str, said: str) -> None:
 
 def test_several_reasons_are_counted_and_all_listed() -> None:
     reasons = REFUSED["seen"]["reasons"] + [{"name": "tilt", "detail": "in TILT", "remedy": "Wait 30 s."}]
-    said = words({**REFUSED, "seen": {"reasons": reasons}})
+    said = summary({**REFUSED, "seen": {"reasons": reasons}})
     assert said.headline == "orders was not moved; nothing was tried, for 2 reasons."
     assert [todo.remedy for todo in said.todos][1] == "Wait 30 s."
 
 
 def test_a_refusal_after_a_repair_is_not_nothing() -> None:
-    said = words({**REFUSED, "repaired": ["put back on x: replica-priority 100"]})
-    assert said.headline == "orders was not moved. Only what an interrupted run had left was put back."
+    said = summary({**REFUSED, "repaired": ["put back on x: replica-priority 100"]})
+    assert said.headline == "orders was not moved. Only what an interrupted run had left was restored."
 
 
 def test_where_nothing_was_run_the_checks_before_say_why() -> None:
-    said = words(NOT_RUN, checks("quorum"), master_name="orders")
+    said = summary(NOT_RUN, checks("quorum"), master_name="orders")
     assert said.headline == "orders was not touched: the checks before found 1 problem."
-    assert [todo.remedy for todo in said.todos] == ["Mend quorum."]
-    vetoed = words(NOT_RUN, checks(), master_name="orders", failure="the freeze has begun")
+    assert [todo.remedy for todo in said.todos] == ["Fix quorum."]
+    vetoed = summary(NOT_RUN, checks(), master_name="orders", failure="the freeze has begun")
     assert vetoed.headline == "orders was not touched: the freeze has begun."
 
 
 def test_what_the_role_failover_makes_of_checks_that_fail_before() -> None:
-    told = "orders is not fit to be moved: 1 of 6 checks failed. quorum: Mend quorum."
-    stopped = {**REFUSED, "error": "precheck_failed", "msg": told, "seen": {}, "remedy": "Mend what has failed."}
-    said = words(stopped, checks("quorum"), failure=told)
+    told = "orders is not fit to be moved: 1 of 6 checks failed. quorum: Fix quorum."
+    stopped = {**REFUSED, "error": "precheck_failed", "msg": told, "seen": {}, "remedy": "Fix what has failed."}
+    said = summary(stopped, checks("quorum"), failure=told)
     assert said.headline == "orders was not moved; nothing was tried: the checks before found 1 problem."
     assert said.why == ""
-    assert [todo.remedy for todo in said.todos] == ["Mend quorum.", "Mend what has failed."]
+    assert [todo.remedy for todo in said.todos] == ["Fix quorum.", "Fix what has failed."]
 
 
 def test_what_the_role_failover_makes_of_a_veto() -> None:
     vetoed = {**REFUSED, "error": "vetoed", "msg": "the freeze has begun", "seen": {}, "remedy": "Run it again."}
-    said = words(vetoed, checks("quorum"), failure="the freeze has begun")
+    said = summary(vetoed, checks("quorum"), failure="the freeze has begun")
     assert said.headline == "orders was not moved; nothing was tried: the freeze has begun."
-    long = words({**vetoed, "msg": "the freeze has begun " * 20}, checks())
+    long = summary({**vetoed, "msg": "the freeze has begun " * 20}, checks())
     assert long.headline == "orders was not moved; nothing was tried."
     assert long.why.startswith("the freeze has begun the freeze")
 
@@ -224,25 +226,25 @@ def test_what_the_role_failover_makes_of_a_veto() -> None:
 def test_what_the_role_failover_makes_of_checks_that_fail_afterwards() -> None:
     told = "2 checks failed: one, and the other"
     unsettled = {**INCOMPLETE, "error": "postcheck_failed", "msg": told, "remedy": "Run the checks again."}
-    said = words(unsettled, checks(), checks("quorum"), failure=told)
+    said = summary(unsettled, checks(), checks("quorum"), failure=told)
     assert said.headline.endswith("and something is left to do. The checks afterwards found 1 problem.")
     assert [(todo.what, todo.remedy) for todo in said.todos] == [
-        ("quorum was looked at", "Mend quorum."),
+        ("quorum was looked at", "Fix quorum."),
         ("", "Run the checks again."),
     ]
-    unchanged = words(UNCHANGED, checks(), checks("quorum"), failure=told)
+    unchanged = summary(UNCHANGED, checks(), checks("quorum"), failure=told)
     assert unchanged.headline.endswith("The checks afterwards found 1 problem.")
 
 
 def test_what_fails_around_a_good_run_is_said() -> None:
-    said = words(SWITCHED, failure="the monitoring could not be told")
+    said = summary(SWITCHED, failure="the monitoring could not be told")
     assert said.tone == "attention"
     assert said.headline.endswith("A task around the move failed.")
     assert said.why == "the monitoring could not be told"
 
 
 def test_the_master_after() -> None:
-    after = {kind: words(result).master_after for kind, result in EVERY_KIND.items()}
+    after = {kind: summary(result).master_after for kind, result in EVERY_KIND.items()}
     assert after["switched"] == after["incomplete"] == after["planned"] == NEW
     assert after["unchanged"] == after["repaired"] == OLD
     assert after["aborted"] == after["refused"] == "not moved by this run"
@@ -250,58 +252,58 @@ def test_the_master_after() -> None:
 
 
 def test_why_and_what_to_do() -> None:
-    aborted = words(ABORTED)
+    aborted = summary(ABORTED)
     assert aborted.why == f"not caught up within 1000 ms: {OTHER}: it does not answer in time."
     assert aborted.todos[0].remedy.startswith("Nothing was moved")
-    incomplete = words(INCOMPLETE)
+    incomplete = summary(INCOMPLETE)
     assert "left to do" in incomplete.todos[0].what
-    assert words(SWITCHED).todos == words(UNCHANGED).todos == ()
+    assert summary(SWITCHED).todos == summary(UNCHANGED).todos == ()
 
 
 def test_facts_of_a_switch() -> None:
-    said = words(SWITCHED, checks(warned=("quorum",)), checks())
+    said = summary(SWITCHED, checks(warned=("quorum",)), checks())
     assert [(it.label, it.value, it.tone) for it in said.facts] == [
         ("Acknowledged writes lost", "none", "good"),
-        ("Writes stood still", "12 ms", "neutral"),
+        ("Write pause", "12 ms", "neutral"),
         ("Replicas", "2 of 2 follow", "good"),
         ("Checks before", "1 warning", "attention"),
         ("Checks after", "all 6 passed", "good"),
     ]
     assert fact(said, "Acknowledged writes lost").explanation == SWITCHED["lossless_reason"]
-    assert fact(said, "Writes stood still").explanation == (
+    assert fact(said, "Write pause").explanation == (
         "from 2026-11-27 01:02:04.492 UTC until every Sentinel named the new master and it took writes"
     )
 
 
 def test_how_long_there_were_two_masters_is_how_much_was_lost() -> None:
     for result in (PLAIN, JOINED):
-        assert fact(words(result), "Acknowledged writes lost").value == "all that the old master took in 10.1 s"
+        assert fact(summary(result), "Acknowledged writes lost").value == "all that the old master took in 10.1 s"
 
 
 def test_steps_have_the_words_of_the_table() -> None:
     named = {step.name.replace("_", " "): step for step in STEPS}
-    taken = words(SWITCHED).steps
+    taken = summary(SWITCHED).steps
     assert [step.name for step in taken] == [name.replace("_", " ") for name in SWITCHED["phases_ms"]]
     for step in taken:
         known = named[step.name]
         assert (step.purpose, step.clients or "none") == (known.purpose, known.effect)
-    assert all(not step.clients for step in words({**SWITCHED, "strategy": "plain"}).steps)
+    assert all(not step.clients for step in summary({**SWITCHED, "strategy": "plain"}).steps)
 
 
 def test_servers_of_several_versions_are_named() -> None:
-    details = {detail.label: detail.value for detail in words(COORDINATED).about}
+    details = {detail.label: detail.value for detail in summary(COORDINATED).about}
     assert details["Servers"].startswith(f"valkey 9.1.1: {OTHER}; valkey 9.1.2: {OLD}, {NEW}")
     assert details["Promoted by"] == "Sentinel: the strategy is coordinated"
 
 
 def test_a_write_stop_in_vain_is_told() -> None:
-    assert fact(words(ABORTED), "Writes stood still").value == "1.00 s"
-    assert fact(words(EVERY_KIND["in_doubt"]), "Writes stood still").value == "not known"
+    assert fact(summary(ABORTED), "Write pause").value == "1.00 s"
+    assert fact(summary(EVERY_KIND["in_doubt"]), "Write pause").value == "not known"
 
 
 def test_a_replica_that_was_down_before_is_not_passed_over() -> None:
     down = {**SWITCHED, "replicas": [replica(OTHER, "unknown", following=False, excused=True), replica(OLD)]}
-    told = fact(words(down), "Replicas")
+    told = fact(summary(down), "Replicas")
     assert (told.value, told.explanation, told.tone) == (
         "1 of 2 follow",
         "1 partial resynchronisation, 1 down before",
@@ -331,11 +333,11 @@ def test_durations(ms: float | None, text: str) -> None:
 @pytest.mark.parametrize(("if_killed_ms", "longest"), [(35_000, "up to 35.0 s"), (None, "until the next run")])
 def test_a_plan_says_what_a_killed_run_would_cost(if_killed_ms: int | None, longest: str) -> None:
     planned = {**PLANNED, "plan": {**PLANNED["plan"], "write_stop_if_killed_ms": if_killed_ms}}
-    told = fact(words(planned), "Writes would stand still")
+    told = fact(summary(planned), "Expected write pause")
     assert told.explanation.endswith(f"; {longest} if the run is killed at the worst moment")
 
 
 def test_saving_the_last_copy_comes_before_what_the_checks_have_found() -> None:
     result = {**INCOMPLETE, "error": "new_master_restarted", "remedy": "Send SAVE."}
-    said = words(result, after=checks("quorum"))
-    assert [todo.remedy for todo in said.todos] == ["Send SAVE.", "Mend quorum."]
+    said = summary(result, after=checks("quorum"))
+    assert [todo.remedy for todo in said.todos] == ["Send SAVE.", "Fix quorum."]

@@ -11,8 +11,6 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import ENTRY_KINDS, EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import SETTLE, STEER, STEPS, TRIGGER
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.lanes import (
-    DRAWN,
-    NOT_DRAWN,
     STAGES,
     Trace,
     WriteStop,
@@ -20,14 +18,14 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.lanes im
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.sequence import (
+    MESSAGES,
     MOST_MESSAGES,
     NOTE,
-    SPOKEN,
-    Conversation,
-    converse,
+    SequenceDiagram,
+    sequence_diagram,
 )
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.sequence_svg import WIDTH, draw_conversation
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.states import course
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.sequence_svg import WIDTH, draw_sequence
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.states import state_diagram
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.timeline_svg import (
     NARROW,
     WIDE,
@@ -65,11 +63,8 @@ TRIED = (
 )
 
 
-def test_every_kind_of_entry_is_drawn_or_there_is_a_reason() -> None:
-    assert set(DRAWN) | set(NOT_DRAWN) == set(ENTRY_KINDS)
-    assert not set(DRAWN) & set(NOT_DRAWN)
-    assert all(NOT_DRAWN.values())
-    assert set(SPOKEN) == set(ENTRY_KINDS), "every kind of entry is told among the messages"
+def test_every_kind_of_entry_has_a_message():
+    assert set(MESSAGES) == set(ENTRY_KINDS)
 
 
 def test_every_step_belongs_to_a_stage() -> None:
@@ -89,13 +84,13 @@ def states(result: Result, address: str) -> list[tuple[str, float]]:
     return [(segment.state, segment.start_ms) for segment in lane.segments]
 
 
-def said(result: Result) -> Conversation:
-    return converse(read_run(result), traced(result))
+def said(result: Result) -> SequenceDiagram:
+    return sequence_diagram(read_run(result), traced(result))
 
 
 def lines(result: Result) -> list[str]:
-    conversation = said(result)
-    return [f"{conversation.between(message)}: {message.full_text}" for message in conversation.messages]
+    sequence = said(result)
+    return [f"{sequence.between(message)}: {message.full_text}" for message in sequence.messages]
 
 
 # ---- lanes -----------------------------------------------------------------------------------------------------------
@@ -194,29 +189,29 @@ def test_replicas_that_were_down_before_are_shown_so() -> None:
     assert states(result, OTHER)[0] == ("down", 0.0)
 
 
-# ---- the picture -----------------------------------------------------------------------------------------------------
+# ---- the SVG -----------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize("style", [WIDE, NARROW], ids=lambda style: style.name)
 @pytest.mark.parametrize("kind", TRIED)
 def test_everything_is_inside_the_picture(kind: str, style: Style) -> None:
-    picture = draw(traced(SHAPES[kind]), style)
-    bars = [each for row in picture.rows for each in row.bars]
+    svg = draw(traced(SHAPES[kind]), style)
+    bars = [each for row in svg.rows for each in row.bars]
     assert bars
     for each in bars:
         assert style.names_width <= each.x <= each.x + each.width <= style.width
-    for panel in picture.panels:
+    for panel in svg.panels:
         assert panel.width > 20
         assert all(panel.x <= tick.x <= panel.x + panel.width for tick in panel.ticks)
         assert all(b.x - a.x > 40 for a, b in pairwise(panel.ticks))
-    for one, other in pairwise(picture.panels):
+    for one, other in pairwise(svg.panels):
         assert one.x + one.width < other.x
         assert one.end_ms == other.start_ms
-    if picture.stop is not None:
-        assert style.names_width <= picture.stop.x <= picture.stop.x + picture.stop.width <= style.width
-    for flag in picture.flags:
+    if svg.stop is not None:
+        assert style.names_width <= svg.stop.x <= svg.stop.x + svg.stop.width <= style.width
+    for flag in svg.flags:
         assert style.names_width <= flag.x <= flag.end_x <= style.width
-        assert flag.y < picture.lanes_top
+        assert flag.y < svg.lanes_top
 
 
 @pytest.mark.parametrize("style", [WIDE, NARROW], ids=lambda style: style.name)
@@ -232,24 +227,24 @@ def test_no_name_of_a_moment_meets_another_or_its_line(kind: str, style: Style) 
 
 @pytest.mark.parametrize("style", [WIDE, NARROW], ids=lambda style: style.name)
 def test_the_close_up_shows_milliseconds_and_each_step_of_the_move(style: Style) -> None:
-    picture = draw(traced(SWITCHED), style)
-    assert [flag.label for flag in picture.flags] == [
+    svg = draw(traced(SWITCHED), style)
+    assert [flag.label for flag in svg.flags] == [
         *("fence 0", "catch up +0.8 ms", "demote +1.7 ms", "trigger +2.9 ms", "promote +3.8 ms"),
         *("announce +7.0 ms", "agree +12 ms"),
     ]
-    close_up = next(panel for panel in picture.panels if panel.close_up)
+    close_up = next(panel for panel in svg.panels if panel.close_up)
     assert close_up.end_ms - close_up.start_ms < 15
-    assert all(after.x - before.x > 8 for before, after in pairwise(picture.flags))
+    assert all(after.x - before.x > 8 for before, after in pairwise(svg.flags))
 
 
 def test_the_milliseconds_that_count_get_the_room() -> None:
-    """The write stop is a ninetieth of the run, and more than a third of the picture."""
-    picture = draw(traced(SWITCHED), WIDE)
-    assert [panel.close_up for panel in picture.panels] == [False, True, False]
+    """The write stop is a ninetieth of the run, and more than a third of the SVG."""
+    svg = draw(traced(SWITCHED), WIDE)
+    assert [panel.close_up for panel in svg.panels] == [False, True, False]
     assert SWITCHED["write_gap_ms"] / SWITCHED["timeline"][-1]["at_ms"] < 1 / 90
-    assert picture.stop is not None
-    assert picture.stop.width > WIDE.width / 3
-    assert picture.stop.label == "writes stood still: 12 ms"
+    assert svg.stop is not None
+    assert svg.stop.width > WIDE.width / 3
+    assert svg.stop.label == "write pause: 12 ms"
 
 
 def test_a_short_run_needs_no_close_up() -> None:
@@ -351,10 +346,10 @@ def many(replicas: int, sentinels: int) -> Result:
 
 
 def test_many_servers_share_columns() -> None:
-    conversation = said(many(9, 7))
-    assert len(conversation.participants) <= 9
-    assert [it.name for it in conversation.participants if it.key in ("replicas", "Sentinels")] == ["10 more", "9 more"]
-    merged = [message.full_text for message in conversation.messages if message.times > 1]
+    sequence = said(many(9, 7))
+    assert len(sequence.participants) <= 9
+    assert [it.name for it in sequence.participants if it.key in ("replicas", "Sentinels")] == ["10 more", "9 more"]
+    merged = [message.full_text for message in sequence.messages if message.times > 1]
     assert "CONFIG SET replica-priority: not to be chosen (9 times)" in merged
 
 
@@ -363,14 +358,14 @@ def test_a_long_conversation_is_cut_and_says_so() -> None:
     for number in range(100):
         script.say(float(number), EntryKind.NOT_SETTLED, OTHER, f"number {number}")
     noise = script.result()
-    conversation = said({**SWITCHED, "timeline": noise + SWITCHED["timeline"]})
-    assert len(conversation.messages) == MOST_MESSAGES
-    assert conversation.left_out == 100 + len(lines(SWITCHED)) - MOST_MESSAGES
+    sequence = said({**SWITCHED, "timeline": noise + SWITCHED["timeline"]})
+    assert len(sequence.messages) == MOST_MESSAGES
+    assert sequence.left_out == 100 + len(lines(SWITCHED)) - MOST_MESSAGES
 
 
 @pytest.mark.parametrize("kind", TRIED)
 def test_every_message_is_inside_the_diagram(kind: str) -> None:
-    diagram = draw_conversation(said(SHAPES[kind]))
+    diagram = draw_sequence(said(SHAPES[kind]))
     places = [column.x for column in diagram.columns]
     assert places == sorted(places)
     for arrow in diagram.arrows:
@@ -384,7 +379,7 @@ def test_every_message_is_inside_the_diagram(kind: str) -> None:
 
 
 def test_the_course_of_a_switch() -> None:
-    gone = course(read_run(SWITCHED), traced(SWITCHED))
+    gone = state_diagram(read_run(SWITCHED), traced(SWITCHED))
     assert [state.key for state in gone.outer_states] == ["Ready", "ReadyAgain"]
     assert [state.key for state in gone.inner_states] == ["WritesWait", "Demoted", "Triggered", "Promoted"]
     assert gone.promoting_ms == pytest.approx(SWITCHED["write_gap_ms"])
@@ -394,7 +389,9 @@ def test_the_course_of_a_switch() -> None:
 
 def test_the_course_ends_where_the_run_did() -> None:
     ends = {
-        kind: course(read_run(SHAPES[kind]), traced(SHAPES[kind])).states[-1] for kind in TRIED if kind in EVERY_KIND
+        kind: state_diagram(read_run(SHAPES[kind]), traced(SHAPES[kind])).states[-1]
+        for kind in TRIED
+        if kind in EVERY_KIND
     }
     assert {kind: (state.key, state.title) for kind, state in ends.items()} == {
         "switched": ("ReadyAgain", "Ready"),

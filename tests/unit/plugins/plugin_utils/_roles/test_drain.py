@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.progress import DrainNarrator
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.progress import DrainFormatter
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.drain import flow
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.drain import drain_lines
 
@@ -51,7 +51,7 @@ REFUSED = master("b", "refused", msg="It lags. Wait.", remedy="Wait.")
 def test_each_that_was_moved_and_each_that_was_not_has_its_line() -> None:
     assert drain_lines(result(master("a", "switched"), REFUSED, master("c", "unchanged"), unknown_hosts=["db-9"])) == [
         f"Masters on {A}: told.",
-        f"a  {A}:6379 -> {B}:6379  writes stood still for 12.5 ms, nothing lost",
+        f"a  {A}:6379 -> {B}:6379  write pause 12.5 ms, nothing lost",
         "b  REFUSED  It lags.",
         "  What to do: Wait.",
         f"{A}: 2 -> 1 masters, 0 were planned",
@@ -84,7 +84,7 @@ def test_a_plan_without_a_new_master_says_what_would_be_done() -> None:
     rows = [{"name": "a", "action": "join"}, {"name": "b", "action": "repair"}]
     assert drain_lines(result(joined, repaired, plan=rows))[1:3] == [
         f"a  {A}:6379 -> wait for the failover in progress",
-        f"b  {A}:6379 -> put back what was left",
+        f"b  {A}:6379 -> restore what was left",
     ]
 
 
@@ -94,7 +94,7 @@ def test_a_loss_is_not_hidden() -> None:
 
 
 def test_what_was_put_back_is_told() -> None:
-    assert "a: put back: a priority" in drain_lines(result(master("a", "unchanged", repaired=["a priority"])))
+    assert "a: restored: a priority" in drain_lines(result(master("a", "unchanged", repaired=["a priority"])))
 
 
 def test_an_error_of_the_whole_is_its_message() -> None:
@@ -102,7 +102,7 @@ def test_an_error_of_the_whole_is_its_message() -> None:
 
 
 PLANNED = result(master("a", "planned"))
-ONE_REFUSED = result(REFUSED, error="masters_left", msg="b is left.", remedy="Mend it.")
+ONE_REFUSED = result(REFUSED, error="masters_left", msg="b is left.", remedy="Fix it.")
 BROKEN: dict[str, Any] = {"masters": [], "error": "hosts_unknown", "msg": "Nobody is there.", "remedy": "Name it."}
 MOVED = result(master("a", "switched"))
 NOTHING_LEFT = result(master("a", "unchanged"))
@@ -127,7 +127,7 @@ RUN_AGAIN = "Run it again: the run finishes what was begun, and moves the rest."
         (PLANNED, {}, {}, ""),
         (PLANNED, MOVED, NOTHING_LEFT, ""),
         (BROKEN, {}, {}, "Nobody is there. Name it."),
-        (ONE_REFUSED, {}, {}, "b is left. Mend it."),
+        (ONE_REFUSED, {}, {}, "b is left. Fix it."),
         # The master that was refused at first was moved after all.
         (ONE_REFUSED, MOVED, NOTHING_LEFT, ""),
         (PLANNED, {"changed": False}, {}, f"The drain ended without a result (it is not known why). {RUN_AGAIN}"),
@@ -162,10 +162,10 @@ def test_it_fails_where_a_master_is_left(
 
 
 def test_the_next_node_of_a_workflow_gets_who_was_moved_and_who_was_not() -> None:
-    told = result(
+    result_keys = result(
         master("a", "switched"), REFUSED, changed=True, counts={"switched": 1, "refused": 1}, error="masters_left"
     )
-    assert flow(PLANNED, told)["summary"] == {
+    assert flow(PLANNED, result_keys)["summary"] == {
         "changed": True,
         "counts": {"switched": 1, "refused": 1},
         "left": ["b"],
@@ -175,13 +175,13 @@ def test_the_next_node_of_a_workflow_gets_who_was_moved_and_who_was_not() -> Non
 
 
 def test_each_move_has_its_line_as_soon_as_it_has_ended() -> None:
-    narrator = DrainNarrator()
+    formatter = DrainFormatter()
     entries = [
         {"at_ms": 812.3, "count": 1, "of": 2, "master": master("a", "switched")},
         {"at_ms": 2034.0, "count": 2, "of": 2, "master": {**REFUSED, "msg": "It lags.\x1b[2J Wait."}},
     ]
-    assert [narrator.line(entry) for entry in entries] == [
-        f"    0.812 s  1 of 2      a  {A}:6379 -> {B}:6379  writes stood still for 12.5 ms, nothing lost",
+    assert [formatter.line(entry) for entry in entries] == [
+        f"    0.812 s  1 of 2      a  {A}:6379 -> {B}:6379  write pause 12.5 ms, nothing lost",
         "    2.034 s  2 of 2      b  REFUSED  It lags.\\x1b[2J",
     ]
-    assert narrator.step == "2 of 2"
+    assert formatter.step == "2 of 2"

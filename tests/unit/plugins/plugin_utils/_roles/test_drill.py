@@ -13,7 +13,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.host_mat
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.drill import DrillPage, read_drill
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.main import report
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.summary import duration
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.wording import duration
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.drill import (
     conclude,
     drill_lines,
@@ -68,7 +68,10 @@ BACK = {
     [
         ({}, ""),
         ({"precheck": {}}, ""),
-        ({"allowed": False}, "Set drill: true (drill_allowed in a role or a survey) if this deployment may be hurt"),
+        (
+            {"allowed": False},
+            "Set drill: true (drill_allowed in a role or a survey) if this deployment may be disrupted",
+        ),
         ({"expected_master": ""}, "Set expected_master, so that the drill stops the right server"),
         ({"precheck": {"snapshot": {"master": NEW}}}, f"The master is {NEW}, not {OLD} as expected"),
         ({"hosts": {"redis-9": ["redis-9"]}}, "No host of the inventory is known to have the address"),
@@ -221,7 +224,7 @@ def parts(page: DrillPage) -> dict[str, tuple[str, str]]:
 def test_in_the_report_each_part_stands_beside_that_of_the_planned_move() -> None:
     page = read_drill(drilled(), read_run(SWITCHED, master_name="orders"))
     assert (page.tone, page.word) == ("good", "Proven")
-    assert page.headline == f"Sentinel moved orders by itself from {OLD} to {NEW}. Writes stood still for 6.40 s."
+    assert page.headline == f"Sentinel moved orders by itself from {OLD} to {NEW}. The write pause was 6.40 s."
     found = parts(page)
     assert found["the first Sentinel takes the master for down"] == ("5.10 s", "none is needed")
     assert found["a replica is promoted"][0] == "5.40 s"
@@ -230,10 +233,10 @@ def test_in_the_report_each_part_stands_beside_that_of_the_planned_move() -> Non
     assert found["every other replica follows it"][0] == "not seen"
     assert found["clients can write again"] == ("6.40 s", "12 ms")
     assert [(fact.label, fact.value) for fact in page.facts] == [
-        ("Automatic failover: writes stood still", "6.40 s"),
-        ("Planned move: writes stood still", "12 ms"),
+        ("Automatic failover: write pause", "6.40 s"),
+        ("Switchover: write pause", "12 ms"),
         ("Automatic failover: lost", "nothing was seen"),
-        ("Planned move: lost", "nothing"),
+        ("Switchover: lost", "nothing"),
     ]
 
 
@@ -259,7 +262,7 @@ def test_a_drill_that_failed_says_so_first_and_what_to_do() -> None:
 @pytest.mark.parametrize("result", [{}, SWITCHED, {"outcome": "refused"}])
 @pytest.mark.parametrize("drill", [drilled(), {"proven": "yes", "timeline": 7, "planned": [], "figures_ms": []}])
 def test_the_pages_of_a_drill_are_made_of_whatever_is_known_and_escape_it(drill: dict[str, Any], result: Any) -> None:
-    health = {"checks": [{"name": "quorum", "status": "critical", "detail": "<i>", "remedy": "Mend | it."}]}
+    health = {"checks": [{"name": "quorum", "status": "critical", "detail": "<i>", "remedy": "Fix | it."}]}
     made = report(result, health, health, "<shop>", drill=drill)
     assert "<title>" in made["html"]
     assert "<shop>" not in made["html"] + made["markdown"]

@@ -467,7 +467,7 @@ def test_a_check_that_was_waived_is_shown_as_that_and_not_as_failed() -> None:
     assert found["seen_after"] == health(no_pause="waived", fit_replicas="critical")
 
 
-# ---- what is said and handed on ----------------------------------------------------------------------------------------
+# ---- what is said and exported ----------------------------------------------------------------------------------------
 
 
 def test_the_summary_is_flat() -> None:
@@ -493,7 +493,7 @@ def test_the_headline_comes_first_and_loss_before_all_else() -> None:
     assert failover_lines(result, "mymaster", "It was moved.", {"html": "/r.html"}) == [
         "It was moved.",
         "loss      NOT RULED OUT: plain loses writes",
-        "writes    stood still for 12 ms",
+        "writes    paused for 12 ms",
         "when      started 2026-10-05T03:12:45Z, fenced 2026-10-05T03:12:46Z",
         "note      look here",
         "way back  ansible-playbook redis_ha.sentinel.failover -e target=192.0.2.21:6379",
@@ -509,5 +509,5 @@ def test_a_plan_shows_its_steps_and_the_longest_write_stop() -> None:
         "A plan.",
         "plan      fence",
         "plan      demote the old master",
-        "plan      writes stand still for 1100 ms at most",
+        "plan      writes pause for 1100 ms at most",
     ]

@@ -23,7 +23,7 @@ def test_the_chosen_one_comes_first_then_why_not_each_other() -> None:
         "notes": ["look here"],
     }
     first, fit, unfit, note = candidate_lines(planned, CHECKS)
-    assert first == "would be promoted: 192.0.2.22:6379; writes would stand still for about 12 ms, 1100 ms at most"
+    assert first == "would be promoted: 192.0.2.22:6379; the write pause would be about 12 ms, 1100 ms at most"
     assert fit.startswith("not 192.0.2.23:6379: it is fit, but: an older version; likeness to the master comes first")
     assert unfit == "not 192.0.2.24:6379: priority 0"
     assert note == "note: look here"

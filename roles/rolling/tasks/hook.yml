@@ -16,4 +16,4 @@
   rescue:
     - name: Note that they have failed
       ansible.builtin.set_fact:
-        __rolling_hurt: "{{ {__rolling_stage: ansible_failed_result.msg | default('it is not known why', true)} }}"
+        __rolling_task_failures: "{{ {__rolling_stage: ansible_failed_result.msg | default('it is not known why', true)} }}"

@@ -1,0 +1,204 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The headline of the report on a switchover: its outcome in one word, and in one sentence.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ...module_utils._model.outcome import Outcome
+from .lanes import Trace
+from .parse import NOT_RUN, ParsedRun
+from .wording import ATTENTION, BAD, GOOD, NEUTRAL, count, duration
+
+OUTCOME_WORDS = {
+    Outcome.SWITCHED: "Switched",
+    Outcome.UNCHANGED: "Unchanged",
+    Outcome.PLANNED: "Planned",
+    Outcome.REFUSED: "Refused",
+    Outcome.ABORTED: "Aborted",
+    Outcome.INCOMPLETE: "Incomplete",
+    Outcome.UNKNOWN: "Unknown",
+    NOT_RUN: "Not run",
+}
+
+MAY_BE_LOST = "Switched, writes may be lost"
+
+NOT_PROVEN = "Switched, loss not ruled out"
+
+LONGEST_CAUSE = 200
+"""The most characters of a cause that stands in the headline. A longer cause stands below it."""
+
+
+def outcome_word(run: ParsedRun) -> str:
+    if run.outcome != Outcome.SWITCHED or run.lossless:
+        return OUTCOME_WORDS[run.outcome]
+    return NOT_PROVEN if run.strategy == "coordinated" else MAY_BE_LOST
+
+
+def loss_sentence(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
+    """The tone and the sentence for a possible loss of writes; both empty if no write can be lost."""
+    if run.lossless or not (run.moved or run.lossless is False):
+        return "", ""
+    if run.strategy == "coordinated":
+        return ATTENTION, "The servers handed over by themselves; it is not proven that no write was lost."
+    both_ms = traced.two_masters_ms if traced is not None else 0.0
+    if not both_ms:
+        return BAD, "Acknowledged writes may be lost."
+    return BAD, (
+        f"Acknowledged writes may be lost: {run.old_master} went on taking writes for {duration(both_ms)} after "
+        f"{run.new_master} had become the master, and all those writes are lost."
+    )
+
+
+def were_writes_discarded(run: ParsedRun, traced: Trace | None) -> bool:
+    if not run.moved or run.lossless:
+        return False
+    both_ms = traced.two_masters_ms if traced is not None else 0.0
+    was_healthy = any(it.address == run.old_master and it.following and not it.excused for it in run.replicas)
+    return both_ms > 0 or (run.strategy == "plain" and was_healthy)
+
+
+def headline_of(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
+    tone, sentence = _HEADLINES[run.outcome](run)
+    worse = BAD if tone == BAD else ATTENTION
+    problems = run.after.problems
+    if problems:
+        tone, sentence = worse, f"{sentence} The checks afterwards found {count(len(problems), 'problem')}."
+    elif run.after.error:
+        tone, sentence = worse, f"{sentence} The checks afterwards could not be made."
+    elif run.after.asked and tone == BAD and run.error != "postcheck_failed":
+        tone, sentence = ATTENTION, f"{sentence} The checks afterwards found nothing wrong."
+    if has_failed_around(run):
+        tone, sentence = worse, f"{sentence} A task around the move failed."
+    loss_tone, loss = loss_sentence(run, traced)
+    if loss:  # a possible loss of writes comes first
+        tone, sentence = BAD if BAD in (tone, loss_tone) else loss_tone, f"{loss} {sentence}"
+    return tone, sentence
+
+
+def has_failed_around(run: ParsedRun) -> bool:
+    """Whether something around the run failed that neither its result nor the checks afterwards report."""
+    went_well = run.outcome in (Outcome.SWITCHED, Outcome.UNCHANGED, Outcome.PLANNED)
+    return bool(run.failure) and went_well and not run.after.problems and not run.after.error
+
+
+def _subject(run: ParsedRun) -> str:
+    return run.master_name or "the master"
+
+
+def _ended(sentence: str) -> str:
+    return sentence if sentence.endswith((".", "!", "?")) else f"{sentence}."
+
+
+def _from_to(run: ParsedRun) -> str:
+    old, new = run.master_before, run.new_master
+    return (f" from {old}" if old else "") + (f" to {new}" if new and new != old else "")
+
+
+def _switched(run: ParsedRun) -> tuple[str, str]:
+    moved = f"{_subject(run)} was moved{_from_to(run)}"
+    if run.plan.action == "join":
+        moved += " by a failover that somebody else had begun"
+    if not run.lossless:
+        return ATTENTION, f"{moved}."
+    if run.write_gap_ms is None:
+        return GOOD, f"{moved}. No acknowledged write was lost."
+    return GOOD, f"{moved}. No acknowledged write was lost; the write pause was {duration(run.write_gap_ms)}."
+
+
+def _unchanged(run: ParsedRun) -> tuple[str, str]:
+    if run.repaired:
+        return (
+            NEUTRAL,
+            f"{_subject(run)} was not moved{_stays_on(run)}. What an interrupted run had left was restored.",
+        )
+    return NEUTRAL, f"There was nothing to do: {_subject(run)} was not moved{_stays_on(run)}."
+
+
+def _stays_on(run: ParsedRun) -> str:
+    return f", its master is {run.old_master}" if run.old_master else ""
+
+
+def _planned(run: ParsedRun) -> tuple[str, str]:
+    plan = run.plan
+    said = "Only planned, nothing was changed."
+    if plan.action == "join":
+        return (
+            ATTENTION,
+            f"{said} A failover of {_subject(run)} is in progress already; a run would wait for its end.",
+        )
+    if plan.action in ("nothing", "repair"):
+        return NEUTRAL, f"{said} A run would restore what an interrupted run left, and not move {_subject(run)}."
+    move = f"{said} A run would move {_subject(run)}{_from_to(run)}"
+    if plan.action == "finish":
+        return ATTENTION, f"{move}, which finishes what an interrupted run began."
+    if plan.strategy == "plain":
+        return ATTENTION, f"{move}, and acknowledged writes may be lost."
+    if plan.expected_write_stop_ms is None:
+        return NEUTRAL, f"{move}."
+    return NEUTRAL, f"{move}; the write pause would be about {duration(plan.expected_write_stop_ms)}."
+
+
+def _refused(run: ParsedRun) -> tuple[str, str]:
+    if run.repaired:
+        return (
+            ATTENTION,
+            f"{_subject(run)} was not moved. Only what an interrupted run had left was restored.",
+        )
+    said = f"{_subject(run)} was not moved; nothing was tried"
+    if len(run.reasons) > 1:
+        return ATTENTION, f"{said}, for {len(run.reasons)} reasons."
+    return ATTENTION, _ended(": ".join(filter(None, (said, short_cause(run)))))
+
+
+def short_cause(run: ParsedRun) -> str:
+    """Why nothing was tried; empty if that takes more than a few words."""
+    if run.reasons:
+        return run.reasons[0].detail
+    if run.before.problems and run.error in ("", "precheck_failed"):
+        return f"the checks before found {count(len(run.before.problems), 'problem')}"
+    if run.before.error and run.error in ("", "precheck_failed"):
+        return "the checks before could not be made"
+    cause = run.message or run.failure
+    return cause if len(cause) <= LONGEST_CAUSE else ""
+
+
+def _aborted(run: ParsedRun) -> tuple[str, str]:
+    return ATTENTION, f"Moving {_subject(run)}{_from_to(run)} was tried and given up; it was not moved."
+
+
+def _incomplete(run: ParsedRun) -> tuple[str, str]:
+    if run.moved:
+        return BAD, f"{_subject(run)} was moved{_from_to(run)}, and something is left to do."
+    return BAD, f"{_subject(run)} was not moved, and something is left to do."
+
+
+def _unknown(run: ParsedRun) -> tuple[str, str]:
+    if run.moved:
+        return (
+            BAD,
+            f"{_subject(run)} was moved{_from_to(run)}, but how the run ended is not known.",
+        )
+    return BAD, f"It is not known whether {_subject(run)} was moved. The move may still happen."
+
+
+def _not_run(run: ParsedRun) -> tuple[str, str]:
+    cause = short_cause(run)
+    if cause or run.failure:
+        return ATTENTION, _ended(": ".join(filter(None, (f"{_subject(run)} was not touched", cause))))
+    return NEUTRAL, f"No failover of {_subject(run)} was run."
+
+
+_HEADLINES = {
+    Outcome.SWITCHED: _switched,
+    Outcome.UNCHANGED: _unchanged,
+    Outcome.PLANNED: _planned,
+    Outcome.REFUSED: _refused,
+    Outcome.ABORTED: _aborted,
+    Outcome.INCOMPLETE: _incomplete,
+    Outcome.UNKNOWN: _unknown,
+    NOT_RUN: _not_run,
+}

@@ -1,0 +1,58 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Text as Markdown that shows it as it is.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+
+
+class Safe(str):
+    """Markdown that is already escaped."""
+
+
+_MARKS = re.compile(r"([\\`*\[\]#~|$]|(?<![^\W_])_|_(?![^\W_]))")
+"""Characters with a meaning in Markdown. An underscore within a word has none, so it is not among them."""
+
+_ENTITIES = {"&": "&amp;", "<": "&lt;", ">": "&gt;", "@": "&#64;"}
+
+_HTML_MARKS = re.compile("[&<>@]")
+
+_WWW = re.compile(r"(?i)\bwww\.")
+
+_LINE_MARK = re.compile(r"^(\s*)([-+=]|\d+(?=[.)](?:\s|$)))")
+"""At the start of a line, these characters would begin a list or draw a rule."""
+
+
+def escape_markdown(value: object) -> str:
+    """Escape a text for a paragraph, a list or a table cell: it cannot become markup, HTML, a link or a mention."""
+    if value is None:
+        return ""
+    text = _MARKS.sub(lambda found: f"\\{found[0]}", str(value))
+    text = _HTML_MARKS.sub(lambda found: _ENTITIES[found[0]], text).replace("://", ":&#47;/")
+    text = _WWW.sub(lambda found: f"{found[0][:3]}&#46;", text)
+    return _LINE_MARK.sub(lambda found: f"{found[1]}{_defused(found[2])}", text)
+
+
+def _defused(mark: str) -> str:
+    return f"&#{ord(mark[0])};{mark[1:]}"
+
+
+def code(value: object) -> Safe:
+    """Format a text as inline code, also within a table cell. An empty text stays empty."""
+    text = str(value).replace("|", "¦").strip()
+    if not text:
+        return Safe("")
+    fence = "`" * (max((len(run) for run in re.findall("`+", text)), default=0) + 1)
+    pad = " " if "`" in text else ""
+    return Safe(f"{fence}{pad}{text}{pad}{fence}")
+
+
+def block(value: str, language: str = "") -> Safe:
+    """Lines as a block of code."""
+    fence = "`" * max(3, max((len(run) for run in re.findall("`+", value)), default=0) + 1)
+    return Safe(f"{fence}{language}\n{value.rstrip()}\n{fence}")
