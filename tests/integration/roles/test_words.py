@@ -59,6 +59,7 @@ def ad_hoc(workspace, options, module="failover", more=""):
 # ---- lists and addresses -------------------------------------------------------------------------------------------
 
 
+@pytest.mark.exhaustive
 def test_a_pasted_list_of_hosts_is_left_by_playbook_and_drain(three_hosts, workspace):
     own, second, third = around(three_hosts)
     run = workspace.run("failover.yml", given(three_hosts, avoid=f"{second}, {own}\r, 127.0.0.9", **QUICK))
@@ -74,6 +75,7 @@ def test_a_pasted_list_of_hosts_is_left_by_playbook_and_drain(three_hosts, works
     assert "No server is on 127.0.0.9" in run.stdout
 
 
+@pytest.mark.exhaustive
 def test_the_module_reads_the_same_and_a_host_is_enough_for_the_target(three_hosts, workspace):
     own, second, third = around(three_hosts)
     url = f"redis+sentinel://{','.join(three_hosts.sentinel_addresses)}/mymaster"
@@ -89,6 +91,7 @@ def test_the_module_reads_the_same_and_a_host_is_enough_for_the_target(three_hos
     assert "no node of mymaster is there: write one of" in nowhere["msg"]
 
 
+@pytest.mark.exhaustive
 def test_the_structures_of_an_application_reach_module_role_and_lookup(three_hosts, workspace, tmp_path):
     pairs = [[host(it), it.port] for it in three_hosts.sentinels]
     mappings = [{"host": name, "port": port} for name, port in pairs]
@@ -112,6 +115,7 @@ def test_the_structures_of_an_application_reach_module_role_and_lookup(three_hos
     assert run.result("Found")["msg"] == three_hosts.master().address
 
 
+@pytest.mark.exhaustive
 def test_a_value_that_ansible_has_cut_is_refused_with_a_way_to_quote_it(workspace):
     start = f"ansible-playbook redis_ha.sentinel.failover -e sentinels={NOBODY} -e master_name=m -e failover_report=no"
     status, output = workspace.type(f'{start} -e "avoid=one, two"')
@@ -131,6 +135,7 @@ def test_a_data_node_among_the_sentinels_and_a_line_break_in_a_password_are_name
 # ---- guards --------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.exhaustive
 def test_what_validation_takes_for_true_is_true(three_hosts, workspace):
     old = three_hosts.master()
     run = workspace.run("failover.yml", given(three_hosts, confirm="y", failover_precheck="t", **QUICK))
@@ -140,12 +145,14 @@ def test_what_validation_takes_for_true_is_true(three_hosts, workspace):
 
 
 @pytest.mark.parametrize("name", ["failover_expected_master", "expected_master", "redis_ha_redis_password"])
+@pytest.mark.exhaustive
 def test_a_variable_that_is_set_but_undefined_is_refused_by_name(workspace, name):
     inventory = f"{LOCAL} {name}='{{{{ planned }}}}' drain_hosts='{{{{ elsewhere }}}}'\n"
     run = workspace.run("failover.yml", {"sentinels": NOBODY, "master_name": "m"}, inventory=inventory)
     assert run.message.startswith(f"Nothing was asked of any server: {name} is set, but 'planned' in it is undefined")
 
 
+@pytest.mark.exhaustive
 def test_a_blank_answer_leaves_the_guard_of_the_inventory_and_check_mode_says_that_it_is_over(three_hosts, workspace):
     inventory = f"{LOCAL} failover_not_after=2020-01-01T00:00:00Z precheck_waivers=clocks report_title=CHG0004711\n"
     blank = dict.fromkeys(("not_after", "precheck_waivers", "report_title", "confirm", "min_sentinels", "tls"), "")
@@ -156,6 +163,7 @@ def test_a_blank_answer_leaves_the_guard_of_the_inventory_and_check_mode_says_th
     assert "CHG0004711" in Path(handed_on["report_files"]["html"]).read_text()
 
 
+@pytest.mark.exhaustive
 def test_a_duration_counts_from_the_start_of_the_role(three_hosts, workspace, tmp_path):
     """The operator's own task waits until the time of the request line is over."""
     wait = {
@@ -183,12 +191,14 @@ def test_a_blank_guard_of_a_module_gets_a_warning_and_a_comma_is_refused(three_h
 
 
 @pytest.mark.parametrize("inventory", ["shop\n", "[deployments\nshop\n"], ids=["no group", "does not parse"])
+@pytest.mark.exhaustive
 def test_a_fleet_without_deployments_fails_and_says_why(workspace, inventory):
     run = workspace.run("fleet.yml", {"fleet_role": "failover"}, inventory=inventory)
     assert run.status == "failed"
     assert "no host of the inventory matches deployments" in run.message
 
 
+@pytest.mark.exhaustive
 def test_variables_of_the_first_release_and_of_others_do_not_stop_a_run(three_hosts, workspace):
     inventory = f"{LOCAL} validate_certs=false redis_ha_enabled=true drain_max_parallel=2\n"
     answers = given(three_hosts, align="false", report_recipient="ops", failover_precheck=False, **QUICK)
@@ -246,6 +256,7 @@ def test_each_option_that_a_playbook_does_not_follow_is_refused(workspace, playb
 
 @pytest.mark.parametrize(("playbook", "fleet_role"), ACTING)
 @pytest.mark.parametrize("by_short_names", [False, True], ids=["own names", "short names"])
+@pytest.mark.exhaustive
 def test_each_option_that_a_playbook_follows_reaches_its_tasks(workspace, playbook, fleet_role, by_short_names):
     """The guard returns the value, and a task of the role reads it from there."""
     role = fleet_role or catalog.CHANGING[playbook]
@@ -281,6 +292,7 @@ def test_the_tasks_of_a_role_read_each_of_its_options_and_none_past_the_guard(ro
 # ---- text ----------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.exhaustive
 def test_the_way_back_names_the_same_master_whatever_its_name(workspace):
     name = "{{7*7}}'s"
     with Deployment("redis-7.0", replicas=1, sentinels=1) as deployment:
@@ -298,6 +310,7 @@ def test_the_way_back_names_the_same_master_whatever_its_name(workspace):
         assert old.command("ROLE")[0] == "master"
 
 
+@pytest.mark.exhaustive
 def test_deployments_of_similar_names_keep_their_reports_and_no_escape_reaches_the_terminal(three_hosts, workspace):
     hosts = {"a b": {"redis_ha_master_name": "mymaster"}, "a_b": {"redis_ha_master_name": "x\x1b[2J\x1b]0;y\x07"}}
     inventory = {"deployments": {"vars": {"redis_ha_sentinels": three_hosts.sentinel_addresses}, "hosts": hosts}}
