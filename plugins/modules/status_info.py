@@ -156,8 +156,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._ansible.answers import OF_STATUS
 from ..module_utils._ansible.argspec import HEALTH, TOPOLOGY
 from ..module_utils._ansible.module import run_module
+from ..module_utils._checks.context import Thresholds
 from ..module_utils._client.pool import ConnectionPool
-from ..module_utils._health.context import Thresholds
 from ..module_utils._input.lists import trimmed
 from ..module_utils._status.main import examine_all, examine_one
 from ..module_utils._status.rows import FAILS, status_result

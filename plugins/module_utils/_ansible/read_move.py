@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Callable
 
-from .._checks.names import CHECK_NAMES
+from .._checks.registry import CHECKS
 from .._input import addresses as read_addresses
 from .._input.secrets import shown
 from .._input.times import deadline_s, in_utc
@@ -25,7 +25,7 @@ FindServer = Callable[[str, str], Address]
 """Takes the name of a master and a host."""
 
 
-WAIVABLE = frozenset({*CHECK_NAMES, "marker", "master_settled", "replica_in_sync", "sentinel_agrees"})
+WAIVABLE = frozenset({*CHECKS, "marker", "master_settled", "replica_in_sync", "sentinel_agrees"})
 """The names that a waiver may have: those of the checks, and of what the role postcheck waits for."""
 
 

@@ -246,20 +246,3 @@ def _link_reasons(replication: Replication, master: NodeView | None) -> list[tup
     if not replication.link_up and (master is None or master.is_master):
         return [("target_link_down", "its link to the master is down")]
     return []
-
-
-REPLICA_REMEDIES = {
-    "target_down": "Start it, or mend its network, and wait until Sentinel sees it again.",
-    "target_never_promoted": "Set its replica-priority to more than 0, or name another target.",
-    CORDONED: "Lift the cordon with the module cordon and state=absent, or name another target.",
-    "target_stale": "Mend the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
-    "target_link_down": "Mend its replication: look at masterauth, the network and its log.",
-    "target_is_master": "Look at the deployment with topology_info: two nodes say that they are masters.",
-    "target_chained": "Let it follow the master directly (Sentinel does so after failover-timeout), or name another target.",
-    "target_loading": "Wait until it has loaded its data.",
-    "target_syncing": "Wait until its synchronisation has ended.",
-    "target_lagging": "Wait until it has caught up, or raise max_lag_bytes.",
-    "target_too_small": "Raise its maxmemory to at least the master's.",
-    "target_refuses_writes": "Look at its log and its disk, and let BGSAVE succeed on it. Or give it the maxmemory-policy of the master.",
-}
-"""What to do about each reason against a replica."""

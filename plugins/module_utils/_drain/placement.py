@@ -15,7 +15,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from .._checks.hosts import require_known_hosts, servers_on
-from .._checks.result import Check, refuse
+from .._checks.result import refusal, refuse
 from .._model.address import Address
 from .._model.errors import RefusedError
 from .._model.request import Request
@@ -240,9 +240,8 @@ def _require_known_targets(snapshots: Mapping[str, Snapshot], request: DrainRequ
     if strangers:
         raise refuse(
             [
-                Check(
+                refusal(
                     "targets_unknown",
-                    "critical",
                     f"targets names {', '.join(strangers)}, which is not among the masters of this drain",
                     "Name masters as Sentinel does (topology_info lists them), and among master_names if that is given.",
                 )

@@ -12,15 +12,16 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
-from .._checks.access import check_failover_permitted
 from .._checks.commands import is_asked
 from .._checks.difference import Weight, described
-from .._checks.eligibility import REPLICA_REMEDIES, Eligibility, assess_replicas, skipped_writes
+from .._checks.eligibility import Eligibility, assess_replicas, skipped_writes
 from .._checks.hosts import require_known_hosts
+from .._checks.permissions import check_failover_permitted
 from .._checks.replicas import hidden_check
-from .._checks.result import Check, critical, refuse
+from .._checks.result import Check, critical, refusal, refuse
 from .._checks.takeover import Comparison, compare
 from .._model.address import Address
+from .._model.error_table import ERRORS
 from .._model.identity import known_replicas
 from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot
@@ -171,9 +172,8 @@ def _choose(
     if request.avoid and not allowed:
         raise refuse(
             [
-                Check(
+                refusal(
                     "avoid_leaves_nobody",
-                    "critical",
                     f"every replica of {snapshot.master_name} is on a host to leave ({', '.join(request.avoid)})",
                     "Leave fewer hosts at a time, or add a replica elsewhere.",
                 )
@@ -191,11 +191,10 @@ def _why_nobody(request: Request, allowed: list[Eligibility], compared: Mapping[
     """Why none of these replicas is promoted. The one that lacks the least comes first."""
     differing = sorted((compared[it.address] for it in allowed if it.eligible), key=lambda it: it.harm)
     return [check for it in differing for check in obstacles(request, it)] + [
-        Check(
+        refusal(
             "no_suitable_replica",
-            "critical",
             f"{it.address} cannot be promoted: {it.why_not}",
-            REPLICA_REMEDIES.get(it.reasons[0][0], ""),
+            ERRORS[it.reasons[0][0]].remedy,
         )
         for it in allowed
         if not it.eligible
@@ -208,9 +207,8 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
     if named is None:
         raise refuse(
             [
-                Check(
+                refusal(
                     "target_unknown",
-                    "critical",
                     f"{target} is no replica of {snapshot.master_name}; its replicas are {', '.join(sorted(str(it.address) for it in eligibility))}",
                     "Name a replica as Sentinel shows it (topology_info lists them).",
                 )
@@ -219,9 +217,8 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
     if request.avoid and snapshot.on_host(named.address, request.avoid):
         raise refuse(
             [
-                Check(
+                refusal(
                     "target_avoided",
-                    "critical",
                     f"the target {named.address} is on a host to leave",
                     "Name a target on another host.",
                 )
@@ -230,12 +227,7 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
     if named.hidden:
         raise refuse([hidden_check([named], "is shown by no Sentinel, so none can be told to promote it")])
     if not named.eligible:
-        raise refuse(
-            [
-                Check(code, "critical", f"{named.address}: {text}", REPLICA_REMEDIES.get(code, ""))
-                for code, text in named.reasons
-            ]
-        )
+        raise refuse([refusal(code, f"{named.address}: {text}") for code, text in named.reasons])
     return named
 
 

@@ -12,17 +12,15 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
 from .._checks.commands import PROBED_COMMANDS
+from .._checks.context import BEFORE, Thresholds
 from .._client.clock import Clock
 from .._client.pool import ConnectionPool
 from .._client.snapshot_many import take_snapshots, watched_masters, with_settings
 from .._client.snapshot_one import take_snapshot, with_hellos
-from .._health.before import planned
-from .._health.context import BEFORE, CheckContext, ProbeResults, Thresholds
-from .._health.probes import run_probes
-from .._health.registry import examine
+from .._health.main import examine, planned
+from .._health.probes import probed_context
 from .._info.output import require_master
 from .._model.snapshot import Snapshot
-from .._plan.plan import Action, Plan
 from .rows import Examined
 
 MASTERS_IN_PARALLEL = 24
@@ -61,7 +59,5 @@ def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Exami
 
 
 def _examined(pool: ConnectionPool, snapshot: Snapshot, thresholds: Thresholds) -> Examined:
-    plan = planned(CheckContext(snapshot, ProbeResults(), thresholds))
-    promoted = plan.new_master if isinstance(plan, Plan) and plan.action == Action.MOVE else None
-    situation = CheckContext(snapshot, run_probes(pool, snapshot, Clock(), True, promoted), thresholds)
-    return Examined(situation, examine(situation, BEFORE), plan)
+    context = probed_context(pool, snapshot, Clock(), BEFORE, thresholds)
+    return Examined(context, examine(context, BEFORE), planned(context))

@@ -12,10 +12,11 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
-from .._checks.access import FOR_COORDINATED, failed_logins, sentinel_user_check
+from .._checks.context import CheckContext
 from .._checks.markers import is_cordoned
-from .._checks.result import CRITICAL, OK, WARNING, Check, refuse
-from .._health.context import CheckContext, counted
+from .._checks.permissions import FOR_COORDINATED, sentinel_user_check
+from .._checks.replication_login import failed_logins
+from .._checks.result import CRITICAL, OK, WARNING, Check, counted, refuse
 from .._info.output import deployment_view
 from .._model.errors import RefusedError
 from .._model.identity import known_replicas, own_nodes
