@@ -9,11 +9,15 @@ import re
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from lab import find_server
 from lab.make import REAL, checkout_for_make, environment_of_make
 from lab.pages import command_of_a_page
 
 
+@pytest.mark.timed
+@pytest.mark.exhaustive
 def test_some_of_the_integration_tests(tmp_path: Path) -> None:
     find_server("redis-7.0")
     # The pytest that the command starts must not inherit the variables of the pytest that runs this test.
