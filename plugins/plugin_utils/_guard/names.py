@@ -13,7 +13,7 @@ import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 
-from ...module_utils._checks.names import CHECK_NAMES
+from ...module_utils._checks.registry import CHECKS as DECLARED_CHECKS
 from .._common.variables import ARTIFACTS, DEPLOYMENT_ARTIFACT_PREFIX, INVENTORY_VARIABLES, ROLE_RESULTS
 
 PREFIXES = (
@@ -50,7 +50,7 @@ DRY_RUN = ("dry_run", "dryrun", "check", "noop")
 CUT_OFF = "_raw_params"
 """The extra variable into which Ansible puts what stands behind a blank in ``-e name=value``."""
 
-CHECKS = frozenset(CHECK_NAMES)
+CHECKS = frozenset(DECLARED_CHECKS)
 """The names of all checks of health_check. A waiver names a check by the same name."""
 
 SIMILAR = 0.85

@@ -16,7 +16,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ...module_utils._ansible.connection_options import CONNECTION
 from ...module_utils._ansible.read_options import checks
-from ...module_utils._checks.names import DATA
+from ...module_utils._checks.takeover_data import DATA
 from ...module_utils._input import addresses
 from ...module_utils._input.lists import InputError, is_blank, names, require_entries, trimmed
 from ...module_utils._input.secrets import shown

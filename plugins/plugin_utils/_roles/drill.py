@@ -15,7 +15,6 @@ from ...module_utils._model.request import Request, way_back
 from .._common.host_match import host_of, hosts_of
 from .._common.results import NOT_KNOWN_WHY, Result, unless_skipped, waive
 from .._common.text import address
-from .._terminal.drill import PARTS as PARTS
 from .._terminal.drill import drill_lines
 from .history import read_history
 

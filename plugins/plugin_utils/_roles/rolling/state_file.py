@@ -167,6 +167,3 @@ def resume_or_begin(
 def finish(record: Record, done: Iterable[str]) -> Record:
     """The record with these hosts added to those that are done."""
     return replace(record, done=tuple(dict.fromkeys([*record.done, *done])))
-
-
-go_on = resume_or_begin
