@@ -23,14 +23,14 @@ REPOSITORY ?=
 ROLLING_ARGS ?=
 VERSION ?=
 
-JUDGES := sanity lint docs types style floor changelog licences artifact
-SUITES := unit contract integration molecule
+LINTERS := sanity lint docs types style floor changelog licences artifact
+SUITES := unit contract timed integration molecule
 
 .PHONY: help
 help:  ## Show this list
 	@echo 'make TARGET: each one first does the set-up that it needs, in .cache/'
 	@awk -F ':.*## ' '/^[a-z%$$()A-Z -]+:.*## / {printf "  %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
-	@echo '  one judge    $(JUDGES)'
+	@echo '  one linter   $(LINTERS)'
 	@echo '  one suite    $(SUITES)'
 	@echo '               ARGS="-k name -x" goes to pytest, ARGS="test -s tls" to Molecule'
 
@@ -43,15 +43,22 @@ lab: setup-run  ## Start the same kind of deployment, and leave it running until
 	@python -m lab up $(ARGS)
 
 .PHONY: test
-test: setup  ## Run all judges and the four suites, and measure the coverage of the unit tests
-	@python tests/tools/check.py judges $(patsubst unit,coverage,$(SUITES))
+test: setup  ## Prove every promise once: all linters and suites, and the coverage of the unit tests
+	@python tests/tools/check.py linters $(patsubst unit,coverage,$(SUITES))
+
+.PHONY: test-all
+test-all: setup  ## The same, with the other server versions, the series and all scenarios
+	@python tests/tools/check.py exhaustive linters $(patsubst unit,coverage,$(SUITES))
+
+.PHONY: linters
+linters: setup  ## Run all linters in parallel
+	@python tests/tools/check.py linters
 
 .PHONY: judges
-judges: setup  ## Run all judges (linters and other checks) side by side
-	@python tests/tools/check.py judges
+judges: linters
 
-.PHONY: $(JUDGES)
-$(JUDGES): setup
+.PHONY: $(LINTERS)
+$(LINTERS): setup
 	@python tests/tools/check.py $@
 
 .PHONY: $(SUITES)
@@ -80,7 +87,7 @@ matrix: setup-matrix  ## Test with every supported ansible-core, Python and redi
 
 .PHONY: servers
 servers: setup  ## Test with further versions of Redis and Valkey, from conda-forge; needs micromamba
-	@python tests/tools/check.py servers
+	@python tests/tools/check.py servers-timed servers
 
 .PHONY: slow
 slow: setup  ## Run the commands of the pages that take minutes: build the image for AWX, upgrade real packages

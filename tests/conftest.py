@@ -14,7 +14,7 @@ import pytest
 # pyproject.toml puts this folder on the path, but ansible-test does not read pyproject.toml.
 sys.path.insert(0, str(Path(__file__).parent))
 
-from lab.errors import NotAvailableError, leave_out
+from lab.errors import NotAvailableError, may_skip
 
 
 @pytest.hookimpl(wrapper=True)
@@ -22,8 +22,8 @@ def pytest_runtest_setup() -> Generator[None, object, object]:
     try:
         return (yield)
     except NotAvailableError as missing:
-        if leave_out(missing):
-            pytest.skip(f"left out: {missing}")
+        if may_skip(missing):
+            pytest.skip(str(missing))
         raise
 
 

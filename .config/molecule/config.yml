@@ -36,7 +36,6 @@ ansible:
         - --extra-vars=run=${LAB_RUN}
         - --extra-vars=network_prefix=198.${LAB_SECOND_OCTET}
         - --extra-vars=third_octet=${LAB_THIRD_OCTET}
-        - --extra-vars=controller_python='${LAB_CONTROLLER_PYTHON}'
   playbooks:
     prepare: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/prepare.yml
     cleanup: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/cleanup.yml

@@ -28,7 +28,7 @@ jobs:
           - 3.14-2.21
           - 3.14-2.22
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 180
     container:
       image: debian:12
     steps:

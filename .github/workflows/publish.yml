@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Judges, builds and publishes each tag that `make release` has set.
+# Checks, builds and publishes each tag that `make release` has set.
 ---
 name: Publish
 on:
@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@v7
       - name: Let root work in what the runner checked out
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Judge the archive and its changelog
+      - name: Check the archive and its changelog
         run: make artifact changelog sanity
       - name: Build it
         run: .cache/venv/bin/ansible-galaxy collection build

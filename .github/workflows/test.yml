@@ -27,5 +27,5 @@ jobs:
       - uses: actions/checkout@v7
       - name: Let root work in what the runner checked out
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Judge and test
+      - name: Lint and test
         run: .ci/run

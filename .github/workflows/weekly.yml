@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Runs the suites that are not part of `make test`. The container is privileged because the tests start a Docker engine in namespaces of its own.
+# Runs what is not part of `make test`. The container is privileged because the tests start a Docker engine in namespaces of its own.
 ---
 name: Weekly
 on:
@@ -16,11 +16,12 @@ jobs:
       fail-fast: false
       matrix:
         target:
+          - test-all
           - servers
           - slow
           - matrix ARGS='-t 3.12'
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 240
     container:
       image: debian:12
       options: --privileged

@@ -95,7 +95,7 @@
   vars:
     <<: *cases
     ansible_connection: local
-    ansible_python_interpreter: "{{ controller_python }}"
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
     - name: Try to move it with one permission less
       redis_ha.sentinel.failover:
@@ -141,7 +141,7 @@
       register: health
       vars: &controller
         ansible_connection: local
-        ansible_python_interpreter: "{{ controller_python }}"
+        ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
     - name: Both are named
       ansible.builtin.assert:

@@ -34,7 +34,7 @@
       register: again
       vars:
         ansible_connection: local
-        ansible_python_interpreter: "{{ controller_python }}"
+        ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
     - name: Its masters are spread over the others, and the second time nothing moves
       ansible.builtin.assert:

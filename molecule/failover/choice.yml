@@ -6,7 +6,7 @@
   hosts: failover[0]
   vars:
     ansible_connection: local
-    ansible_python_interpreter: "{{ controller_python }}"
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
     hosts_of_nodes: "{{ deployment_hosts | map('extract', hostvars, 'address') }}"
     # The master is on the third host now. It moves to the second, and from there to another one.
     failover_avoid: ["{{ hosts_of_nodes[1] }}"]

@@ -25,7 +25,7 @@
   hosts: failover[0]
   vars: &on_the_controller
     ansible_connection: local
-    ansible_python_interpreter: "{{ controller_python }}"
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
     # The target is the third node. Sentinel would choose the second, so the priority of that one has to be raised where Sentinel promotes.
     target: "{{ hostvars['failover-3'].address }}:{{ node_port }}"
     hosts_of_nodes: "{{ deployment_hosts | map('extract', hostvars, 'address') }}"

@@ -7,7 +7,7 @@
   vars:
     target: "{{ hostvars['resolved-2'].address }}:{{ node_port }}"
     ansible_connection: local
-    ansible_python_interpreter: "{{ controller_python }}"
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
     - name: Try it from the controller without a map, and plan it with one
       redis_ha.sentinel.failover:
@@ -71,7 +71,7 @@
   vars:
     <<: *hosts_of_the_deployment
     ansible_connection: local
-    ansible_python_interpreter: "{{ controller_python }}"
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
     - name: Try it without a map
       redis_ha.sentinel.failover:

@@ -6,7 +6,7 @@
   hosts: nat[0]
   vars: &on_the_controller
     ansible_connection: local
-    ansible_python_interpreter: "{{ controller_python }}"
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
     - name: Try with one Sentinel, and with all of them
       redis_ha.sentinel.failover:

@@ -34,7 +34,7 @@
       delegate_to: localhost
       vars:
         ansible_connection: local
-        ansible_python_interpreter: "{{ controller_python }}"
+        ansible_python_interpreter: "{{ ansible_playbook_python }}"
         lab:
           controller: "{{ controller_address }}"
           client: "{{ hostvars['client-1'].container }}"

@@ -98,7 +98,7 @@
         label: "{{ item.name }}"
       vars: &controller
         ansible_connection: local
-        ansible_python_interpreter: "{{ controller_python }}"
+        ansible_python_interpreter: "{{ ansible_playbook_python }}"
         said: ": it refuses the login: {{ item.where[deployment] }}"
         noun: "{{ 'Sentinel ' if item.who == 'sentinel' else 'node ' }}"
         servers: "{{ sentinels if item.who == 'sentinel' else nodes }}"
@@ -148,7 +148,7 @@
         'CONFIG SET masterauth (and masteruser) ' ~ everywhere
       vars: &local
         ansible_connection: local
-        ansible_python_interpreter: "{{ controller_python }}"
+        ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
     - name: Let it have a wrong one
       ansible.builtin.raw: "{{ (on_master + ['wrong-Zu4kRn']) | map('quote') | join(' ') }}"
@@ -213,7 +213,7 @@
   hosts: on_all[0]
   vars:
     ansible_connection: local
-    ansible_python_interpreter: "{{ controller_python }}"
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
     results: "{{ lookup('ansible.builtin.env', 'LAB_RESULTS') }}/passwords"
     wrong: wrong-Zu4kRn
     runs:
@@ -245,7 +245,7 @@
           sentinels: "{{ sentinels }}"
           master_name: "{{ master_name }}"
           report_directory: "{{ results }}/report"
-          redis_ha_python_interpreter: "{{ controller_python }}"
+          redis_ha_python_interpreter: "{{ ansible_playbook_python }}"
 
     - name: Begin to write
       ansible.builtin.import_tasks: ../shared/tasks/load_started.yml

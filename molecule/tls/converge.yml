@@ -91,7 +91,7 @@
         said != expected ~ '. ' ~ item.remedy
       vars:
         ansible_connection: local
-        ansible_python_interpreter: "{{ controller_python }}"
+        ansible_python_interpreter: "{{ ansible_playbook_python }}"
         each: "{{ item.each | default('') }}"
         asked: "{{ item.sentinels | default(sentinels) }}"
         expected: "{{ item.msg | default('Sentinel ' ~ asked | join(': ' ~ each ~ '; Sentinel ') ~ ': ' ~ each) }}"

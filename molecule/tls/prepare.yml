@@ -12,7 +12,7 @@
   hosts: tls[0]
   vars:
     ansible_connection: local
-    ansible_python_interpreter: "{{ controller_python }}"
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
     names: "{{ deployment_hosts | map('extract', hostvars, 'address') }}"
   tasks:
     - name: Make an authority and what it signs, good and bad

@@ -11,27 +11,24 @@ run again. With `--loop`, SENTINEL FAILOVER moves the masters one after the othe
 from __future__ import annotations
 
 import argparse
-import json
 import os
 import signal
 import statistics
-import subprocess
 import sys
-import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
-from pathlib import Path
 from typing import Any
 
 from bench.light_writers import KEY, LightWriters, Written
 from bench.scale import LIGHT
 from lab import Deployment
 from lab.machine import Used
-from lab.modules import CHECKOUT, COLLECTIONS, MODULES, run_module
+from lab.modules import RunningModule, run_in_subprocess
 from lab.process import Process
+from lab.tripwire import Tripwire
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 """The masters begin on the first host, and their replicas on the second. Each host has a Sentinel."""
@@ -107,7 +104,7 @@ def drained(deployment: Deployment, pause_ms: float, max_parallel: int) -> Drain
         time.sleep(BEFORE_S)
         drain_began = Used.now()
         began_s = time.monotonic()
-        result = run_module(
+        result = run_in_subprocess(
             "drain", sentinels=deployment.sentinel_addresses, hosts=[host], max_parallel=max_parallel, timeout_s=600.0
         )
         seconds = time.monotonic() - began_s
@@ -128,11 +125,12 @@ def killed(deployment: Deployment, at: int | None, when: str, pause_ms: float) -
     host = full_host(deployment)
     arguments: dict[str, Any] = {"sentinels": deployment.sentinel_addresses, "hosts": [host]}
     planned = {
-        row["name"]: row["planned_master"] for row in run_module("drain", check_mode=True, **arguments)["masters"]
+        row["name"]: row["planned_master"]
+        for row in run_in_subprocess("drain", check_mode=True, **arguments)["masters"]
     }
     with LightWriters(deployment.sentinel_addresses, deployment.master_names, pause_ms) as writers:
-        code, messages = _killed_run(arguments, at, when)
-        result = run_module("drain", timeout_s=300.0, **arguments)
+        code, messages = _killed_run(deployment, arguments, at, when)
+        result = run_in_subprocess("drain", timeout_s=300.0, **arguments)
         time.sleep(AFTER_S)
         written = writers.end(timeout_s=120.0)
     wrong = [f"ended with {code}"] * (code != (0 if at is None else -signal.SIGKILL))
@@ -146,19 +144,13 @@ def killed(deployment: Deployment, at: int | None, when: str, pause_ms: float) -
     return messages, wrong
 
 
-def _killed_run(arguments: Mapping[str, Any], at: int | None, when: str) -> tuple[int, int]:
-    with tempfile.TemporaryDirectory(prefix="redis-ha-killed-") as folder:
-        file, log = Path(folder) / "arguments.json", Path(folder) / "messages.jsonl"
-        file.write_text(json.dumps({"ANSIBLE_MODULE_ARGS": dict(arguments)}))
-        asked = {"log": str(log), "at": at, "when": when}
-        ended = subprocess.run(
-            [sys.executable, "-m", "lab.killed_run", f"{MODULES}.drain", str(file)],
-            env=os.environ | {"PYTHONPATH": f"{CHECKOUT / 'tests'}:{COLLECTIONS}", "LAB_KILL": json.dumps(asked)},
-            stdout=subprocess.DEVNULL,
-            check=False,
-            timeout=300.0,
-        )
-        return ended.returncode, len(log.read_text().splitlines())
+def _killed_run(deployment: Deployment, arguments: Mapping[str, Any], at: int | None, when: str) -> tuple[int, int]:
+    with (
+        Tripwire(deployment.addresses, at, delivered=when == "after") as wire,
+        RunningModule("drain", address_map=wire.address_map, **arguments) as running,
+    ):
+        running.process.communicate(timeout=300.0)
+        return running.process.returncode, wire.orders
 
 
 def kill_often(deployment: Deployment, moments: int, pause_ms: float) -> int:

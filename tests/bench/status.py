@@ -122,7 +122,7 @@ def main(words: Sequence[str]) -> int:
     parser.add_argument("--runs", type=int, default=3, help="the median counts; a real move is made once (%(default)s)")
     options = parser.parse_args(words)
     first: dict[str, Taken] = {}
-    with Workspace(from_nothing=True) as workspace:
+    with Workspace(pipelining=False) as workspace:
         for count in options.masters:
             with running(options.server, count, 1) as deployment:
                 taken = median([status(deployment, workspace) for _run in range(options.runs)])

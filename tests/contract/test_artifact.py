@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The judge of the archive finds mistakes. Each case has one mistake in a small collection, or in an execution environment for AWX."""
+"""The linter of the archive finds mistakes. Each case has one mistake in a small collection, or in an execution environment for AWX."""
 
 from __future__ import annotations
 

@@ -146,11 +146,3 @@ def test_plugins_print_nothing() -> None:
 
 def test_a_print_is_seen() -> None:
     assert prints("def run():\n    print('here')\n")
-
-
-def test_what_proves_a_promise_is_there() -> None:
-    page = (ROOT / "CONTRIBUTING.md").read_text()
-    section = page.split("## Which promise is proved where", 1)[1].split("\n## ", 1)[0]
-    named = re.findall(r"`((?:tests|molecule)/[\w/.]+)`", section)
-    assert named
-    assert [path for path in named if not (ROOT / path).exists()] == []

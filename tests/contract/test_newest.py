@@ -14,7 +14,7 @@ import pytest
 from tools import newest
 from tools.matrix import CASES, Case
 
-from lab.errors import LEFT_OUT_FILE, NotAvailableError
+from lab.errors import SKIPPED_FILE, NotAvailableError
 
 MISSING = NotAvailableError("there is no such Python")
 
@@ -52,9 +52,9 @@ def test_without_it_the_python_in_use_does_it_and_in_ci_it_fails(
     def missing(_case: Case, _log: Path) -> NoReturn:
         raise MISSING
 
-    told = tmp_path / "left out"
+    told = tmp_path / "skipped"
     monkeypatch.setenv("CI", "true" if ci else "")
-    monkeypatch.setenv(LEFT_OUT_FILE, str(told))
+    monkeypatch.setenv(SKIPPED_FILE, str(told))
     monkeypatch.setattr(newest, "environment_of_tests", missing)
     if ci:
         assert newest.main(["tests/unit"]) == 1

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The code follows the rules of the judges. Each rule that is silenced has its reason beside it, and their number does not grow."""
+"""The code follows the rules of the linters. Each rule that is silenced has its reason beside it, and their number does not grow."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ MOST = 9
 # The words are split in two, so that this line does not match itself.
 COMMENT = re.compile("# *(?:no" + "qa|type: ig" + "nore|shellcheck dis" + "able|pragma: no" + " cover)")
 SWITCH = re.compile(r"""--(?:skip|ignore|exclude|disable(?!-pip-version))[a-z-]*|\brun_\w+ = false""")
-"""Options by which a program of tests/tools tells a judge to leave something out."""
+"""Options by which a program of tests/tools tells a linter to leave something out."""
 MYPY_DEMANDS = frozenset(
     {
         *("strict", "warn_unreachable", "enable_error_code", "follow_untyped_imports"),
@@ -62,7 +62,7 @@ def in_code() -> Iterator[Silenced]:
 
 
 def in_commands() -> Iterator[Silenced]:
-    """What the programs of tests/tools tell judges to leave out."""
+    """What the programs of tests/tools tell linters to leave out."""
     for file, before, line in lines():
         if file.startswith("tests/tools/"):
             for switch in SWITCH.findall(line):

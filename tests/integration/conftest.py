@@ -5,16 +5,14 @@
 
 from __future__ import annotations
 
-import os
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
 
-from lab import compiled, recorder
-from lab.modules import quick_python_of_lab, quick_starts
 from lab.playbooks import Workspace
+from lab.servers import MAIN_SPECS, known_specs
 
 HERE = "tests/integration/"
 FOR_ANY_PROCESS = tuple(
@@ -51,18 +49,6 @@ PARTS = tuple(
 """Groups of tests that run in one process each, apart from the rest of their file. As one piece, such a file would end long after all others."""
 
 
-@pytest.fixture(scope="session", autouse=True)
-def runs_begin_quickly(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
-    folder = tmp_path_factory.getbasetemp()
-    if "PYTEST_XDIST_WORKER" in os.environ:
-        # All processes of this run share the folder above their own.
-        folder = folder.parent
-    (folder / "compiled").mkdir(exist_ok=True)
-    with quick_starts(), compiled.once(folder / "compiled"), pytest.MonkeyPatch.context() as patch:
-        patch.setattr(recorder, "PYTHON", quick_python_of_lab())
-        yield
-
-
 @pytest.fixture(scope="module")
 def workspace() -> Iterator[Workspace]:
     with Workspace() as made:
@@ -81,11 +67,13 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> Any:
     """Give the tests to the processes unit by unit. Nearly every test mostly waits, so others run beside it."""
     from xdist.scheduler import LoadScopeScheduling
 
+    class ByUnit(LoadScopeScheduling):
+        def _split_scope(self, nodeid: str) -> str:
+            return unit_of(nodeid)
+
     # Keep the order that `pytest_collection_modifyitems` has made.
     config.option.loadscopereorder = False
-    scheduler = LoadScopeScheduling(config, log)
-    scheduler._split_scope = unit_of
-    return scheduler
+    return ByUnit(config, log)
 
 
 def limit_s(test: pytest.Item) -> float:
@@ -94,11 +82,28 @@ def limit_s(test: pytest.Item) -> float:
     return float(marker.args[0]) if marker else 0.0
 
 
+def mark_further_versions(items: list[pytest.Item]) -> None:
+    """Make a test on another server than those of `MAIN_SPECS` exhaustive, unless it has no case on these."""
+    further = set(known_specs()) - set(MAIN_SPECS)
+
+    def is_further(item: pytest.Item) -> bool:
+        values = item.callspec.params.values() if hasattr(item, "callspec") else ()
+        return any(isinstance(value, str) and value in further for value in values)
+
+    on_main = {item.nodeid.partition("[")[0] for item in items if not is_further(item)}
+    for item in items:
+        if is_further(item) and item.nodeid.partition("[")[0] in on_main:
+            item.add_marker(pytest.mark.exhaustive)
+
+
+# The markers must be there before pytest selects by them.
+@pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Sort the tests: first the single tests of modules, then the units with the longest time limits, then those with the most tests.
 
     Those single tests mostly wait. In `make test` the unit tests use the processor meanwhile.
     """
+    mark_further_versions(items)
     sizes = Counter(unit_of(item.nodeid) for item in items)
     limits_s: dict[str, float] = {}
     for item in items:

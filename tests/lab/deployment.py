@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import atexit
 import contextlib
+import os
 import re
 import secrets
 import shutil
@@ -27,6 +28,8 @@ from lab.ports import PortReservation
 from lab.process import Access, Process
 from lab.servers import Server, find_server
 
+FOLDER_VARIABLE = "REDIS_HA_LAB_FOLDER"
+"""The environment variable that says where deployments keep their files. By default that is the folder for temporary files."""
 if TYPE_CHECKING:
     from lab.certificates import Certificates
 
@@ -152,7 +155,7 @@ class Deployment:
     def _start(self, timeout_s: float) -> None:
         began_s = time.monotonic()
         if self._folder is None:
-            self._folder = Path(tempfile.mkdtemp(prefix="redis-ha-lab-"))
+            self._folder = Path(tempfile.mkdtemp(prefix="redis-ha-lab-", dir=os.environ.get(FOLDER_VARIABLE)))
         self._folder.mkdir(parents=True, exist_ok=True)
         for name in self.master_names:
             self._nodes[name] = []
@@ -186,6 +189,11 @@ class Deployment:
     def processes(self) -> list[Process]:
         """Every node and every Sentinel."""
         return [*(node for nodes in self._nodes.values() for node in nodes), *self.sentinels]
+
+    @property
+    def addresses(self) -> list[str]:
+        """`host:port` of every node and every Sentinel."""
+        return [process.address for process in self.processes]
 
     @property
     def sentinel_addresses(self) -> list[str]:

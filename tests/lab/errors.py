@@ -14,18 +14,18 @@ class LabError(Exception):
 
 
 class NotAvailableError(LabError):
-    """This machine lacks something and cannot get it. The message says how to install it. Tests that need it are left out."""
+    """This machine lacks something and cannot get it. The message says how to install it. Tests that need it are skipped."""
 
 
-LEFT_OUT_FILE = "REDIS_HA_LEFT_OUT_FILE"
-"""The environment variable that names a file. The file gets a line for each test or judge that was left out, and `check.py` reads it."""
+SKIPPED_FILE = "REDIS_HA_SKIPPED_FILE"
+"""The environment variable that names a file. The file gets a line for each test or linter that was skipped, and `check.py` reads it."""
 
 
-def leave_out(missing: NotAvailableError) -> bool:
+def may_skip(missing: NotAvailableError) -> bool:
     """Return whether the caller may go on without this: not where CI=true. If so, note it for `check.py`, which reports it at its end."""
     if os.environ.get("CI") == "true":
         return False
-    if path := os.environ.get(LEFT_OUT_FILE):
+    if path := os.environ.get(SKIPPED_FILE):
         with Path(path).open("a") as lines:
             lines.write(" ".join(str(missing).splitlines()) + "\n")
     return True

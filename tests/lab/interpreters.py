@@ -56,7 +56,7 @@ def interpreter(version: str, log: Path) -> Path:
     Raises:
         NotAvailableError: Neither can be had.
     """
-    # Judges and suites run side by side, and may need it at the same moment.
+    # Linters and suites run in parallel, and may need it at the same moment.
     with locked(f"python-{version}"):
         try:
             return _debian_python(version, log)
@@ -142,7 +142,7 @@ def _pip_of(python: Path) -> list[str]:
 def _tools(log: Path) -> Path:
     """Return the environment with the tools that make the other ones. It has the Python in use."""
     folder, wanted = CACHE / "tools", "\n".join(TOOLS)
-    # The sanity tests and the unit tests run side by side, and may need it at the same moment.
+    # The sanity tests and the unit tests run in parallel, and may need it at the same moment.
     with locked("tools-of-interpreters"):
         ready = folder / "ready"
         if not ready.exists() or ready.read_text() != wanted:

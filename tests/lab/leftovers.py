@@ -166,7 +166,7 @@ def remove_folders_of_dead_runs() -> list[str]:
 
 
 def traces(*, used: bool) -> set[str]:
-    """Return what runs, their tools and their engines have left outside of the checkout. `used` includes what a process still uses."""
+    """Return what runs, their tools and their engines have skippedside of the checkout. `used` includes what a process still uses."""
     there = Path(tempfile.gettempdir()).iterdir()
     # No scenario starts ansible-test. If its folders are there, somebody else is running it.
     named = [it for it in there if it.name.startswith(_TEMPORARY_PREFIXES) and not it.name.startswith("ansible-test-")]

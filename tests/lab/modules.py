@@ -1,29 +1,31 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs the collection's modules as Ansible does. Each is a process that reads its arguments from a file and prints its result."""
+"""Runs the collection's modules without a controller: in the process of a test, or in one of their own."""
 
 from __future__ import annotations
 
+import importlib
+import importlib.util
+import io
 import json
 import os
+import signal
 import subprocess
 import sys
 import tempfile
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+import threading
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager, redirect_stdout, suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, NoReturn
+from unittest import mock
 
-from lab import module_forks
 from lab.errors import LabError
-from lab.machine import HOST_TOO_SLOW
-from lab.module_server import ModuleServer
 
-MODULES = module_forks.MODULES
+MODULES = "ansible_collections.redis_ha.sentinel.plugins.modules"
 CHECKOUT = Path(__file__).resolve().parents[2]
 COLLECTIONS = CHECKOUT / ".cache" / "collections"
-_MOST_MOVES = 5
 PYTHON = os.environ.get("REDIS_HA_LAB_PYTHON") or sys.executable
 """The Python that runs modules and Ansible itself. In a run of the matrix it is not the Python of the tests."""
 
@@ -34,7 +36,7 @@ def modules_that_run() -> list[str]:
 
 
 class RunningModule:
-    """A module that runs while a test does something else. It ends with the `with` block at the latest."""
+    """A module that runs in a process of its own while a test does something else. It ends with the `with` block at the latest."""
 
     def __init__(
         self,
@@ -73,33 +75,24 @@ class RunningModule:
         """Wait until the module ends, and return its result.
 
         Raises:
-            LabError: The module printed no result.
+            LabError: The module printed no result, or did not end in time.
         """
-        output, errors = self.process.communicate(timeout=timeout_s)
+        try:
+            output, errors = self.process.communicate(timeout=timeout_s)
+        except subprocess.TimeoutExpired as error:
+            raise LabError(f"the module did not end within {timeout_s} s") from error
         self._arguments.unlink(missing_ok=True)
         return _read(output, errors)
 
 
-def moved_by_program(move: Callable[[], dict[str, Any]]) -> dict[str, Any]:
-    """Move the master, and return the result. Move it again, up to five times in all, if this machine was too slow.
-
-    The program leaves the promotion to Sentinel if it cannot promote in time.
-
-    Args:
-        move: Moves the master once, and returns the result.
-    """
-    for _ in range(_MOST_MOVES - 1):
-        result = move()
-        if not HOST_TOO_SLOW.match(result["promotion_reason"] or ""):
-            return result
-    return move()
+def _with_modes(arguments: Mapping[str, Any], *, check_mode: bool, diff: bool) -> dict[str, Any]:
+    return {**arguments, "_ansible_check_mode": check_mode, "_ansible_diff": diff}
 
 
 def _written(arguments: Mapping[str, Any], *, check_mode: bool, diff: bool) -> Path:
     """Write the arguments to a file. A pipe would not do, because the module must be able to start before anybody reads or writes."""
-    options = {**arguments, "_ansible_check_mode": check_mode, "_ansible_diff": diff}
     with tempfile.NamedTemporaryFile("w", suffix=".json", delete=False) as file:
-        json.dump({"ANSIBLE_MODULE_ARGS": options}, file)
+        json.dump({"ANSIBLE_MODULE_ARGS": _with_modes(arguments, check_mode=check_mode, diff=diff)}, file)
     return Path(file.name)
 
 
@@ -119,48 +112,101 @@ def _read(output: str, errors: str) -> dict[str, Any]:
     return result
 
 
-_quick: ModuleServer | None = None
-
-
-@contextmanager
-def quick_starts() -> Iterator[None]:
-    """Until the `with` block ends, start modules as forks of a process that has loaded them. This is for `run_module` and `quick_python`.
-
-    It saves most of the time of hundreds of starts. A module that is measured, or killed on its way, still starts as a new process.
-    """
-    global _quick
-    with ModuleServer(PYTHON, environment_of_modules(COLLECTIONS)) as _quick:
-        try:
-            yield
-        finally:
-            _quick = None
-
-
-def quick_python() -> str:
-    """Return the program with which Ansible runs modules: Python, or within `quick_starts` the one that makes forks."""
-    return PYTHON if _quick is None else str(_quick.python)
-
-
-def quick_python_of_lab() -> str:
-    """Return the program that runs a file of the lab. In a run of the matrix the forks have another redis-py than the lab needs."""
-    return quick_python() if sys.executable == PYTHON else sys.executable
+def run_in_subprocess(name: str, *, timeout_s: float = 120.0, **arguments: Any) -> dict[str, Any]:
+    """Do what `run_module` does, but in a new process. This is for a module that is measured, or that threads of the caller would slow down."""
+    with RunningModule(name, **arguments) as running:
+        return running.result(timeout_s)
 
 
 def run_module(name: str, *, timeout_s: float = 120.0, **arguments: Any) -> dict[str, Any]:
-    """Run a module to its end, and return its result, whether it failed or not.
+    """Call a module's `main` in this process, and return its result, whether it failed or not. Ansible has masked the secrets in it.
+
+    The result has no `warnings`, because Ansible keeps them for the life of a process. Test those through Ansible itself.
+    The module gets a new process if it needs another Python or collection, or if it cannot be called here.
 
     Args:
         name: The module's name, for example `failover`.
         timeout_s: How many seconds it may take.
         arguments: Its options. `python`, `environment`, `check_mode`, `diff` and `collections` are no options, but set how it runs.
+
+    Raises:
+        LabError: The module printed no result, or did not end in time.
     """
-    if _quick is None or not arguments.keys().isdisjoint(("python", "collections")):
-        with RunningModule(name, **arguments) as running:
-            return running.result(timeout_s)
-    environment = environment_of_modules(COLLECTIONS, arguments.pop("environment", None))
-    modes = {mode: arguments.pop(mode, False) for mode in ("check_mode", "diff")}
-    file = _written(arguments, **modes)
+    if arguments.keys().isdisjoint(("python", "collections")) and _can_call_here():
+        result = _call(name, timeout_s, **arguments)
+    else:
+        result = run_in_subprocess(name, timeout_s=timeout_s, **arguments)
+    result.pop("warnings", None)
+    return result
+
+
+def _can_call_here() -> bool:
+    """Only the main thread may catch signals, and Ansible has had its helper for tests since ansible-core 2.19."""
+    return (
+        sys.executable == PYTHON
+        and threading.current_thread() is threading.main_thread()
+        and importlib.util.find_spec("ansible.module_utils.testing") is not None
+    )
+
+
+def _call(
+    name: str,
+    timeout_s: float,
+    /,
+    *,
+    environment: Mapping[str, str] | None = None,
+    check_mode: bool = False,
+    diff: bool = False,
+    **arguments: Any,
+) -> dict[str, Any]:
+    from ansible.module_utils.testing import patch_module_args
+
+    main = importlib.import_module(f"{MODULES}.{name}").main
     try:
-        return _read(*_quick.run(name, file, environment, timeout_s))
+        with (
+            patch_module_args(_with_modes(arguments, check_mode=check_mode, diff=diff)),
+            mock.patch.dict(os.environ, environment_of_modules(COLLECTIONS, environment), clear=True),
+            _settings_restored(),
+            redirect_stdout(io.StringIO()) as output,
+            _time_limit(timeout_s),
+            suppress(SystemExit),
+        ):
+            main()
+    except _TimeIsUp as error:
+        raise LabError(f"the module did not end within {timeout_s} s") from error
+    return _read(output.getvalue(), "")
+
+
+@contextmanager
+def _settings_restored() -> Iterator[None]:
+    """Put back what a module sets for its whole process."""
+    handlers = {number: signal.getsignal(number) for number in (signal.SIGINT, signal.SIGTERM)}
+    interval_s = sys.getswitchinterval()
+    try:
+        yield
     finally:
-        file.unlink()
+        sys.setswitchinterval(interval_s)
+        for number, handler in handlers.items():
+            signal.signal(number, handler)
+
+
+class _TimeIsUp(BaseException):
+    """It is no `Exception`, which a module would catch and report."""
+
+
+@contextmanager
+def _time_limit(seconds: float) -> Iterator[None]:
+    """Interrupt the main thread after some time. SIGALRM belongs to pytest-timeout."""
+
+    def interrupt(_number: int, _frame: object) -> NoReturn:
+        raise _TimeIsUp
+
+    before = signal.signal(signal.SIGUSR1, interrupt)
+    timer = threading.Timer(seconds, signal.pthread_kill, (threading.get_ident(), signal.SIGUSR1))
+    timer.start()
+    try:
+        yield
+    finally:
+        timer.cancel()
+        timer.join()
+        signal.signal(signal.SIGUSR1, before)

@@ -20,10 +20,9 @@ from typing import Any
 
 import ansible_runner
 
-from lab import compiled
 from lab.background import Background
 from lab.errors import LabError
-from lab.modules import CHECKOUT, COLLECTIONS, PYTHON, quick_python
+from lab.modules import CHECKOUT, COLLECTIONS, PYTHON
 
 AWX = CHECKOUT / "awx"
 _YOUNG_S = 1.0
@@ -99,16 +98,14 @@ class Workspace:
     """A private folder for runs. They read nothing of the user's own Ansible, and leave nothing in the user's home.
 
     Args:
-        from_nothing: Whether each run compiles and loads everything, as it does for a user. Others may reuse compiled code, and start
-            modules as forks.
+        pipelining: Ansible's setting of that name. Without it, as by default, each module is written to a file before it runs.
 
     Attributes:
         python: The program with which the runs start modules.
     """
 
-    def __init__(self, *, from_nothing: bool = False) -> None:
-        self.python = PYTHON if from_nothing else quick_python()
-        self._quick = {} if from_nothing else {**compiled.in_use(), "LAB_PYTHON": self.python}
+    def __init__(self, *, pipelining: bool = True) -> None:
+        self.python = PYTHON
         self.folder = Path(tempfile.mkdtemp(prefix="redis-ha-runner-"))
         self.home = self.folder / "home"
         self.reports = self.folder / "reports"
@@ -117,7 +114,7 @@ class Workspace:
         self.temporary = self.folder / "tmp"
         self.temporary.mkdir()
         # This is how often Ansible checks whether a task has ended. The default, a thousand times a second, takes processor time from the tests.
-        settings = ["[defaults]", "internal_poll_interval = 0.025", *([] if from_nothing else ["pipelining = true"])]
+        settings = ["[defaults]", "internal_poll_interval = 0.025", f"pipelining = {pipelining}"]
         (self.home / "ansible.cfg").write_text("\n".join(settings) + "\n")
         self._count = 0
 
@@ -139,7 +136,6 @@ class Workspace:
             "ANSIBLE_NOCOLOR": "1",
             "LC_ALL": "C.UTF-8",
             "TMPDIR": str(self.temporary),
-            **self._quick,
             **(more or {}),
         }
 
@@ -218,7 +214,7 @@ class Workspace:
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
-            timeout=280,
+            timeout=800,
             check=False,
         )
         return done.returncode, done.stdout

@@ -16,7 +16,6 @@ Use it as::
 from __future__ import annotations
 
 import bisect
-import contextlib
 import datetime
 import fcntl
 import hashlib
@@ -26,7 +25,6 @@ import os
 import secrets
 import select
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
@@ -59,8 +57,6 @@ Client = Literal["redis-py", "ioredis", "node-redis"]
 """The clients that find the master through Sentinel. They are observed below the library, so that its own retries are seen, too."""
 _PYTHON_CLIENTS = ("redis-py", "redis-py nodes", "redis-py cluster")
 
-PYTHON = os.environ.get("LAB_CONTROLLER_PYTHON", sys.executable)
-"""The program that runs the writers of redis-py. That of `lab.module_server` has loaded redis-py already."""
 
 _CHECKOUT = Path(__file__).resolve().parents[2]
 _NODE_SOURCES = Path(__file__).resolve().parent / "recorder_node"
@@ -188,7 +184,6 @@ class Recorder:
         self._directory = Path()
         self._process: subprocess.Popen[bytes] | None = None
         self._began_ns = 0
-        self._writing_pid = 0
         self._summary: dict[str, Any] | None = None
         self._durable_ns: list[int] = []
         self._durable_ns_of: dict[int, array[int]] = {}
@@ -293,7 +288,7 @@ class Recorder:
         try:
             output, _errors = self._process.communicate(END, timeout=3 * self._configuration["reply_timeout_s"] + 10)
         except subprocess.TimeoutExpired:
-            self._kill()
+            self._process.kill()
             raise self._died() from None
         if self._process.returncode != 0:
             raise self._died()
@@ -407,7 +402,7 @@ class Recorder:
     def close(self) -> None:
         """End the writing process, if it still runs, and remove what it recorded."""
         if self._process is not None:
-            self._kill()
+            self._process.kill()
             self._process.communicate()
         if self._directory != Path():
             shutil.rmtree(self._directory)
@@ -438,16 +433,7 @@ class Recorder:
         began = self._process.stdout.readline() if answered else b""
         if not began:
             raise self._died()
-        told = json.loads(began)
-        self._began_ns, self._writing_pid = told["began_ns"], told.get("pid", 0)
-
-    def _kill(self) -> None:
-        """Kill the process that writes. If it is a fork of another one, the process that was started here only waits for its end."""
-        assert self._process is not None
-        if self._writing_pid and self._process.poll() is None:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(self._writing_pid, signal.SIGKILL)
-        self._process.kill()
+        self._began_ns = json.loads(began)["began_ns"]
 
     def _count(self, offset: int) -> int:
         return sum(self._counts(offset))
@@ -556,7 +542,9 @@ def writer_program(client: str) -> tuple[list[str], dict[str, str]]:
         return clients.supervisor(), os.environ | {"PYTHONPATH": str(_CHECKOUT / "tests")}
     if client in _PYTHON_CLIENTS:
         # The script's folder is kept out of the path. Otherwise the libraries might import modules of the lab by their names.
-        return [PYTHON, str(Path(__file__).with_name("recorder_writer.py"))], os.environ | {"PYTHONSAFEPATH": "1"}
+        return [sys.executable, str(Path(__file__).with_name("recorder_writer.py"))], os.environ | {
+            "PYTHONSAFEPATH": "1"
+        }
     node = shutil.which("node")
     if node is None:
         raise NotAvailableError(

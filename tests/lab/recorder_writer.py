@@ -340,7 +340,7 @@ def main() -> None:
     began_ns = time.monotonic_ns()
     for thread in threads:
         thread.start()
-    print(json.dumps({"began_ns": began_ns, "pid": os.getpid()}), flush=True)
+    print(json.dumps({"began_ns": began_ns}), flush=True)
     asked, _writable, _failed = select.select([sys.stdin], [], [], configuration["max_s"])
     stop.set()
     ended_ns = time.monotonic_ns()

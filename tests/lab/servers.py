@@ -31,6 +31,8 @@ from redis.retry import Retry
 from lab.errors import LabError, NotAvailableError
 
 CACHE_VARIABLE = "REDIS_HA_LAB_CACHE"
+MAIN_SPECS = ("redis-6.0", "redis-7.0", "valkey-9.1")
+"""The servers that `make test` uses: the oldest Redis, that of Debian 12, and the newest Valkey."""
 SERVERS_VARIABLE = "REDIS_HA_LAB_SERVERS"
 _CHECKOUT = Path(__file__).resolve().parents[2]
 _KEYRINGS = ("debian-archive-keyring.gpg", "debian-archive-keyring.pgp")
@@ -80,7 +82,7 @@ def find_server(spec: str | None = None) -> Server:
 
 
 def known_specs() -> tuple[str, ...]:
-    """The servers that `make test` uses. Debian and PyPI have them."""
+    """The servers that `make test-all` uses. Debian and PyPI have them."""
     return tuple(source.key for source in _SOURCES)
 
 

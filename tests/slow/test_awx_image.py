@@ -18,7 +18,7 @@ import pytest
 import yaml
 
 from lab import Deployment
-from lab.errors import NotAvailableError, leave_out
+from lab.errors import NotAvailableError, may_skip
 from lab.images import CERTIFICATES, REPOSITORY, Image, build, ensure_base, pulled
 from lab.jobs import survey_answers
 from lab.leftovers import RUN_LABEL, docker
@@ -42,7 +42,7 @@ def base_image(docker_host: str, tmp_path: Path) -> str:
     if pulled(name):
         return str(name)
     missing = NotAvailableError(f"the base image {name}, for which a Debian stood in: open the way to its registry")
-    if not leave_out(missing):
+    if not may_skip(missing):
         raise missing
     ensure_base("trixie")
     context = tmp_path / "base"

@@ -85,7 +85,7 @@ def test_every_server_runs_the_new_version_and_nothing_is_lost(ports: tuple[int,
     inventory = "".join(f"{run_name}-{host} redis_ha_address={host} {reached}\n" for host in HOSTS)
     command = command_of_a_page(COMMAND).replace("192.0.2.11:26379", sentinels[0])
     with (
-        Workspace(from_nothing=True) as workspace,
+        Workspace(pipelining=False) as workspace,
         Recorder(sentinels, "mymaster", nodes=nodes, pause_ms=25.0, max_s=LONGEST_S) as recorder,
     ):
         recorder.wait_for_writes(300)

@@ -27,8 +27,6 @@ from pathlib import Path
 
 import yaml
 
-from lab import compiled
-
 ROOT = Path(__file__).resolve().parents[2]
 PARTS = ("meta", "playbooks", "plugins", "roles")
 """The folders that the collection needs to work."""
@@ -65,7 +63,7 @@ class Rules:
     version: str = ""
 
 
-# The importer would run ansible-lint as any user does. The judge `lint` runs the same profile already, with all rules.
+# The importer would run ansible-lint as any user does. The linter `lint` runs the same profile already, with all rules.
 WITHOUT_LINT = "run_ansible_lint = false"
 COMMUNITY = Rules("community", (WITHOUT_LINT,))
 CERTIFICATION = Rules(
@@ -234,9 +232,6 @@ def judge_import(archive: Path, rules: Rules, environment: Mapping[str, str], fo
     settings.write_text("\n".join(["[galaxy-importer]", *rules.settings, ""]))
     its_own = {name: value for name, value in environment.items() if name != "ANSIBLE_COLLECTIONS_PATH"}
     its_own["GALAXY_IMPORTER_CONFIG"] = str(settings)
-    # The importer starts ansible-doc for each kind of plugin.
-    (place / "compiled").mkdir()
-    its_own.update(compiled.environment(place / "compiled"))
     imported = renamed(archive, rules.version, place)
     said = run([sys.executable, "-m", "galaxy_importer.main", imported], its_own, place)
     found = re.findall(r"^(?:WARNING|ERROR|CRITICAL): .*", said, re.MULTILINE)
@@ -245,7 +240,7 @@ def judge_import(archive: Path, rules: Rules, environment: Mapping[str, str], fo
 
 
 def judge(environment: Mapping[str, str], folder: Path) -> list[str]:
-    """Build and install the archive, and run all checks side by side. Return what is wrong with the archive, in words."""
+    """Build and install the archive, and run all checks in parallel. Return what is wrong with the archive, in words."""
     galaxy = ["ansible-galaxy", "collection"]
     try:
         run([*galaxy, "build", ROOT, "--output-path", folder], environment, folder)

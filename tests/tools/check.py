@@ -1,18 +1,18 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run judges (checks by tools that others wrote) and suites (the tests of this checkout), and print a table of the results.
+"""Run linters and suites, and print a table of the results.
 
-    check.py sanity lint          the judges that are named
-    check.py judges               all judges
-    check.py judges unit          all judges and one suite
-    check.py unit -- -k plan -x   words after -- go to pytest, or to Molecule
+    check.py sanity lint              the linters that are named
+    check.py linters unit             all linters and one suite
+    check.py exhaustive integration   a suite with the tests that only `make test-all` runs
+    check.py unit -- -k plan -x       words after -- go to pytest, or to Molecule
 
-A judge prints its output only if it fails. A suite shows pytest's own output. All of them run, even after one has failed. The suites that wait for
-servers run one after the other. The unit tests and then the judges run beside them. The output of the unit tests then comes when they have ended.
+A linter prints its output only if it fails. A suite shows pytest's own output. All of them run, even after one has failed. The timed tests come first,
+with nothing beside them. Then the suites that wait for servers run one after the other, and beside them the unit tests and then the linters.
 
-If this machine lacks something and cannot get it, a suite, some of its tests or a part of a judge is left out. The last lines say what was left
-out, and what would bring it. With CI=true, anything that is missing is a failure.
+If this machine lacks something and cannot get it, a suite, some of its tests or a part of a linter is skipped. The last lines say what was skipped,
+and what would bring it. With CI=true, anything that is missing is a failure.
 """
 
 from __future__ import annotations
@@ -28,23 +28,24 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
-from lab import compiled
+from lab.deployment import FOLDER_VARIABLE
 from lab.engine import lacking
-from lab.errors import LEFT_OUT_FILE
+from lab.errors import SKIPPED_FILE
 from lab.servers import SERVERS_VARIABLE, further_specs
 
 ROOT = Path(__file__).resolve().parents[2]
 COLLECTION = ".cache/collections/ansible_collections/redis_ha/sentinel"
 
-# All shell scripts of the checkout. tests/contract/test_judges.py fails if the list is not complete.
+# All shell scripts of the checkout. tests/contract/test_linters.py fails if the list is not complete.
 SCRIPTS = (".ci/run", "molecule/failover/files/state.sh", "tests/tools/setup.sh")
 
 Command = tuple[str, ...]
 
-# A judge passes when all of its commands pass.
-JUDGES: dict[str, tuple[Command, ...]] = {
+# A linter passes when all of its commands pass.
+LINTERS: dict[str, tuple[Command, ...]] = {
     "sanity": (("python", "tests/tools/sanity.py"),),
     "lint": (("ansible-lint", "--offline", "--profile", "production", "--nocolor"),),
     "docs": (
@@ -64,8 +65,14 @@ JUDGES: dict[str, tuple[Command, ...]] = {
     "artifact": (("python", "tests/tools/artifact.py"),),
 }
 
+# Sentinel writes its file in the middle of a move. On a slow disk that alone can take longer than the module may.
+_IN_MEMORY = (f"{FOLDER_VARIABLE}=/dev/shm",) if os.access("/dev/shm", os.W_OK) else ()
+_FURTHER_SERVERS = f"{SERVERS_VARIABLE}={','.join(further_specs())}"
+_ON_FURTHER_SERVERS = ("pytest", "tests/integration/modules", "-k", " or ".join(further_specs()))
+
 # Each suite is a command. Words after -- are added to it.
 SUITES: dict[str, Command] = {
+    "timed": ("env", *_IN_MEMORY, "pytest", "tests/integration"),
     "unit": ("pytest", "tests/unit", "--numprocesses=2"),
     # The unit tests with the newest Python. They fail if they reach less of the code than pyproject.toml demands.
     "coverage": ("python", "-m", "tools.newest", "tests/unit", "--numprocesses=2", "--cov", "--cov-report="),
@@ -74,12 +81,15 @@ SUITES: dict[str, Command] = {
     "integration": ("pytest", "tests/integration", "--numprocesses=6"),
     "molecule": ("python", "tests/tools/scenarios.py"),
     "slow": ("pytest", "tests/slow"),
-    # The integration tests that can run on any server, on those that `make test` does not use.
-    "servers": (
-        *("env", f"{SERVERS_VARIABLE}={','.join(further_specs())}"),
-        *("pytest", "tests/integration/modules", "--numprocesses=6", "-k", " or ".join(further_specs())),
-    ),
+    # The integration tests that can run on any server, on those that only conda-forge has.
+    "servers-timed": ("env", *_IN_MEMORY, _FURTHER_SERVERS, *_ON_FURTHER_SERVERS),
+    "servers": ("env", _FURTHER_SERVERS, *_ON_FURTHER_SERVERS, "--numprocesses=6"),
 }
+NAMES = (*LINTERS, *SUITES, "linters", "exhaustive")
+"""The words that may stand before --."""
+JUDGES = NAMES
+ALONE = ("timed", "servers-timed")
+"""Nothing runs beside these suites: the module promotes a replica itself only if it is not held up for a twentieth of a second."""
 WITHOUT_SERVERS = ("unit", "coverage")
 """These suites never wait, so they keep the processor busy by themselves."""
 # What a whole suite needs. Each function says what is missing, or returns an empty text. In the other suites, each test checks for itself.
@@ -88,22 +98,22 @@ NEEDS: dict[str, Callable[[], str]] = {"molecule": lacking}
 
 @dataclass(frozen=True)
 class Result:
-    """How one judge or suite ended, and what was left out of it, in words."""
+    """How one linter or suite ended, and what was skipped in it, in words."""
 
     name: str
     passed: bool
     seconds: float
     output: str = ""
-    left_out: tuple[str, ...] = ()
+    skipped: tuple[str, ...] = ()
 
     def __str__(self) -> str:
         return f"{'passed' if self.passed else 'FAILED'}  {self.name:<12} {self.seconds:6.1f} s" + "".join(
-            f"\n        left out of {self.name}: {text}" for text in self.left_out
+            f"\n        skipped in {self.name}: {text}" for text in self.skipped
         )
 
 
 def shorten_paths(text: str) -> str:
-    """Return the text with paths as in the checkout. A judge may have seen the files through a symlink or in a copy."""
+    """Return the text with paths as in the checkout. A linter may have seen the files through a symlink or in a copy."""
     return re.sub(r"[^\s:'\"]*ansible_collections/redis_ha/sentinel/", "", text)
 
 
@@ -134,29 +144,24 @@ def run_command(command: Sequence[str], environment: Mapping[str, str], *, kept:
     return process.returncode, text or ""
 
 
-def run_judge(name: str, inherited: Mapping[str, str] = os.environ) -> Result:
-    """Run the commands of a judge, and keep what they print. The commands write what they leave out to a file that the environment names."""
+def run_linter(name: str) -> Result:
+    """Run the commands of a linter, and keep what they print. The commands write what they skip to a file that the environment names."""
     started = time.monotonic()
     passed, output = True, ""
-    with tempfile.NamedTemporaryFile("r", prefix="left-out-") as lines:
-        for command in JUDGES[name]:
-            code, text = run_command(command, {**inherited, LEFT_OUT_FILE: lines.name}, kept=True)
+    with tempfile.NamedTemporaryFile("r", prefix="skipped-") as lines:
+        for command in LINTERS[name]:
+            code, text = run_command(command, {**os.environ, SKIPPED_FILE: lines.name}, kept=True)
             passed = passed and code == 0
             output += shorten_paths(text)
-        left_out = tuple(f"{text}; {elsewhere(name)}" for text in lines.read().splitlines())
-    return Result(name, passed, time.monotonic() - started, output, left_out)
+        skipped = tuple(f"{text}; {elsewhere(name)}" for text in lines.read().splitlines())
+    return Result(name, passed, time.monotonic() - started, output, skipped)
 
 
-def run_judges(names: list[str], at_once: int | None = None) -> list[Result]:
-    """Run judges, by default one on each core, and print each result as soon as the judge has ended."""
+def run_linters(names: list[str], at_once: int | None = None) -> list[Result]:
+    """Run linters, by default one on each core, and print each result as soon as the linter has ended."""
     results = []
-    with (
-        tempfile.TemporaryDirectory(prefix="compiled-") as folder,
-        ThreadPoolExecutor(max_workers=at_once or os.cpu_count()) as pool,
-    ):
-        # Compiled code is shared, because ansible-lint alone starts Ansible for each playbook.
-        environment = compiled.beside(os.environ, Path(folder))
-        for future in as_completed([pool.submit(run_judge, name, environment) for name in names]):
+    with ThreadPoolExecutor(max_workers=at_once or os.cpu_count()) as pool:
+        for future in as_completed([pool.submit(run_linter, name) for name in names]):
             result = future.result()
             if not result.passed:
                 print(f"---- {result.name} ----\n{result.output.rstrip()}", flush=True)
@@ -166,74 +171,81 @@ def run_judges(names: list[str], at_once: int | None = None) -> list[Result]:
 
 
 def elsewhere(name: str) -> str:
-    """The words that say how to run later what was left out."""
+    """The words that say how to run later what was skipped."""
     return f"then run `make {name}`, or run it on another machine"
 
 
-def command_of(name: str, more_words: Sequence[str]) -> Command:
-    """The command of a suite with more words. If the words name tests, these replace the folder of the whole suite."""
+def selection(name: str, *, exhaustive: bool) -> Command:
+    """The words that choose which tests or scenarios of a suite run."""
+    if name == "molecule":
+        return ("all",) if exhaustive else ()
+    timed = "timed" if name in ALONE else "not timed"
+    return ("-m", timed if exhaustive else f"{timed} and not exhaustive")
+
+
+def command_of(name: str, more_words: Sequence[str], *, exhaustive: bool = False) -> Command:
+    """The command of a suite with more words. If the words name tests, these run in place of the suite, whatever their markers."""
     folder = next(word for word in SUITES[name] if word.startswith("tests/"))
     if not any(word.startswith(f"{folder}/") for word in more_words):
-        return (*SUITES[name], *more_words)
+        return (*SUITES[name], *selection(name, exhaustive=exhaustive), *more_words)
     # A few tests end sooner in two processes, because each further one has to load the tests, too. The last of these options counts.
     return (*(word for word in SUITES[name] if word != folder), "--numprocesses=2", *more_words)
 
 
-def run_suite(name: str, more_words: list[str], *, kept: bool = False) -> Result:
-    """Run one suite, or leave it out if this machine lacks what the suite needs. It runs in full view, unless its output is `kept` until its end."""
+def run_suite(name: str, more_words: list[str], *, kept: bool = False, exhaustive: bool = False) -> Result:
+    """Run one suite, or skip it if this machine lacks what the suite needs. It runs in full view, unless its output is `kept` until its end."""
     heading = f"---- {name} ----"
     if not kept:
         print(heading, flush=True)
     missing = NEEDS[name]() if name in NEEDS else ""
     if missing:
         told = f"all of it: {missing}; {elsewhere(name)}"
-        result = Result(name, os.environ.get("CI") != "true", 0.0, left_out=(told,))
+        result = Result(name, os.environ.get("CI") != "true", 0.0, skipped=(told,))
         print(result, flush=True)
         return result
     started = time.monotonic()
-    with tempfile.NamedTemporaryFile("r", prefix="left-out-") as lines:
-        environment = {**os.environ, LEFT_OUT_FILE: lines.name}
-        code, output = run_command(command_of(name, more_words), environment, kept=kept)
-        left_out = Counter(lines.read().splitlines())
+    with tempfile.NamedTemporaryFile("r", prefix="skipped-") as lines:
+        environment = {**os.environ, SKIPPED_FILE: lines.name}
+        code, output = run_command(command_of(name, more_words, exhaustive=exhaustive), environment, kept=kept)
+        skipped = Counter(lines.read().splitlines())
     if kept:
         print(f"\n{heading}\n{output.rstrip()}\n---- end of {name} ----", flush=True)
-    told_of = tuple(
-        f"{number} test{'s' * (number > 1)}: {text}; {elsewhere(name)}" for text, number in left_out.items()
-    )
-    return Result(name, code == 0, time.monotonic() - started, left_out=told_of)
+    told_of = tuple(f"{number} test{'s' * (number > 1)}: {text}; {elsewhere(name)}" for text, number in skipped.items())
+    return Result(name, code == 0, time.monotonic() - started, skipped=told_of)
 
 
 def run_all(wanted: Sequence[str], more_words: list[str]) -> list[Result]:
-    """Run the suites that wait for servers one after the other. All else runs beside them, and uses the processor meanwhile."""
-    suites = [name for name in SUITES if name in wanted]
+    """Run the timed tests alone, and then the suites that wait for servers one after the other. All else uses the processor meanwhile."""
+    run = partial(run_suite, more_words=more_words, exhaustive="exhaustive" in wanted)
+    alone = [run(name) for name in ALONE if name in wanted]
+    suites = [name for name in SUITES if name in wanted and name not in ALONE]
     waiting = [name for name in suites if name not in WITHOUT_SERVERS]
 
     def run_the_rest() -> list[Result]:
-        ran = [run_suite(name, more_words, kept=bool(waiting)) for name in suites if name not in waiting]
-        # One at a time, the judges last until the scenarios, and so fill every pause of the suites.
-        return run_judges([name for name in JUDGES if name in wanted], 1 if waiting else None) + ran
+        ran = [run(name, kept=bool(waiting)) for name in suites if name not in waiting]
+        # One at a time, the linters last until the scenarios, and so fill every pause of the suites.
+        return run_linters([name for name in LINTERS if name in wanted], 1 if waiting else None) + ran
 
     with ThreadPoolExecutor(max_workers=1) as pool:
         rest = pool.submit(run_the_rest)
-        waited = [run_suite(name, more_words) for name in waiting]
-        return rest.result() + waited
+        waited = [run(name) for name in waiting]
+        return rest.result() + alone + waited
 
 
 def main(words: list[str]) -> int:
-    """Run the judges and suites that are named. Return 0 if all of them pass."""
+    """Run the linters and suites that are named. Return 0 if all of them pass."""
     names, more_words = words, []
     if "--" in words:
         names, more_words = words[: words.index("--")], words[words.index("--") + 1 :]
-    wanted = [known for name in names for known in (JUDGES if name == "judges" else (name,))]
-    unknown = [name for name in wanted if name not in JUDGES and name not in SUITES]
-    if unknown or not wanted:
-        print(f"usage: check.py judges|{'|'.join((*JUDGES, *SUITES))} ... [-- pytest's words]", file=sys.stderr)
+    wanted = [known for name in names for known in (LINTERS if name == "linters" else (name,))]
+    if not names or not set(names) <= set(NAMES):
+        print(f"usage: check.py {'|'.join(NAMES)} ... [-- pytest's words]", file=sys.stderr)
         return 2
 
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, ask_to_end)
     results = run_all(wanted, more_words)
-    if len(results) > 1 or any(result.left_out for result in results):
+    if len(results) > 1 or any(result.skipped for result in results):
         print("\n" + "\n".join(str(result) for result in results))
     if _asked_to_end:
         return 128 + _asked_to_end[0]

@@ -3,7 +3,7 @@
 
 """List the files that have no licence.
 
-reuse looks at a copy of what git tracks. In the checkout it would walk through caches that other judges change meanwhile.
+reuse looks at a copy of what git tracks. In the checkout it would walk through caches that other linters change meanwhile.
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@ The oldest and the newest case run the unit tests once more, as others do: by an
 roles, of the ad-hoc commands and of the jobs of AWX.
 
 The interpreters are Debian's, unpacked below .cache/interpreters. This needs no root, and changes nothing else on the machine. Debian has
-no Python 3.12: that of conda-forge is used, which needs micromamba. Without it these cases are left out.
+no Python 3.12: that of conda-forge is used, which needs micromamba. Without it these cases are skipped.
 """
 
 from __future__ import annotations
@@ -70,11 +70,16 @@ OF_ROLES = (
     "tests/integration/awx/test_jobs.py",
 )
 """The tests that run playbooks and commands as users do. They mostly wait, so five run at once."""
-TESTS_OF_TOOLS = ("test_artifact.py", "test_docs_site.py", "test_release.py")
-"""Contract tests of the tools that judge, show and release the collection. They need the ansible-core of the set-up, so no case runs their tests."""
+TESTS_OF_TOOLS = ("test_artifact.py", "test_docs_site.py", "test_promises.py", "test_release.py")
+"""Contract tests of the tools that check, show and release the collection. They need the ansible-core of the set-up, so no case runs their tests."""
 CONTRACT = _test_files("tests/contract", without=TESTS_OF_TOOLS)
 NEWEST = ">=6.1,<9"
-SUITES: tuple[tuple[str, ...], ...] = (("tests/unit",), CONTRACT, ("--dist=loadfile", *CORE))
+SUITES: tuple[tuple[str, ...], ...] = (
+    ("tests/unit",),
+    CONTRACT,
+    ("--dist=loadfile", "-m", "not timed", *CORE),
+    ("--numprocesses=0", "-m", "timed", *CORE),
+)
 """The suites that a case runs, one after the other, because tests with real servers depend on time."""
 
 
@@ -123,7 +128,7 @@ ENDS = (CASES[0], CASES[-1])
 
 @dataclass(frozen=True)
 class Outcome:
-    """How a case ended (`passed`, `failed` or `left out`), and why."""
+    """How a case ended (`passed`, `failed` or `skipped`), and why."""
 
     case: Case
     ended: str
@@ -172,7 +177,7 @@ def judge(case: Case) -> Outcome:
     try:
         tests, modules = environment_of(case, log)
     except NotAvailableError as error:
-        return Outcome(case, "left out", str(error))
+        return Outcome(case, "skipped", str(error))
     environment = variables(tests, modules)
     pytest = (tests / "bin" / "python", "-m", "pytest", "-q", "--numprocesses=2")
     codes = [run_logged([*pytest, *words], log, environment) for words in SUITES]
@@ -180,8 +185,10 @@ def judge(case: Case) -> Outcome:
     if case in ENDS:
         of_roles, by_others = (log.with_name(f"{log.stem}.{part}.log") for part in ("roles", "units"))
         of_roles.unlink(missing_ok=True)
-        # Some of these tests load the lab into a module, and the lab needs the newest redis-py.
-        codes.append(run_logged([*pytest, "--numprocesses=5", *OF_ROLES], of_roles, variables(tests, tests)))
+        # Some of these tests import the lab beside Ansible, and the lab needs the newest redis-py.
+        codes.append(
+            run_logged([*pytest, "--numprocesses=5", "-m", "not timed", *OF_ROLES], of_roles, variables(tests, tests))
+        )
         codes.append(run_units(case.python, tests, by_others))
         detail += f"; of the roles {_counted_in(of_roles)}; by ansible-test units {_counted_in(by_others)}"
     return Outcome(case, "failed" if any(codes) else "passed", detail)

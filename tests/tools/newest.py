@@ -19,7 +19,7 @@ from pathlib import Path
 
 from tools.matrix import CACHE, ENDS, ROOT, environment_of_tests, variables
 
-from lab.errors import NotAvailableError, leave_out
+from lab.errors import NotAvailableError, may_skip
 
 NEWEST = ENDS[1]
 
@@ -29,9 +29,9 @@ def main(words: list[str]) -> int:
     try:
         folder = environment_of_tests(NEWEST, CACHE / "logs" / "newest.log")
     except NotAvailableError as missing:
-        left_out = NotAvailableError(f"Python {NEWEST.python} with ansible-core {NEWEST.core}: {missing}")
-        print(left_out, flush=True)
-        if not leave_out(left_out):
+        skipped = NotAvailableError(f"Python {NEWEST.python} with ansible-core {NEWEST.core}: {missing}")
+        print(skipped, flush=True)
+        if not may_skip(skipped):
             return 1
         folder = Path(sys.prefix)
     python = folder / "bin" / "python"

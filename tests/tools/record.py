@@ -64,7 +64,7 @@ def main(arguments: Sequence[str]) -> None:
     with (
         unpacked(commit) as tree,
         Deployment(host=HOSTS, down_after_ms=10_000, failover_timeout_ms=10_000) as deployment,
-        Workspace(from_nothing=True) as workspace,
+        Workspace(pipelining=False) as workspace,
     ):
         deployment.ask_every_second()
         environment = {

@@ -11,7 +11,7 @@ The archive is made by `ansible-galaxy collection build`, as for Galaxy. It cont
 these. The tests `compile` and `import` also run with the oldest Python that a managed host may have.
 
 Environments are kept below .cache/sanity, which is also the home folder of ansible-test. If an ansible-core needs another Python than the one in use,
-Debian's is taken (see tests/lab/interpreters.py). If that cannot be had, this ansible-core is left out, and a message says so. With CI=true, that is
+Debian's is taken (see tests/lab/interpreters.py). If that cannot be had, this ansible-core is skipped, and a message says so. With CI=true, that is
 a failure.
 """
 
@@ -32,7 +32,7 @@ from pathlib import Path
 
 from tools.matrix import CASES, Case
 
-from lab.errors import NotAvailableError, leave_out
+from lab.errors import NotAvailableError, may_skip
 from lab.interpreters import FLOOR, SUITES, interpreter, make_environment, pip_for_others
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -41,7 +41,6 @@ LOG = HOME / "environments.log"
 
 # A bootstrap script for ansible-test, which would fetch its own from a server unless it finds one. It runs the script in each environment that it
 # makes, because that has no pip yet. This script installs each package once and then copies it, which takes a tenth of the time.
-# The tools there do without garbage collections: pylint then takes two thirds of the time, and less than 200 MB.
 GET_PIP = """\
 import pathlib, shutil, subprocess, sys, sysconfig
 
@@ -53,7 +52,6 @@ if not kept.exists():
     subprocess.check_call({pip!r} + [sys.executable, "install", "--target", str(part)] + words)
     part.rename(kept)
 shutil.copytree(str(kept), sysconfig.get_path("purelib"), dirs_exist_ok=True)
-pathlib.Path(sysconfig.get_path("purelib"), "no_gc.pth").write_text("import atexit, gc; gc.disable(); atexit.register(gc.freeze)")
 """
 PIP_VERSIONS = ("23_1_2", "25_2")
 """The versions of pip that ansible-test asks for."""
@@ -134,18 +132,18 @@ def take_from_the_index(environment: Path) -> None:
 
 
 def oldest_python() -> Path | None:
-    """The Python of the version `FLOOR`. If it cannot be had, it is left out, and a message says so.
+    """The Python of the version `FLOOR`. If it cannot be had, it is skipped, and a message says so.
 
     Raises:
-        NotAvailableError: It cannot be had, and may not be left out.
+        NotAvailableError: It cannot be had, and may not be skipped.
     """
     try:
         return interpreter(FLOOR, LOG)
     except NotAvailableError as missing:
-        left_out = NotAvailableError(f"the tests compile and import with Python {FLOOR}: {missing}")
-        if not leave_out(left_out):
-            raise left_out from missing
-        print(left_out, flush=True)
+        skipped = NotAvailableError(f"the tests compile and import with Python {FLOOR}: {missing}")
+        if not may_skip(skipped):
+            raise skipped from missing
+        print(skipped, flush=True)
         return None
 
 
@@ -183,13 +181,13 @@ def judge(core: Core, archive: Path, words: Sequence[str]) -> int:
 
 
 def passes(core: Core, archive: Path, words: Sequence[str]) -> bool:
-    """Whether ansible-test finds nothing with this ansible-core. If the ansible-core cannot be had, whether it may be left out."""
+    """Whether ansible-test finds nothing with this ansible-core. If the ansible-core cannot be had, whether it may be skipped."""
     try:
         return judge(core, archive, words) == 0
     except NotAvailableError as missing:
-        left_out = NotAvailableError(f"ansible-core {core.version}: {missing}")
-        print(left_out, flush=True)
-        return leave_out(left_out)
+        skipped = NotAvailableError(f"ansible-core {core.version}: {missing}")
+        print(skipped, flush=True)
+        return may_skip(skipped)
 
 
 def main(words: Sequence[str]) -> int:

@@ -3,7 +3,8 @@
 
 """Run Molecule's scenarios in containers, and check that nothing of them is left.
 
-    scenarios.py                         all scenarios, some side by side, because they mostly wait
+    scenarios.py                         the scenarios of `make test`, some in parallel, because they mostly wait
+    scenarios.py all                     every scenario
     scenarios.py test -s tls             one scenario; the words go to Molecule
     scenarios.py images                  only make the images, so that a later run finds them
     scenarios.py engine -- docker ps     a command beside the engine
@@ -34,13 +35,14 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from lab import compiled
 from lab.engine import EngineUnusableError, answers, end_with_parent, own_engine
 from lab.interruption import interruptible, listen
 from lab.leftovers import Swept, folder_of_this_run, remove_folders_of_dead_runs, sweep_engine, sweep_run, traces
 
 ROOT = Path(__file__).resolve().parents[2]
-SIDE_BY_SIDE = ("--workers=3", "--continue-on-failure")
+IN_PARALLEL = ("--workers=3", "--continue-on-failure")
+MAIN = ("default", "partition", "on_sentinel_host")
+"""The scenarios of `make test`: only hosts of their own can show what they show. `default` makes what the others share."""
 LONGEST = ("rolling_maintenance", "partition", "failover", "passwords", "precheck_refuses")
 """These scenarios start first because they take longest. They mostly wait, so the others run beside them."""
 _END_S = 20
@@ -53,7 +55,7 @@ _BLOCKS = [(second, third) for second in (18, 19) for third in range(0, 256, 16)
 # Ansible, Molecule and the image builder write their temporary files to a folder of this run, not to the home folder of the user.
 _FOLDER_VARIABLES = (
     *("ANSIBLE_ASYNC_DIR", "ANSIBLE_LOCAL_TEMP", "ANSIBLE_REMOTE_TMP"),
-    *("LAB_COMPILED", "LAB_RESULTS", "MOLECULE_EPHEMERAL_DIRECTORY", "TMPDIR"),
+    *("LAB_RESULTS", "MOLECULE_EPHEMERAL_DIRECTORY", "TMPDIR"),
 )
 _COLOUR_VARIABLES = ("PY_COLORS", "CLICOLOR", "FORCE_COLOR", "ANSIBLE_FORCE_COLOR")
 
@@ -63,7 +65,7 @@ class TroubleError(Exception):
 
 
 class Failures:
-    """The end of each box in which Molecule shows a failed step. Molecule shows these boxes when scenarios run side by side."""
+    """The end of each box in which Molecule shows a failed step. Molecule shows these boxes when scenarios run in parallel."""
 
     def __init__(self) -> None:
         self.told: list[str] = []
@@ -118,8 +120,9 @@ def main(words: Sequence[str]) -> int:
     listen()
     before = traces(used=True)
     run = Run()
+    wanted = _wanted(words)
     try:
-        code = _do(words, run)
+        code = _do(_words_for(wanted) if wanted else words, run)
     except (EngineUnusableError, TroubleError) as trouble:
         print(f"scenarios: {trouble}", file=sys.stderr)
         code = 1
@@ -131,7 +134,7 @@ def main(words: Sequence[str]) -> int:
     _tell(run.figures)
     for name, seconds in run.took_s.items():
         print(f"{'FAILED' if run.failed.get(name, True) else 'passed'}  {name:<24} {seconds:6.1f} s")
-    missing = set() if words else _all_scenarios() - run.failed.keys()
+    missing = wanted - run.failed.keys()
     for name in sorted(missing - run.took_s.keys()):
         print(f"not run: {name}")
     for what in run.left:
@@ -146,13 +149,16 @@ def main(words: Sequence[str]) -> int:
     return code or int(bool(run.left or missing))
 
 
-def _all_scenarios() -> set[str]:
-    return {path.parent.name for path in (ROOT / "molecule").glob("*/molecule.yml")}
+def _wanted(words: Sequence[str]) -> set[str]:
+    """The scenarios that must run. There are none if the words are a command of their own."""
+    if list(words) == ["all"]:
+        return {path.parent.name for path in (ROOT / "molecule").glob("*/molecule.yml")}
+    return set() if words else set(MAIN)
 
 
-def _words_for_all() -> list[str]:
-    names = [*LONGEST, *sorted(_all_scenarios() - set(LONGEST))]
-    return ["test", *SIDE_BY_SIDE, *(word for name in names for word in ("-s", name))]
+def _words_for(scenarios: set[str]) -> list[str]:
+    names = [*(name for name in LONGEST if name in scenarios), *sorted(scenarios - set(LONGEST))]
+    return ["test", *IN_PARALLEL, *(word for name in names for word in ("-s", name))]
 
 
 def _do(words: Sequence[str], run: Run) -> int:
@@ -183,9 +189,7 @@ def _beside(words: Sequence[str], run: Run, docker_host: str, inside: Sequence[s
         environment["LAB_SECOND_OCTET"], environment["LAB_THIRD_OCTET"] = str(block[0]), str(block[1])
         ended = False
         try:
-            # Modules start faster as forks of a process that has already loaded their imports.
-            molecule = [sys.executable, "-m", "lab.module_server", "molecule", *(words or _words_for_all())]
-            code = _watch([*_together(inside), *molecule], environment, run)
+            code = _watch([*_together(inside), "molecule", *words], environment, run)
             ended = True
         finally:
             run.swept(sweep_run(docker_host, run.name, isolated=bool(inside)), expected=not ended)
@@ -244,8 +248,7 @@ def _environment(run: Run, docker_host: str) -> Iterator[dict[str, str]]:
         for name in _FOLDER_VARIABLES:
             environment[name] = str(folder / name.lower())
             Path(environment[name]).mkdir()
-        # Ansible starts hundreds of times, so each text is compiled only once.
-        yield compiled.beside(environment, Path(environment["LAB_COMPILED"]))
+        yield environment
 
 
 def _together(inside: Sequence[str]) -> Sequence[str]:

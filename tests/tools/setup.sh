@@ -71,20 +71,20 @@ install_packages() {
   logged apt-get -o DPkg::Lock::Timeout=120 install -y --no-install-recommends "$@"
 }
 
-# Says what is left out. In CI nothing may be left out, so the set-up fails there.
-leave_out() {
+# Says what is skipped. In CI nothing may be skipped, so the set-up fails there.
+skip() {
   [ "${CI:-}" != true ] || die "$*"
-  printf 'setup: left out: %s\n' "$*" >&2
+  printf 'setup: skipped: %s\n' "$*" >&2
 }
 
-# install_or_leave_out WHAT PACKAGE...: installs the packages, or says that WHAT is left out and which command would install them.
-install_or_leave_out() {
+# install_or_skip WHAT PACKAGE...: installs the packages, or says that WHAT is skipped and which command would install them.
+install_or_skip() {
   local what=$1
   shift
   if can_install && (install_packages "$@"); then
     return
   fi
-  leave_out "$what; to include it, run: sudo apt-get install $*"
+  skip "$what; to include it, run: sudo apt-get install $*"
 }
 
 # Debian starts the service of each package that it installs. That is prevented here: the tests start their own engine, and the machine's owner may
@@ -97,10 +97,10 @@ install_engine() {
     trap 'rm -f /usr/sbin/policy-rc.d' EXIT
   fi
   local what='the Molecule scenarios, which run in containers'
-  install_or_leave_out "$what" docker.io iproute2 iptables mmdebstrap
+  install_or_skip "$what" docker.io iproute2 iptables mmdebstrap
   # From Debian 13 on, the client is in a separate package, which docker.io only recommends.
   if can_install && ! command -v docker >/dev/null; then
-    install_or_leave_out "$what" docker-cli
+    install_or_skip "$what" docker-cli
   fi
 }
 
@@ -119,8 +119,8 @@ ensure_test_tools() {
   command -v chromium-headless-shell chromium >/dev/null || browser+=(chromium-headless-shell fonts-dejavu-core fonts-liberation)
   # Playwright controls the browser with its own Node.js, which needs this library.
   grep -q libatomic.so.1 <(PATH=$PATH:/sbin:/usr/sbin ldconfig -p) || browser+=(libatomic1)
-  [ "${#node[@]}" -eq 0 ] || install_or_leave_out 'tests with clients of Node.js' "${node[@]}"
-  [ "${#browser[@]}" -eq 0 ] || install_or_leave_out 'tests that look at reports in a browser' "${browser[@]}"
+  [ "${#node[@]}" -eq 0 ] || install_or_skip 'tests with clients of Node.js' "${node[@]}"
+  [ "${#browser[@]}" -eq 0 ] || install_or_skip 'tests that look at reports in a browser' "${browser[@]}"
   if ! docker version >/dev/null 2>&1 && ! { command -v dockerd && command -v docker && command -v mmdebstrap && command -v ip; } >/dev/null; then
     install_engine
   fi
@@ -198,7 +198,7 @@ if [ "$requirement_set" != dev ]; then
   ensure_requirements
   exit 0
 fi
-# apt and pip keep one core busy each, so they run side by side. Neither outlives this script, even if the other fails.
+# apt and pip keep one core busy each, so they run in parallel. Neither outlives this script, even if the other fails.
 ensure_test_tools &
 tools=$!
 trap wait EXIT

@@ -5,7 +5,6 @@
 all:
   vars:
     scenario_number: 7
-    redis_ha_python_interpreter: "{{ controller_python }}"
 acl:
   hosts:
     acl-1:

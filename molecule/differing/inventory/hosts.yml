@@ -5,7 +5,6 @@
 all:
   vars:
     scenario_number: 14
-    redis_ha_python_interpreter: "{{ controller_python }}"
 differing:
   hosts:
     differing-1:

@@ -5,7 +5,6 @@
 all:
   vars:
     scenario_number: 5
-    redis_ha_python_interpreter: "{{ controller_python }}"
 fleet:
   children:
     drain:

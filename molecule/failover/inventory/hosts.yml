@@ -5,7 +5,6 @@
 all:
   vars:
     scenario_number: 1
-    redis_ha_python_interpreter: "{{ controller_python }}"
     # The reason that a result gives if this machine was too slow for the program to promote in time. Then Sentinel promotes, in its own time.
     host_too_slow: >-
       ^it was left to Sentinel: (this host did not promote within|each look at all Sentinels took longer|.* did not (say its epoch|take the news over))

@@ -5,7 +5,6 @@
 all:
   vars:
     scenario_number: 10
-    redis_ha_python_interpreter: "{{ controller_python }}"
     load_pause_ms: 25
     load_for_s: 600
 nat:

@@ -5,7 +5,6 @@
 all:
   vars:
     scenario_number: 8
-    redis_ha_python_interpreter: "{{ controller_python }}"
     node_password: ""
     sentinel_password: ""
 on_all:

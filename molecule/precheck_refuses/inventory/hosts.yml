@@ -6,7 +6,6 @@
 all:
   vars:
     scenario_number: 12
-    redis_ha_python_interpreter: "{{ controller_python }}"
 far:
   hosts:
     far-1:

@@ -14,7 +14,7 @@
       rolling_services: "{{ services }}"
       rolling_state_file: "{{ inventory_source | dirname }}/{{ purpose }}.json"
       rolling_poll_interval: 0.5
-      redis_ha_python_interpreter: "{{ controller_python }}"
+      redis_ha_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Read what it has noted
   ansible.builtin.set_fact:

@@ -14,7 +14,7 @@
   when: inventory_hostname == first_host
   vars:
     ansible_connection: local
-    ansible_python_interpreter: "{{ controller_python }}"
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: Compare it with what redis-cli says
   ansible.builtin.import_tasks: seen_by_redis_cli.yml

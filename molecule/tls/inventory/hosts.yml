@@ -5,7 +5,6 @@
 all:
   vars:
     scenario_number: 6
-    redis_ha_python_interpreter: "{{ controller_python }}"
 tls:
   hosts:
     tls-1:

@@ -25,7 +25,7 @@
     refused.msg != 'node ' ~ shown.address ~ ': ' ~ failed ~ ' ' ~ problems[shown.certificate] ~ '; ' ~ no_way ~ ' ' ~ check_tls ~ ' ' ~ no_way_remedy
   vars: &controller
     ansible_connection: local
-    ansible_python_interpreter: "{{ controller_python }}"
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
 
 - name: See that it is the certificate alone
   redis_ha.sentinel.failover:

@@ -32,4 +32,4 @@
   when: shown.certificate in problems
   vars:
     ansible_connection: local
-    ansible_python_interpreter: "{{ controller_python }}"
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"

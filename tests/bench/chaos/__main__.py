@@ -24,11 +24,9 @@ from bench.chaos.trial import Verdict, try_plan
 from bench.measure import collections_folder
 from bench.tables import markdown
 from lab import LabError, find_server
-from lab.module_server import ModuleServer
-from lab.modules import PYTHON, environment_of_modules
 
 _STAGGER_S = 0.7
-_worker: tuple[ModuleServer, Path]
+_worker: tuple[Path, Path]
 
 
 def main(words: Sequence[str]) -> int:
@@ -42,11 +40,8 @@ def main(words: Sequence[str]) -> int:
             raise LabError(f"none of these trials has the fault {options.fault}; give more --seeds")
         for server in {plan.server for plan in plans}:
             find_server(server)
-        with (
-            collections_folder(options.commit) as (collections, version),
-            ModuleServer(PYTHON, environment_of_modules(collections)) as modules,
-        ):
-            verdicts = _try_all(plans, modules, options.out, options.jobs)
+        with collections_folder(options.commit) as (collections, version):
+            verdicts = _try_all(plans, collections, options.out, options.jobs)
     except LabError as error:
         print(f"chaos: {error}", file=sys.stderr)
         return 2
@@ -60,12 +55,12 @@ def main(words: Sequence[str]) -> int:
     return int(bool(failed))
 
 
-def _try_all(plans: Sequence[Plan], modules: ModuleServer, out: Path, jobs: int) -> list[Verdict]:
+def _try_all(plans: Sequence[Plan], collections: Path, out: Path, jobs: int) -> list[Verdict]:
     out.mkdir(parents=True, exist_ok=True)
     verdicts = []
     with (
         tempfile.TemporaryDirectory(prefix="redis-ha-chaos-", ignore_cleanup_errors=True) as temporary,
-        multiprocessing.get_context("fork").Pool(min(jobs, len(plans)), _begin, (modules, out, temporary)) as pool,
+        multiprocessing.get_context("fork").Pool(min(jobs, len(plans)), _begin, (collections, out, temporary)) as pool,
         (out / "trials.jsonl").open("w") as file,
     ):
         for verdict in pool.imap_unordered(_try, _staggered(plans, jobs)):
@@ -82,13 +77,13 @@ def _staggered(plans: Sequence[Plan], jobs: int) -> Iterator[Plan]:
         yield plan
 
 
-def _begin(modules: ModuleServer, out: Path, temporary: str) -> None:
+def _begin(collections: Path, out: Path, temporary: str) -> None:
     """Set a worker up. When it is ended, its servers die with it, and the parent removes their files."""
     global _worker
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
     tempfile.tempdir = temporary
-    _worker = modules, out
+    _worker = collections, out
 
 
 def _try(plan: Plan) -> Verdict:

@@ -24,33 +24,13 @@ from bench.chaos.writers import Writers, held_by
 from bench.ways import MASTER
 from lab import LabError, Process
 from lab.distance import Distance, Link, Tap
-from lab.killed_run import Command, changes, commands_of
+from lab.orders import Transactions, changes, commands_of
 
 _FENCES = ("CLIENT PAUSE", "CONFIG SET min-replicas-")
 _BETWEEN_STUTTERS_S = 0.25
 _ASK_S = 0.5
 _ARRIVAL_S = 0.2
 """How long a server gets to act on a message that was held up."""
-
-
-class Transactions:
-    """Tells which commands a message makes a server run. Those of a transaction run with its EXEC."""
-
-    def __init__(self) -> None:
-        self._queued: dict[object, list[Command]] = {}
-
-    def run_by(self, connection: object, message: bytes) -> list[Command]:
-        """Return the commands that run when this message arrives."""
-        running = []
-        for command in commands_of(message):
-            name = command[0].upper()
-            if name == "MULTI":
-                self._queued[connection] = []
-            elif name in ("EXEC", "DISCARD"):
-                running += self._queued.pop(connection, []) * (name == "EXEC")
-            else:
-                self._queued.get(connection, running).append(command)
-        return running
 
 
 class Saboteur(Tap):

@@ -23,7 +23,7 @@ from bench.ways import MASTER
 from lab import LabError
 from lab.distance import Distance
 from lab.machine import times_slower
-from lab.module_server import ModuleServer
+from lab.modules import RunningModule
 
 KILLED = "killed"
 _DONE = ("switched", "unchanged")
@@ -68,17 +68,17 @@ class Verdict:
         return [finding for finding in self.seen if self.single or finding.kind in NEVER_EXCUSED]
 
 
-def try_plan(plan: Plan, modules: ModuleServer, evidence: Path) -> Verdict:
+def try_plan(plan: Plan, collections: Path, evidence: Path) -> Verdict:
     """Make a trial. If the run ends before any fault strikes, make it again with an earlier moment.
 
     Args:
         plan: What to do.
-        modules: What starts the module, as a fork that has loaded it already.
+        collections: The folder with the collection to try.
         evidence: Gets a folder with messages, results, logs and files if something is found.
     """
     for _attempt in range(_ATTEMPTS):
         try:
-            verdict = _attempt_once(plan, modules, evidence / plan.name)
+            verdict = _attempt_once(plan, collections, evidence / plan.name)
         except LabError as error:
             verdict = Verdict(plan, plan.single, outcomes=[str(error)])
             continue
@@ -89,14 +89,14 @@ def try_plan(plan: Plan, modules: ModuleServer, evidence: Path) -> Verdict:
     return verdict
 
 
-def _attempt_once(plan: Plan, modules: ModuleServer, evidence: Path) -> Verdict:
+def _attempt_once(plan: Plan, collections: Path, evidence: Path) -> Verdict:
     with servers_of(plan) as servers:
         nodes = [node.address for node in servers.nodes]
         with (
             Distance([process.address for process in servers.by_name.values()], 0) as proxy,
             Writers(nodes, servers.deployment.sentinel_addresses) as writers,
         ):
-            trial = _Trial(plan, servers, proxy, writers, modules)
+            trial = _Trial(plan, servers, proxy, writers, collections)
             trial.disturb_and_repair()
         trial.sum_up()
         if trial.verdict.seen:
@@ -105,10 +105,10 @@ def _attempt_once(plan: Plan, modules: ModuleServer, evidence: Path) -> Verdict:
 
 
 class _Trial:
-    def __init__(self, plan: Plan, servers: Servers, proxy: Distance, writers: Writers, modules: ModuleServer) -> None:
+    def __init__(self, plan: Plan, servers: Servers, proxy: Distance, writers: Writers, collections: Path) -> None:
         self.verdict = Verdict(plan, plan.single)
         self._plan, self._servers, self._proxy, self._writers = plan, servers, proxy, writers
-        self._modules = modules
+        self._collections = collections
         self._target = servers.by_name["target"].address
         self._runs: list[oracle.Run] = []
         self._log: list[tuple[float, str]] = []
@@ -194,17 +194,14 @@ class _Trial:
             "promotion": self._plan.promotion,
             "timeout": _TIMEOUT_S,
         }
-        file = self._servers.deployment.folder / "arguments.json"
-        file.write_text(json.dumps({"ANSIBLE_MODULE_ARGS": options}))
-        errors = ""
-        try:
-            output, errors = self._modules.run("failover", file, {}, _RUN_S * times_slower(), saboteur.pid.set_result)
-            result: dict[str, Any] = json.loads(output)
-        except (LabError, ValueError) as error:
-            if not saboteur.killed:
-                self._find(UNTRUE, f"the module has printed no result: {errors[-2000:] or error}")
-            return None
-        return result
+        with RunningModule("failover", collections=self._collections, **options) as running:
+            saboteur.pid.set_result(running.process.pid)
+            try:
+                return running.result(_RUN_S * times_slower())
+            except LabError as error:
+                if not saboteur.killed:
+                    self._find(UNTRUE, str(error))
+                return None
 
     def _leave_it_to_sentinel(self) -> None:
         if not self._plan.unattended and all(node.alive for node in self._servers.nodes):

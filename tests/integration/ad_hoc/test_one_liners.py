@@ -26,7 +26,7 @@ PAGE = "".join((ROOT / "docs" / name).read_text() for name in ("switchover.md", 
 MODULES = modules_that_run()
 PASSWORDS = {"redis": f"node-{secrets.token_hex(12)}", "sentinel": f"sentinel-{secrets.token_hex(12)}"}
 # The page has thirty commands, and each of them starts Ansible.
-pytestmark = pytest.mark.timeout(1200)
+pytestmark = pytest.mark.timeout(1800)
 WITH_A_ROLE_ALONE = {"watch_failover"}
 """Modules that the page does not show. `watch_failover` runs in the background while the role `drill` stops the master."""
 END = "== end of a block =="
@@ -96,7 +96,7 @@ def session() -> Iterator[Session]:
                 env=workspace.environment(),
                 capture_output=True,
                 text=True,
-                timeout=1150,
+                timeout=1750,
                 check=False,
             )
         assert ran.returncode == 0, ran.stdout[-4000:] + ran.stderr[-4000:]

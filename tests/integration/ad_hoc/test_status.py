@@ -38,7 +38,7 @@ def typed(*command: str) -> tuple[int, str]:
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
-            timeout=200,
+            timeout=800,
             check=False,
         )
     return ran.returncode, ran.stdout
@@ -64,6 +64,7 @@ def test_healthy_masters_get_a_row_each_and_no_more(deployment: Deployment) -> N
     assert len(output.splitlines()) <= len(NAMES) + 25, output
 
 
+@pytest.mark.exhaustive
 def test_the_master_that_is_named_gets_its_details(deployment: Deployment) -> None:
     code, output = playbook(deployment, "status", "master_name=queue")
     assert code == 0, output
@@ -72,6 +73,7 @@ def test_the_master_that_is_named_gets_its_details(deployment: Deployment) -> No
     assert "cache" not in output
 
 
+@pytest.mark.exhaustive
 def test_it_finds_what_the_check_and_the_move_find_and_fails_as_told(deployment: Deployment) -> None:
     ask = {"sentinels": deployment.sentinel_addresses}
     # Only a login that is tried shows this fault.
@@ -109,12 +111,14 @@ def test_it_finds_what_the_check_and_the_move_find_and_fails_as_told(deployment:
         ("failover", "master_name=cache fail_on=critical", "fail_on is not an option of the playbook failover"),
     ],
 )
+@pytest.mark.exhaustive
 def test_fail_on_is_followed_or_refused(deployment: Deployment, name: str, given: str, said: str) -> None:
     code, output = playbook(deployment, name, given)
     assert code == 2
     assert said in output
 
 
+@pytest.mark.exhaustive
 def test_a_brief_move_fits_on_a_screen(deployment: Deployment) -> None:
     old = deployment.master("cache").address
     options = {"sentinels": deployment.sentinel_addresses, "master_name": "cache", "brief": True}
@@ -129,6 +133,7 @@ def test_a_brief_move_fits_on_a_screen(deployment: Deployment) -> None:
     deployment.wait_ready()
 
 
+@pytest.mark.exhaustive
 def test_a_job_that_fails_for_a_dead_master_shows_it_and_hands_it_on() -> None:
     # Sentinel waits for so long that it leaves the dead master where it is.
     with Workspace() as workspace, Deployment(replicas=1, sentinels=1, down_after_ms=600000) as small:
@@ -144,6 +149,7 @@ def test_a_job_that_fails_for_a_dead_master_shows_it_and_hands_it_on() -> None:
     }
 
 
+@pytest.mark.exhaustive
 def test_beyond_the_limit_on_replicas_every_module_refuses() -> None:
     with PortReservation() as ports, Deployment(replicas=1, sentinels=1) as small:
         (sentinel,) = small.sentinels

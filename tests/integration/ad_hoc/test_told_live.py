@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Any, Self
 
+import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import STEPS
 
 from lab import Deployment
@@ -130,9 +131,10 @@ class SilentSentinel:
             self._socket.close()
 
 
+@pytest.mark.exhaustive
 def test_a_run_tells_each_step_while_it_lasts() -> None:
     """The strategy `plain` takes eleven seconds and mostly waits. No other run takes as long unless something is wrong."""
-    with Workspace(from_nothing=True) as workspace, Deployment() as deployment:
+    with Workspace(pipelining=False) as workspace, Deployment() as deployment:
         arguments = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
         shown = ad_hoc(workspace, {**arguments, "strategy": "plain", "accept_loss": True})
         assert shown.code == 0, shown.text
@@ -154,6 +156,7 @@ def test_a_run_tells_each_step_while_it_lasts() -> None:
         assert list(dict.fromkeys(planned.steps)) == ["discover", "plan"]
 
 
+@pytest.mark.exhaustive
 def test_a_run_that_hangs_says_that_it_is_at_work() -> None:
     with Workspace() as workspace, SilentSentinel("discover    still at work", times=2) as silent:
         command = ad_hoc_command("failover", silent.options)
@@ -187,6 +190,7 @@ def test_a_job_of_awx_tells_it_too() -> None:
     assert tuple(dict.fromkeys(told)) == TOLD, run.stdout
 
 
+@pytest.mark.exhaustive
 def test_on_another_host_it_says_where_the_run_is_and_how_it_ended() -> None:
     """Ansible connects by ssh. A script stands in for `ssh`, and runs the commands on this machine."""
     with Workspace() as workspace, SilentSentinel("at work on sentinel1") as silent:

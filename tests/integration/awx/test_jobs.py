@@ -29,8 +29,8 @@ SECRETS = [NODE_PASSWORD, SENTINEL_PASSWORD, VAULT_PASSWORD]
 
 @pytest.fixture(scope="module")
 def workspace() -> Iterator[Workspace]:
-    """A workspace whose runs start from nothing, as in AWX: they find nothing that an earlier run has compiled."""
-    with Workspace(from_nothing=True) as made:
+    """A workspace without pipelining, as in AWX."""
+    with Workspace(pipelining=False) as made:
         yield made
 
 
@@ -118,6 +118,7 @@ def assert_events_tell_everything(run: PlaybookRun) -> None:
     assert not any("censored" in str(event.get("event_data", {}).get("res")) for event in run.events)
 
 
+@pytest.mark.exhaustive
 def test_the_status_job_shows_everything_with_passwords_from_a_vault(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -160,6 +161,7 @@ def test_the_status_job_shows_everything_with_passwords_from_a_vault(
     assert not leaks(workspace)
 
 
+@pytest.mark.exhaustive
 def test_a_job_without_its_credential_says_so(deployment: Deployment, workspace: Workspace) -> None:
     run = workspace.run("status.yml", survey("status", deployment))
     assert run.status == "failed"

@@ -16,7 +16,7 @@ from lab.pages import command_of_a_page
 from lab.playbooks import PlaybookRun, Workspace
 
 # The playbook has many tasks, and each of them starts a module.
-pytestmark = pytest.mark.timeout(420)
+pytestmark = pytest.mark.timeout(1200)
 NAME = "Redis and Valkey under Sentinel"
 ON_HOSTS = {"Sentinel rolling maintenance", "Sentinel drill"}
 ON_DEPLOYMENTS = {"Sentinel deployments", "Sentinel deployments report"}
@@ -39,6 +39,7 @@ def set_up(workspace: Workspace, awx: Awx, ending: str = "") -> PlaybookRun:
     return run
 
 
+@pytest.mark.exhaustive
 def test_the_command_of_the_page_makes_what_one_deployment_needs(awx: Awx, workspace: Workspace) -> None:
     status, by_hand = awx.named("job_templates")["Sentinel status"], [awx.named("credentials")["Root"]["id"]]
     awx.belonging[status["url"], "credentials"] = list(by_hand)
@@ -65,6 +66,7 @@ def test_the_command_of_the_page_makes_what_one_deployment_needs(awx: Awx, works
     assert awx.belonging[status["url"], "credentials"] == by_hand, "setup.yml was given no credentials"
 
 
+@pytest.mark.exhaustive
 def test_all_of_it_and_a_second_time(awx: Awx, workspace: Workspace) -> None:
     more = {
         "awx_setup_hosts_inventory": "Hosts",

@@ -11,8 +11,7 @@ from bench.chaos.oracle import FALSE_LOSSLESS, LEFT_OVER, LOST, TWO_MASTERS, UNT
 from bench.chaos.plans import Fault, Plan
 from bench.chaos.trial import try_plan
 from lab import find_server
-from lab.module_server import ModuleServer
-from lab.modules import MODULES, PYTHON, environment_of_modules
+from lab.modules import MODULES
 
 RECKLESS = '''
 """Promotes the target beside the master until both have taken writes, and then makes it a replica again."""
@@ -44,8 +43,7 @@ def test_every_kind_of_harm_is_found_and_the_evidence_is_kept(tmp_path: Path) ->
     fault = Fault("delay", "REPLICAOF NO ONE", seconds=0.01)
     plan = Plan("reckless", find_server().name, (fault,), down_after_ms=60_000, tilt=False)
 
-    with ModuleServer(PYTHON, environment_of_modules(tmp_path / "collections")) as modules:
-        verdict = try_plan(plan, modules, tmp_path)
+    verdict = try_plan(plan, tmp_path / "collections", tmp_path)
 
     assert {finding.kind for finding in verdict.findings} == {LOST, TWO_MASTERS, UNTRUE, FALSE_LOSSLESS, LEFT_OVER}
     (fired,) = verdict.fired

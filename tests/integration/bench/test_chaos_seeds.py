@@ -14,8 +14,7 @@ from bench.chaos.__main__ import said
 from bench.chaos.plans import Fault, Plan, plan_of
 from bench.chaos.trial import try_plan
 from lab import find_server
-from lab.module_server import ModuleServer
-from lab.modules import COLLECTIONS, PYTHON, environment_of_modules
+from lab.modules import COLLECTIONS
 
 SEEDS = {
     4: "kill_module after order 6",
@@ -45,8 +44,7 @@ def test_a_priority_that_sentinel_has_saved_leaves_the_file_with_the_next_run(tm
 
 def keeps_the_promise(plan: Plan, tmp_path: Path) -> None:
     plan = replace(plan, sibling_preferred=True, unattended=False, down_after_ms=_DOWN_AFTER_MS, tilt=False)
-    with ModuleServer(PYTHON, environment_of_modules(COLLECTIONS)) as modules:
-        verdict = try_plan(replace(plan, server=find_server().name), modules, tmp_path)
+    verdict = try_plan(replace(plan, server=find_server().name), COLLECTIONS, tmp_path)
 
     assert verdict.seen == [], said(verdict)
     assert verdict.fired

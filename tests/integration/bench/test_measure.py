@@ -24,6 +24,7 @@ from lab.pages import command_of_a_page
 CASE = {case.name: case for case in CASES}
 
 
+@pytest.mark.exhaustive
 def test_the_command_of_the_page_measures_and_writes_the_page(tmp_path: Path) -> None:
     server = find_server("redis-7.0")
     checkout, temporary = checkout_for_make(tmp_path, REAL), tmp_path / "temporary"
@@ -49,6 +50,7 @@ def test_the_command_of_the_page_measures_and_writes_the_page(tmp_path: Path) ->
 
 
 @pytest.mark.parametrize("name", ["failover-to", "cluster", "ad-hoc", "idle"])
+@pytest.mark.exhaustive
 def test_a_case_is_measured(name: str) -> None:
     case = replace(CASE[name], server=find_server().name, idle_clients=min(CASE[name].idle_clients, 50))
     (move,) = moves([Turn(case)], COLLECTIONS, COLLECTIONS)
@@ -57,6 +59,7 @@ def test_a_case_is_measured(name: str) -> None:
     assert move.pause_s
 
 
+@pytest.mark.exhaustive
 def test_moves_that_fail_are_written_down_and_end_it(monkeypatch: pytest.MonkeyPatch) -> None:
     def never_ready(_deployment: Deployment, _timeout_s: float) -> None:
         raise LabError("not ready")

@@ -151,6 +151,7 @@ def test_what_is_kept_in_the_cache_is_used_until_it_is_flushed(
     [{"master_names": ["beta"]}, {"address_map": {"10.0.0.1": "127.0.0.1"}}, {"deployments": [{"name": "shop"}]}],
     ids=["masters", "addresses", "deployments"],
 )
+@pytest.mark.exhaustive
 def test_a_source_that_asks_for_something_else_is_not_answered_from_the_cache(
     edit: dict[str, Any], shared: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -161,6 +162,7 @@ def test_a_source_that_asks_for_something_else_is_not_answered_from_the_cache(
 
 
 @pytest.mark.parametrize("nested", [False, True], ids=["beside the deployments", "in a deployment"])
+@pytest.mark.exhaustive
 def test_the_cache_tells_apart_what_one_template_stands_for(
     nested: bool, shared: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -260,6 +262,7 @@ def test_who_cannot_be_asked_is_warned_of_and_does_not_hide_the_rest(
         "certificate without key",
     ],
 )
+@pytest.mark.exhaustive
 def test_a_source_that_cannot_be_used_fails_with_the_reason(
     options: dict[str, Any],
     environment: dict[str, str],
@@ -298,6 +301,7 @@ def five() -> Iterator[dict[str, Deployment]]:
         }
 
 
+@pytest.mark.exhaustive
 def test_five_deployments_in_one_inventory(five: dict[str, Deployment], workspace: Workspace, tmp_path: Path) -> None:
     deployments = [
         {

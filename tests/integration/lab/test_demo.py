@@ -73,25 +73,16 @@ def temporary(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="module")
 def shown(temporary: Path, tmp_path_factory: pytest.TempPathFactory) -> subprocess.CompletedProcess[str]:
-    """The output of a demonstration in which the program promotes.
-
-    On a machine that is too slow, Sentinel promotes. Then the demonstration runs again, at most twice.
-    """
-    checkout = checkout_for_make(tmp_path_factory.mktemp("checkout"), REAL)
-    deadline_s = time.monotonic() + 280
-    for _ in range(3):
-        ended = subprocess.run(
-            ["make", "demo"],
-            cwd=checkout,
-            env=environment_of_make(TMPDIR=str(temporary)),
-            capture_output=True,
-            text=True,
-            timeout=deadline_s - time.monotonic(),
-            check=False,
-        )
-        if TOLD in ended.stdout:
-            break
-    return ended
+    """The output of a demonstration."""
+    return subprocess.run(
+        ["make", "demo"],
+        cwd=checkout_for_make(tmp_path_factory.mktemp("checkout"), REAL),
+        env=environment_of_make(TMPDIR=str(temporary)),
+        capture_output=True,
+        text=True,
+        timeout=800,
+        check=False,
+    )
 
 
 def test_it_ends_well_and_loses_nothing(shown: subprocess.CompletedProcess[str]) -> None:
@@ -102,6 +93,8 @@ def test_it_ends_well_and_loses_nothing(shown: subprocess.CompletedProcess[str])
     assert "redis_ha.sentinel.failover lost none" in shown.stdout
 
 
+@pytest.mark.timed
+@pytest.mark.exhaustive
 def test_its_figures_are_those_of_the_two_ways(shown: subprocess.CompletedProcess[str]) -> None:
     plain, fenced = figures(shown.stdout, "longest gap without a lasting write")
     assert float(plain.replace(",", "")) > 5000
@@ -110,6 +103,8 @@ def test_its_figures_are_those_of_the_two_ways(shown: subprocess.CompletedProces
     assert figures(shown.stdout, "full resynchronisations")[1] == "0"
 
 
+@pytest.mark.timed
+@pytest.mark.exhaustive
 def test_the_timeline_tells_the_order(shown: subprocess.CompletedProcess[str]) -> None:
     steps = ["acknowledges no more writes", "is a replica now", "SENTINEL FAILOVER, to", TOLD, "is a master"]
     timeline = shown.stdout[shown.stdout.index("What our run did") :]
@@ -134,6 +129,7 @@ def test_it_leaves_nothing_behind(temporary: Path) -> None:
     assert command_lines_with(str(temporary)) == []
 
 
+@pytest.mark.exhaustive
 def test_interrupted_while_ansible_runs_it_leaves_nothing_behind(tmp_path: Path) -> None:
     process = subprocess.Popen(
         [sys.executable, "-m", "lab.demo"],
@@ -160,7 +156,7 @@ def test_a_server_that_does_not_exist_is_named() -> None:
         env=os.environ | {"PYTHONPATH": str(Path(__file__).resolve().parents[2])},
         capture_output=True,
         text=True,
-        timeout=280,
+        timeout=800,
         check=False,
     )
     assert done.returncode == 1

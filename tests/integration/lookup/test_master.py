@@ -55,7 +55,7 @@ def look_up(workspace: Workspace, deployment: Deployment, words: str, **environm
         check=False,
         capture_output=True,
         text=True,
-        timeout=280,
+        timeout=800,
     )
     assert PASSWORD not in done.stdout + done.stderr
     if done.returncode:
@@ -72,11 +72,13 @@ def test_the_address_of_each_master_in_its_place(shared: Deployment, workspace: 
     assert look_up(workspace, shared, "'beta', result='parts'") == [{"host": beta.host, "port": beta.port}]
 
 
+@pytest.mark.exhaustive
 def test_options_count_before_the_environment(shared: Deployment, workspace: Workspace) -> None:
     words = f"'alpha', sentinels=['{shared.sentinel_addresses[1]}'], connect_timeout=1.5"
     assert look_up(workspace, shared, words, REDIS_SENTINELS="127.0.0.1:1") == [shared.master("alpha").address]
 
 
+@pytest.mark.exhaustive
 def test_a_majority_is_enough_and_less_is_not(shared: Deployment, workspace: Workspace) -> None:
     first, second, third = shared.sentinels
     address = shared.master("alpha").address
@@ -133,6 +135,7 @@ def test_sentinels_that_disagree_are_quoted(shared: Deployment, workspace: Works
     ],
     ids=["unknown", "no name", "nobody there", "wrong password", "no address", "key without certificate"],
 )
+@pytest.mark.exhaustive
 def test_what_it_fails_with(
     words: str, environment: dict[str, str], said: str, shared: Deployment, workspace: Workspace
 ) -> None:

@@ -16,7 +16,7 @@ import redis.sentinel
 from lab import Deployment, Process
 from lab.background import Background
 from lab.machine import times_slower
-from lab.modules import moved_by_program, run_module
+from lab.modules import run_in_subprocess, run_module
 from lab.recorder import Recorder
 from lab.servers import known_specs, specs_to_test
 
@@ -25,21 +25,19 @@ LONGEST_GAP_S = 0.4
 BY_SENTINEL_S = 4.0
 
 
-def move(deployment: Deployment, old_masters: list[Process]) -> dict[str, Any]:
-    """Move the master once, and add the old one to `old_masters`."""
-    old_masters.append(deployment.master())
-    return run_module("failover", sentinels=deployment.sentinel_addresses[:1], master_name="mymaster")
+def move(deployment: Deployment) -> dict[str, Any]:
+    return run_in_subprocess("failover", sentinels=deployment.sentinel_addresses[:1], master_name="mymaster")
 
 
-@pytest.mark.timeout(400)
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
+@pytest.mark.timed
 def test_no_acknowledged_write_is_lost(server: str) -> None:
     with Deployment(server, replicas=2, sentinels=3) as deployment:
         nodes = [node.address for node in deployment.nodes()]
-        old_masters: list[Process] = []
+        old_master = deployment.master()
         with Recorder(deployment.sentinel_addresses, "mymaster", nodes=nodes) as recorder:
             recorder.wait_for_writes(300)
-            result = moved_by_program(lambda: move(deployment, old_masters))
+            result = move(deployment)
             recorder.wait_for_writes(300)
             recording = recorder.finish(deployment.master().address)
         deployment.ask_every_second()
@@ -50,7 +48,6 @@ def test_no_acknowledged_write_is_lost(server: str) -> None:
         assert recording.resynchronisations is not None
         assert recording.resynchronisations.full == 0
         assert [replica["resync"] for replica in result["replicas"]] == ["partial", "partial"]
-        old_master = old_masters[-1]
         assert result["old_master"] == {"host": old_master.host, "port": old_master.port}
         assert result["new_master"]["port"] == deployment.master().port
         assert (result["promotion"], result["leader"]) == ("program", deployment.sentinel_addresses[0]), (
@@ -78,13 +75,14 @@ def test_sentinel_promotes_where_that_is_asked_for_and_nothing_is_lost() -> None
     assert recorder.stopped_s(result) < BY_SENTINEL_S * times_slower()
 
 
+@pytest.mark.timed
 def test_writes_of_a_client_that_stays_until_it_is_sent_away() -> None:
     """ioredis keeps its connection to the demoted node, and gets -READONLY until that connection is closed."""
     with Deployment(replicas=2, sentinels=3) as deployment:
         nodes = [node.address for node in deployment.nodes()]
         with Recorder(deployment.sentinel_addresses, "mymaster", nodes=nodes, client="ioredis") as recorder:
             recorder.wait_for_writes(300)
-            result = moved_by_program(lambda: move(deployment, []))
+            result = move(deployment)
             recorder.wait_for_writes(300)
             recording = recorder.finish(deployment.master().address)
     assert (result["outcome"], result["lossless"]) == ("switched", True), str(result)
@@ -130,7 +128,7 @@ def test_what_a_script_has_written_is_not_lost_either(server: str) -> None:
     """
     with Deployment(server, replicas=2, sentinels=3) as deployment, ScriptWriter(deployment) as writer:
         deployment.wait_for(lambda: len(writer.acknowledged) > 500, 20, "the script to write")
-        result = run_module("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
+        result = run_in_subprocess("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
         before = len(writer.acknowledged)
         deployment.wait_for(lambda: len(writer.acknowledged) > before + 200, 20, "the script to write again")
         lost = writer.lost(deployment.master())

@@ -23,7 +23,7 @@ import redis
 from lab import Deployment, Process
 from lab.disturbed_run import Disturbance, run_with
 from lab.machine import times_slower
-from lab.modules import CHECKOUT, COLLECTIONS, RunningModule, quick_python_of_lab, run_module
+from lab.modules import CHECKOUT, COLLECTIONS, RunningModule, run_module
 from lab.recorder import Recorder, Recording
 
 DOWN_AFTER_MS = 2000
@@ -64,11 +64,8 @@ def disturbed_run(
 ) -> Iterator[subprocess.Popen[str]]:
     """Run the failover, and disturb it at a step. ``lab.disturbed_run`` describes the disturbances."""
     arguments = [json.dumps(disturbance), json.dumps(options(deployment, **more))]
-    # A test wakes a suspended run by its process id. The id of a fork is not known here.
-    suspends_itself = disturbance.get("signal") == "STOP" and "leader" not in disturbance
-    python = sys.executable if suspends_itself else quick_python_of_lab()
     process = subprocess.Popen(
-        [python, str(CHECKOUT / "tests/lab/disturbed_run.py"), *arguments],
+        [sys.executable, str(CHECKOUT / "tests/lab/disturbed_run.py"), *arguments],
         env={**os.environ, "PYTHONPATH": f"{CHECKOUT / 'tests'}:{COLLECTIONS}", "PYTHONSAFEPATH": "1"},
         stdout=subprocess.PIPE,
         text=True,
@@ -470,28 +467,19 @@ def test_a_leader_that_stands_still_and_goes_into_tilt_does_not_hold_up_writes_u
     )
 
 
+@pytest.mark.exhaustive
+@pytest.mark.timed
 def test_a_leader_that_would_crash_gives_in_before_it_comes_to_that() -> None:
-    """The leader would crash in its third tick. The program is usually done before that.
-
-    On a busy host it may not be: then the leader does crash, the result says so, and the test tries again.
-    """
-    for _attempt in range(10):
-        with Deployment(replicas=1, sentinels=3, down_after_ms=2000) as deployment:
-            leader = deployment.sentinels[0]
-            leader.command("SENTINEL", "SIMULATE-FAILURE", "crash-after-election", "crash-after-promotion")
-            with writers(deployment) as recorder:
-                result = run_module("failover", **options(deployment))
-                gave_in = leader.alive
-                if not gave_in:
-                    leader.start()
-                recording = recording_after(deployment, recorder)
-        assert recording.writes_lost == 0
-        if gave_in:
-            assert (result["outcome"], result["leader"]) == ("switched", leader.address), str(result)
-            assert recording.unknown == 0
-            return
-        assert result["outcome"] != "switched" or result["promotion"] == "sentinel", str(result)
-    pytest.fail("the leader came to its third tick first, ten times")
+    """The leader would crash in its third tick. The module is done before that."""
+    with Deployment(replicas=1, sentinels=3, down_after_ms=2000) as deployment:
+        leader = deployment.sentinels[0]
+        leader.command("SENTINEL", "SIMULATE-FAILURE", "crash-after-election", "crash-after-promotion")
+        with writers(deployment) as recorder:
+            result = run_module("failover", **options(deployment))
+            assert leader.alive, str(result)
+            recording = recording_after(deployment, recorder)
+    assert (result["outcome"], result["leader"]) == ("switched", leader.address), str(result)
+    assert (recording.writes_lost, recording.unknown) == (0, 0)
 
 
 @pytest.mark.parametrize("step", ["probe", "demote", "trigger"])

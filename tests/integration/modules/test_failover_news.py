@@ -17,7 +17,7 @@ import redis
 
 from lab import Deployment, Process
 from lab.machine import times_slower
-from lab.modules import RunningModule, moved_by_program, run_module
+from lab.modules import RunningModule, run_module
 from lab.recorder import Recorder
 from lab.servers import Server, find_server, specs_to_test
 
@@ -110,7 +110,9 @@ def test_one_sentinel_does_not_permit_publish(number: int) -> None:
         assert_all_name_the_master(deployment)
 
 
-@pytest.mark.parametrize("promotion", ["auto", "program"])
+@pytest.mark.parametrize(
+    "promotion", ["auto", pytest.param("program", marks=[pytest.mark.timed, pytest.mark.exhaustive])]
+)
 def test_a_client_reconfig_script_is_called_as_leader_where_sentinel_promotes(tmp_path: Path, promotion: str) -> None:
     script, calls = tmp_path / "reconfig.sh", tmp_path / "calls"
     # Sentinel's arguments: name, role, state, from address, to address.
@@ -119,13 +121,8 @@ def test_a_client_reconfig_script_is_called_as_leader_where_sentinel_promotes(tm
     with Deployment(
         replicas=2, sentinels=3, sentinel_master_config=[f"sentinel client-reconfig-script {{name}} {script}"]
     ) as deployment:
-
-        def move() -> dict[str, Any]:
-            calls.unlink(missing_ok=True)
-            return fail_over(deployment, promotion=promotion)
-
         with load(deployment) as recorder:
-            result = moved_by_program(move)
+            result = fail_over(deployment, promotion=promotion)
         by = "sentinel" if promotion == "auto" else "program"
         assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, by), str(result)
         master = deployment.master()
@@ -157,10 +154,12 @@ def mixed(older: str, newer: str, leads: str) -> Iterator[Deployment]:
 
 @pytest.mark.parametrize(("older", "newer"), [("redis-6.0", "redis-7.0"), ("redis-7.0", "valkey-9.1")])
 @pytest.mark.parametrize("leads", ["older", "newer"])
+@pytest.mark.timed
+@pytest.mark.exhaustive
 def test_sentinels_of_mixed_versions(older: str, newer: str, leads: str) -> None:
     with mixed(older, newer, leads) as deployment:
         with load(deployment) as recorder:
-            result = moved_by_program(lambda: fail_over(deployment))
+            result = fail_over(deployment)
         assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "program"), str(
             result
         )
@@ -254,6 +253,8 @@ def test_a_sentinel_that_cannot_look_up_the_new_master(server: str, tmp_path: Pa
         deployment.wait_ready()
 
 
+@pytest.mark.timed
+@pytest.mark.exhaustive
 def test_five_sentinels_of_which_two_do_not_answer() -> None:
     with Deployment(replicas=2, sentinels=5) as deployment:
         deployment.ask_every_second()
@@ -263,7 +264,7 @@ def test_five_sentinels_of_which_two_do_not_answer() -> None:
         answering = {"sentinels": deployment.sentinel_addresses[:3]}
         assert fail_over(deployment, **answering)["error"] == "sentinels_missing"
         with load(deployment) as recorder:
-            result = moved_by_program(lambda: fail_over(deployment, min_sentinels=3, **answering))
+            result = fail_over(deployment, min_sentinels=3, **answering)
         assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "program"), str(
             result
         )

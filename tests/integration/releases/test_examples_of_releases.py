@@ -19,7 +19,7 @@ from lab.pages import blocks, with_addresses
 from lab.playbooks import PlaybookRun, Workspace
 from lab.releases import HOSTS, RELEASES, examples, inventory, kept, result_keys, run_examples
 
-pytestmark = pytest.mark.timeout(900)
+pytestmark = pytest.mark.timeout(1800)
 OF_TODAY = {command for block in blocks() for command in block.commands}
 COMMANDS = sorted({command for release in RELEASES for command in examples(release)["commands"]} - OF_TODAY)
 """The tests of the pages run those that the pages still show."""
@@ -55,6 +55,7 @@ def lead_back(deployment: Deployment) -> None:
 
 
 @pytest.mark.parametrize("command", COMMANDS)
+@pytest.mark.exhaustive
 def test_a_command_that_the_pages_no_longer_show_runs(
     command: str, deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -69,6 +70,7 @@ def test_a_command_that_the_pages_no_longer_show_runs(
         assert deployment.master() is not deployment.nodes()[0]
 
 
+@pytest.mark.exhaustive
 def test_health_info_takes_the_defaults_of_its_group_and_runs_in_the_background(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:

@@ -8,6 +8,8 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+import pytest
+
 from lab import Deployment
 from lab.playbooks import Workspace
 from lab.releases import kept
@@ -33,5 +35,6 @@ def test_a_torn_line_hides_no_other_and_does_not_swallow_the_next(workspace: Wor
     assert warning.startswith("Warning: line 3 is torn")
 
 
+@pytest.mark.exhaustive
 def test_without_a_file_the_playbook_says_what_is_missing(workspace: Workspace) -> None:
     assert "no file is named" in workspace.run("history.yml", {}).message

@@ -238,6 +238,7 @@ def test_what_is_wrong_on_a_page_is_found(window: Visit, site: Site) -> None:
         assert expected in complaints
 
 
+@pytest.mark.exhaustive
 def test_pictures_of_a_report_are_taken(tmp_path: Path) -> None:
     browser_program()
     folder = tmp_path / "pictures"
@@ -279,6 +280,7 @@ MOST_PAPER = {"crowded": 6, "hostile": 12, "long_names": 6}
 
 
 @pytest.mark.parametrize("shape", PAGES)
+@pytest.mark.exhaustive
 def test_paper(window: Visit, site: Site, tmp_path: Path, shape: str) -> None:
     most = MOST_PAPER.get(shape, 2 if 'class="picture' not in shape_pages(shape).html else 5)
     seen = visit(window, site, shape_pages(shape).html, PAPER, "dark")

@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 
-from lab import Deployment, compiled
+from lab import Deployment
 
 COLLECTIONS = Path(__file__).resolve().parents[3] / ".cache" / "collections"
 PASSWORD = "correct-horse-battery-staple"
@@ -144,7 +144,6 @@ def play(folder: Path, playbook: str, *words: str, **variables: Any) -> Play:
         "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS),
         "ANSIBLE_HOME": str(folder / "ansible"),
         "ANSIBLE_NOCOLOR": "1",
-        **compiled.in_use(),
         "LC_ALL": "C.UTF-8",
     }
     done = subprocess.run(
@@ -154,7 +153,8 @@ def play(folder: Path, playbook: str, *words: str, **variables: Any) -> Play:
     return Play(output, sum(map(int, re.findall(r"changed=(\d+)", output))), done.returncode == 0)
 
 
-@pytest.mark.timeout(400)
+@pytest.mark.timeout(1200)
+@pytest.mark.exhaustive
 def test_real_runs_are_reported(tmp_path: Path) -> None:
     with Deployment(
         node_config=[f"requirepass {PASSWORD}", f"masterauth {PASSWORD}"],
@@ -187,6 +187,7 @@ def test_real_runs_are_reported(tmp_path: Path) -> None:
     assert all(len(text.encode()) < 300_000 for text in made.values())
 
 
+@pytest.mark.exhaustive
 def test_in_check_mode_the_report_on_a_plan_is_written(tmp_path: Path) -> None:
     planned = {"outcome": "planned", "old_master": {"host": "a", "port": 1}, "new_master": {"host": "b", "port": 2}}
     options = {
@@ -208,6 +209,7 @@ def test_in_check_mode_the_report_on_a_plan_is_written(tmp_path: Path) -> None:
     assert "<html" not in ended.output, "a page is no diff for a person"
 
 
+@pytest.mark.exhaustive
 def test_who_runs_ansible_is_in_the_report(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("USER", "rita")
     options = {"report_result": {"outcome": "refused"}, "report_master_name": "orders", "report_formats": ["html"]}
@@ -220,6 +222,7 @@ def test_who_runs_ansible_is_in_the_report(tmp_path: Path, monkeypatch: pytest.M
     assert found == {"user": ["rita"], "named": ["mara", "night 7"]}
 
 
+@pytest.mark.exhaustive
 def test_each_host_has_a_report_of_its_own_though_the_masters_have_one_name(tmp_path: Path) -> None:
     options = {"report_result": {"outcome": "refused"}, "report_master_name": "orders", "report_formats": ["html"]}
     assert play(tmp_path, REPORT, **options, report_run_once=False).passed
@@ -238,6 +241,7 @@ def test_hostile_names_make_harmless_files(tmp_path: Path) -> None:
     }
 
 
+@pytest.mark.exhaustive
 def test_a_result_is_demanded(tmp_path: Path) -> None:
     ended = play(tmp_path, REPORT)
     assert not ended.passed

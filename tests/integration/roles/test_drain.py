@@ -16,8 +16,8 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.s
 from bench.light_writers import LightWriters
 from lab import Deployment
 from lab.jobs import survey_answers
-from lab.modules import CHECKOUT
 from lab.playbooks import Workspace
+from lab.tripwire import Tripwire
 
 A, B = "127.0.0.2", "127.0.0.3"
 NAMES = ("cache-0", "cache-1")
@@ -29,6 +29,7 @@ def two_hosts() -> Iterator[Deployment]:
         yield running
 
 
+@pytest.mark.exhaustive
 def test_check_mode_shows_who_would_go_where_and_then_they_go(two_hosts: Deployment, workspace: Workspace) -> None:
     answers = {"sentinels": ",".join(two_hosts.sentinel_addresses), "drain_hosts": A}
     old = {name: two_hosts.master(name).address for name in NAMES}
@@ -56,6 +57,7 @@ def test_check_mode_shows_who_would_go_where_and_then_they_go(two_hosts: Deploym
     assert [kinds[place] for place in told[:2]] == ["verbose", "verbose"], "each was shown when it had ended"
 
 
+@pytest.mark.exhaustive
 def test_a_master_that_is_left_fails_the_play(two_hosts: Deployment, workspace: Workspace) -> None:
     run = workspace.run("drain.yml", {"sentinels": two_hosts.sentinel_addresses[0], "drain_hosts": f"{A},{B}"})
     assert run.status == "failed"
@@ -63,12 +65,14 @@ def test_a_master_that_is_left_fails_the_play(two_hosts: Deployment, workspace: 
     assert run.artifacts["redis_ha_drain"]["left"] == list(NAMES)
 
 
+@pytest.mark.exhaustive
 def test_a_host_that_nobody_has_stops_it(two_hosts: Deployment, workspace: Workspace) -> None:
     run = workspace.run("drain.yml", {"sentinels": two_hosts.sentinel_addresses[0], "drain_hosts": "127.0.0.77"})
     assert run.status == "failed"
     assert "no server is on 127.0.0.77" in run.message
 
 
+@pytest.mark.exhaustive
 def test_an_option_of_the_move_is_given_by_its_own_name(two_hosts: Deployment, workspace: Workspace) -> None:
     """`not_after` is past, so nothing is moved. Each deployment of a fleet takes the same options."""
     old, sentinels = {name: two_hosts.master(name) for name in NAMES}, ",".join(two_hosts.sentinel_addresses)
@@ -82,6 +86,7 @@ def test_an_option_of_the_move_is_given_by_its_own_name(two_hosts: Deployment, w
     assert {name: two_hosts.master(name) for name in NAMES} == old
 
 
+@pytest.mark.exhaustive
 def test_masters_go_back_while_a_sentinel_is_down_if_that_is_accepted(
     two_hosts: Deployment, workspace: Workspace
 ) -> None:
@@ -114,6 +119,7 @@ END = """\
 """
 
 
+@pytest.mark.exhaustive
 def test_a_maintenance_whose_masters_cannot_be_given_back_is_handed_on_all_the_same(
     two_hosts: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -133,6 +139,7 @@ def test_a_maintenance_whose_masters_cannot_be_given_back_is_handed_on_all_the_s
     assert run.artifacts["redis_ha_move_back"] == {}
 
 
+@pytest.mark.exhaustive
 def test_where_the_host_of_the_module_was_lost_it_is_said_what_to_do(
     two_hosts: Deployment, workspace: Workspace, losing_host: str
 ) -> None:
@@ -144,20 +151,20 @@ def test_where_the_host_of_the_module_was_lost_it_is_said_what_to_do(
     assert "redis_ha_drain" in run.artifacts
 
 
+@pytest.mark.timed
+@pytest.mark.exhaustive
 def test_a_run_of_which_the_module_was_killed_is_run_again_and_loses_nothing(
-    two_hosts: Deployment, workspace: Workspace, tmp_path: Path
+    two_hosts: Deployment, workspace: Workspace
 ) -> None:
-    """The module is killed right after the first promotion, before any Sentinel has been told. That is the worst moment."""
+    """The module is killed at the first promotion, before the other Sentinels have been told. That is the worst moment."""
     host = two_hosts.master(NAMES[0]).host
     answers = {"sentinels": ",".join(two_hosts.sentinel_addresses), "drain_hosts": host}
-    (tmp_path / "sitecustomize.py").write_text("from lab import killed_run\n\nkilled_run.begin()\n")
-    asked = {"log": str(tmp_path / "messages.jsonl"), "at": "REPLICAOF NO ONE", "when": "after"}
-    killing = {"PYTHONPATH": f"{tmp_path}:{CHECKOUT / 'tests'}", "LAB_KILL": json.dumps(asked)}
     with LightWriters(two_hosts.sentinel_addresses, NAMES, pause_ms=20.0) as writers:
-        killed = workspace.run("drain.yml", answers, environment=killing)
+        with Tripwire(two_hosts.addresses, "REPLICAOF NO ONE", delivered=True) as wire:
+            killed = workspace.run("drain.yml", {**answers, "redis_ha_address_map": wire.address_map})
         assert killed.status == "failed"
         assert killed.message.endswith("Run it again: the run finishes what was begun, and moves the rest.")
-        assert "REPLICAOF NO ONE" in (tmp_path / "messages.jsonl").read_text(), "it was killed there"
+        assert wire.struck, "it was killed there"
         again = workspace.run("drain.yml", answers)
         written = writers.end()
     assert again.succeeded, again.stdout

@@ -10,6 +10,7 @@ import re
 from pathlib import Path
 from typing import Any
 
+import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.drill import PARTS as DRILL_PARTS
 
 from lab import Deployment, Process
@@ -89,6 +90,7 @@ def test_it_times_every_part_and_gives_everything_back(
     assert all(planned.endswith(" ms") for _label, _automatic, planned in rows[3:]), rows
 
 
+@pytest.mark.exhaustive
 def test_a_job_of_awx_refuses_a_deployment_that_nobody_allowed_to_be_hurt(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -109,6 +111,7 @@ def test_a_job_of_awx_refuses_a_deployment_that_nobody_allowed_to_be_hurt(
     assert deployment.master() is old
 
 
+@pytest.mark.exhaustive
 def test_a_master_that_does_not_stop_is_started_all_the_same_and_named(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -121,6 +124,7 @@ def test_a_master_that_does_not_stop_is_started_all_the_same_and_named(
     assert deployment.master() is old
 
 
+@pytest.mark.exhaustive
 def test_the_master_goes_back_while_a_sentinel_is_down_if_that_is_accepted(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -144,6 +148,7 @@ exec sh -c "$command"
 """
 
 
+@pytest.mark.exhaustive
 def test_where_the_host_is_lost_with_its_master_both_commands_are_told_that_are_left_to_run(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:

@@ -51,6 +51,7 @@ def wanted(deployment: Deployment, **more: Any) -> dict[str, Any]:
     return {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster", **QUICK, **more}
 
 
+@pytest.mark.exhaustive
 def test_alerts_are_silenced_before_the_move_and_come_back_however_it_ends(
     deployment: Deployment, workspace: Workspace, tmp_path: Path, alertmanager: tuple[str, list[tuple[str, str, Any]]]
 ) -> None:
@@ -80,6 +81,7 @@ def test_alerts_are_silenced_before_the_move_and_come_back_however_it_ends(
     assert [method for method, _path, _body in asked] == ["POST", "DELETE"]
 
 
+@pytest.mark.exhaustive
 def test_the_figures_of_a_run_are_there_for_node_exporter(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:

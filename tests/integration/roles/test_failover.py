@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import re
 import resource
-import signal
 import socket
 import subprocess
 import threading
@@ -20,63 +19,23 @@ from typing import Any
 import pexpect
 import pytest
 
-from lab import Deployment, Process, compiled
+from lab import Deployment
 from lab.pages import blocks, command_of_a_page, with_addresses
 from lab.playbooks import PlaybookRun, Workspace
+from lab.tripwire import Tripwire
 
 # These tests run many playbooks one after the other. The long time limit lets them start early, so that nothing waits for them at the end.
-pytestmark = pytest.mark.timeout(600)
+pytestmark = pytest.mark.timeout(1200)
 PROJECT = Path(__file__).parent / "project"
 TASKS, SKIPPED = 20, 5
 """The most tasks that a normal run may show, and the most of them that may be skipped."""
 LONGEST_LINE = 2000
 """The most characters that a line may have with -v."""
 
-KILLER = (
-    f"""
-import os, signal, socket, sys
-{compiled.BESIDE}
-"""
-    + """
-# The module is a process of its own. Once, when it is about to send a command, it ends as by kill -9, or sends a signal to another process.
-
-def killing(send):
-    def instead(self, data, *more):
-        if os.environ["KILL_AT"].encode() in bytes(data).replace(b"\\r\\n", b" ") and os.path.exists(os.environ["KILL_ONCE"]):
-            os.unlink(os.environ["KILL_ONCE"])
-            os.kill(int(os.environ["KILL_PID"]) or os.getpid(), int(os.environ["KILL_WITH"]))
-        return send(self, data, *more)
-    return instead
-
-if os.environ.get("KILL_AT") and "failover" in "".join(sys.orig_argv + getattr(sys, "argv", [])):
-    socket.socket.sendall = killing(socket.socket.sendall)
-    socket.socket.send = killing(socket.socket.send)
-"""
-)
-TRIGGER = "$8 SENTINEL $8 FAILOVER $8 mymaster"
+TRIGGER = "SENTINEL FAILOVER mymaster"
 """The command that begins the failover. By then the old master is a replica. No other replica was told yet to follow the new master."""
-FAREWELL = "$6 CLIENT $4 KILL $4 TYPE $6 normal"
+FAREWELL = "CLIENT KILL TYPE normal"
 """The command that sends clients away from the old master. By then the new master is a master."""
-
-
-def killing(
-    folder: Path, command: str, process: Process | None = None, number: signal.Signals = signal.SIGKILL
-) -> dict[str, str]:
-    """The environment in which the module `failover` sends a signal once, when it is about to send this command.
-
-    The signal goes to a process, or to the module itself. The file `once` in the folder is gone afterwards.
-    """
-    (folder / "sitecustomize.py").write_text(KILLER)
-    (folder / "once").touch()
-    return {
-        "PYTHONPATH": str(folder),
-        "KILL_AT": command,
-        "KILL_ONCE": str(folder / "once"),
-        "KILL_PID": str(process.pid if process else 0),
-        "KILL_WITH": str(int(number)),
-        # `KILLER` looks for the name of the module in the command line of its process, or of the fork in its place. Pipelining would keep it out of there.
-        "ANSIBLE_PIPELINING": "false",
-    }
 
 
 def answers(deployment: Deployment, **more: Any) -> dict[str, Any]:
@@ -105,12 +64,12 @@ def command_line(workspace: Workspace, variables: dict[str, Any]) -> list[str]:
 
 
 def test_the_playbook_moves_the_master_and_shows_as_little_as_it_can(deployment: Deployment) -> None:
-    with Workspace(from_nothing=True) as workspace:
+    with Workspace(pipelining=False) as workspace:
         move_and_show(deployment, workspace)
 
 
 def move_and_show(deployment: Deployment, workspace: Workspace) -> None:
-    """Move the master as a user does, with nothing compiled beforehand, and check what is shown."""
+    """Move the master as a user does, and check what is shown."""
     old = deployment.master()
     variables = answers(deployment, report_directory=workspace.reports)
     began_s, used_before = time.monotonic(), resource.getrusage(resource.RUSAGE_CHILDREN)
@@ -120,7 +79,7 @@ def move_and_show(deployment: Deployment, workspace: Workspace) -> None:
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,
-        timeout=280,
+        timeout=800,
         check=False,
     )
     seconds = time.monotonic() - began_s
@@ -155,21 +114,24 @@ def patient_sentinels(deployment: Deployment) -> Iterator[None]:
 
 @pytest.mark.parametrize(
     ("moment", "outcome"),
-    [(TRIGGER, "switched"), (FAREWELL, "unchanged")],
+    [(TRIGGER, "switched"), pytest.param(FAREWELL, "unchanged", marks=pytest.mark.exhaustive)],
     ids=["before the trigger", "after the promotion"],
 )
 def test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_move_it_again(
-    moment: str, outcome: str, deployment: Deployment, workspace: Workspace, tmp_path: Path
+    moment: str, outcome: str, deployment: Deployment, workspace: Workspace
 ) -> None:
     old = deployment.master()
     given = answers(deployment)
-    if moment == FAREWELL:
-        # The target has another name than the Sentinels know, so only the module can tell that the master is there.
-        given["target"] = f"localhost:{deployment.replicas()[0].port}"
-    with patient_sentinels(deployment):
-        run = workspace.run("failover.yml", given, environment=killing(tmp_path, moment))
+    with patient_sentinels(deployment), Tripwire(deployment.addresses, moment) as wire:
+        given["redis_ha_address_map"] = reached_at = dict(wire.address_map)
+        if moment == FAREWELL:
+            # The target has another name than the Sentinels know, so only the module can tell that the master is there.
+            target = deployment.replicas()[0]
+            given["target"] = f"localhost:{target.port}"
+            reached_at[given["target"]] = reached_at[target.address]
+        run = workspace.run("failover.yml", given)
     assert run.succeeded, run.stdout
-    assert not (tmp_path / "once").exists(), "nothing was killed"
+    assert wire.struck, "nothing was killed"
     assert len(run.results("Carry out")) == 2
     assert "outcome" not in run.results("Carry out")[0]
     assert run.results("Carry out")[1]["outcome"] == outcome
@@ -186,6 +148,7 @@ def test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_m
     deployment.wait_ready(60)
 
 
+@pytest.mark.exhaustive
 def test_a_master_that_is_at_another_node_after_an_interruption_is_no_success(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -196,10 +159,10 @@ def test_a_master_that_is_at_another_node_after_an_interruption_is_no_success(
         elsewhere=elsewhere.address,
         failover_before_tasks=str(PROJECT / "moving.yml"),
     )
-    environment = killing(tmp_path, "$8 SENTINEL")
-    # The own tasks make this file again, after they have moved the master.
-    (tmp_path / "once").unlink()
-    run = workspace.run("failover.yml", given, environment=environment)
+    # The hook makes this file after it has moved the master.
+    moved = tmp_path / "moved"
+    with Tripwire(deployment.addresses, 1, armed=moved.exists) as wire:
+        run = workspace.run("failover.yml", {**given, "moved": str(moved), "redis_ha_address_map": wire.address_map})
     assert len(run.results("Carry out")) == 2, run.stdout
     assert deployment.master() is elsewhere
     found = summary(run)
@@ -210,6 +173,7 @@ def test_a_master_that_is_at_another_node_after_an_interruption_is_no_success(
     deployment.wait_ready(60)
 
 
+@pytest.mark.exhaustive
 def test_a_module_whose_host_was_lost_is_run_once_more(
     deployment: Deployment, workspace: Workspace, losing_host: str
 ) -> None:
@@ -232,15 +196,14 @@ HOST = "localhost"
 
 
 @pytest.mark.parametrize("killed", [False, True], ids=["to its end", "killed"])
+@pytest.mark.exhaustive
 def test_the_truth_is_told_where_ansible_masks_every_address(
-    killed: bool, masked: Deployment, workspace: Workspace, tmp_path: Path
+    killed: bool, masked: Deployment, workspace: Workspace
 ) -> None:
     old = masked.master()
-    run = workspace.run(
-        "failover.yml",
-        answers(masked, sentinels=f"127.0.0.1:{masked.sentinels[0].port}", redis_ha_redis_password=HOST),
-        environment=killing(tmp_path, FAREWELL) if killed else {},
-    )
+    given = answers(masked, sentinels=f"127.0.0.1:{masked.sentinels[0].port}", redis_ha_redis_password=HOST)
+    with Tripwire(masked.addresses if killed else (), FAREWELL) as wire:
+        run = workspace.run("failover.yml", {**given, "redis_ha_address_map": wire.address_map})
     assert run.succeeded, run.stdout
     new = masked.wait_for(masked.master, 10, "one master")
     assert new is not old
@@ -253,7 +216,7 @@ def test_the_truth_is_told_where_ansible_masks_every_address(
     said = "\n".join(run.result("Say what came of it")["msg"])
     assert f":{old.port} to " in said
     assert ("the result of the second run" in said) is killed
-    assert not (tmp_path / "once").exists()
+    assert wire.struck is killed
     # A command with a masked address could not be run, so none is shown.
     assert found["way_back"] is None
     assert ("the way back is not shown" in said) is not killed
@@ -316,6 +279,7 @@ def nobody() -> Iterator[tuple[str, list[object]]]:
     thread.join()
 
 
+@pytest.mark.exhaustive
 def test_names_that_nobody_knows_are_refused_all_at_once_before_any_server_is_asked(
     nobody: tuple[str, list[object]], workspace: Workspace
 ) -> None:
@@ -328,6 +292,7 @@ def test_names_that_nobody_knows_are_refused_all_at_once_before_any_server_is_as
     assert not asked
 
 
+@pytest.mark.exhaustive
 def test_names_in_the_inventory_are_looked_at_as_well_and_can_be_declared_somebody_elses(
     nobody: tuple[str, list[object]], workspace: Workspace
 ) -> None:
@@ -345,6 +310,7 @@ def test_names_in_the_inventory_are_looked_at_as_well_and_can_be_declared_somebo
     assert asked
 
 
+@pytest.mark.exhaustive
 def test_moves_are_on_record_and_shown_as_a_table(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     """A relative path begins in the folder in which Ansible was started."""
     record = "moves.jsonl"
@@ -367,6 +333,7 @@ def test_moves_are_on_record_and_shown_as_a_table(deployment: Deployment, worksp
     deployment.wait_ready()
 
 
+@pytest.mark.exhaustive
 def test_check_mode_plans_and_reports_the_plan(deployment: Deployment, workspace: Workspace) -> None:
     old = deployment.master()
     run = workspace.run("failover.yml", {**answers(deployment), **handlers()}, check=True)
@@ -379,6 +346,7 @@ def test_check_mode_plans_and_reports_the_plan(deployment: Deployment, workspace
     assert not any(task.startswith("Own task") for task in run.tasks()), "an operator's own tasks ran in check mode"
 
 
+@pytest.mark.exhaustive
 def test_operators_own_tasks_find_plan_result_and_report(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -398,6 +366,7 @@ def test_operators_own_tasks_find_plan_result_and_report(
     deployment.wait_ready()
 
 
+@pytest.mark.exhaustive
 def test_operators_own_tasks_before_can_speak_against_it(deployment: Deployment, workspace: Workspace) -> None:
     old = deployment.master()
     run = workspace.run("failover.yml", {**answers(deployment), **handlers(veto=True), "failover_precheck": False})
@@ -411,6 +380,7 @@ def test_operators_own_tasks_before_can_speak_against_it(deployment: Deployment,
     assert run.message in report_of(run)
 
 
+@pytest.mark.exhaustive
 def test_after_a_failed_check_somebody_is_called_though_the_history_cannot_be_written(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -436,6 +406,7 @@ def test_after_a_failed_check_somebody_is_called_though_the_history_cannot_be_wr
     deployment.wait_ready()
 
 
+@pytest.mark.exhaustive
 def test_a_tasks_file_that_ansible_cannot_read_ends_the_run_before_the_move(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -461,6 +432,7 @@ def test_a_failed_precheck_ends_it_and_is_reported(deployment: Deployment, works
     assert not run.results("Carry out")
 
 
+@pytest.mark.exhaustive
 def test_a_check_that_was_waived_is_no_problem_in_the_report(deployment: Deployment, workspace: Workspace) -> None:
     """A replica on which writes are paused is not fit before the move. After the move it fails a check, and a second one if the master writes."""
     paused, target = deployment.replicas()
@@ -481,6 +453,7 @@ def test_a_check_that_was_waived_is_no_problem_in_the_report(deployment: Deploym
     deployment.wait_ready()
 
 
+@pytest.mark.exhaustive
 def test_it_fails_with_the_message_of_the_module(deployment: Deployment, workspace: Workspace) -> None:
     old, other = deployment.master(), deployment.replicas()[0]
     run = workspace.run("failover.yml", answers(deployment, expected_master=other.address, failover_precheck=False))
@@ -493,9 +466,8 @@ def test_it_fails_with_the_message_of_the_module(deployment: Deployment, workspa
     assert old.address in report_of(run)
 
 
-def test_a_replica_killed_half_way_is_named_with_what_to_do(
-    deployment: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
+@pytest.mark.exhaustive
+def test_a_replica_killed_half_way_is_named_with_what_to_do(deployment: Deployment, workspace: Workspace) -> None:
     target, victim = deployment.replicas()
     wanted = answers(
         deployment,
@@ -505,8 +477,9 @@ def test_a_replica_killed_half_way_is_named_with_what_to_do(
         postcheck_stall_timeout=2,
         postcheck_poll_interval=0.5,
     )
-    run = workspace.run("failover.yml", wanted, environment=killing(tmp_path, TRIGGER, victim))
-    assert not (tmp_path / "once").exists(), "nothing was killed"
+    with Tripwire(deployment.sentinel_addresses, TRIGGER, instead=victim.kill) as wire:
+        run = workspace.run("failover.yml", {**wanted, "redis_ha_address_map": wire.address_map})
+    assert wire.struck, "nothing was killed"
     try:
         assert run.status == "failed"
         told = " ".join(run.message.split())
@@ -528,7 +501,7 @@ def test_a_replica_killed_half_way_is_named_with_what_to_do(
 
 
 def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
-    deployment: Deployment, workspace: Workspace, tmp_path: Path
+    deployment: Deployment, workspace: Workspace
 ) -> None:
     target, slow = deployment.replicas()
 
@@ -540,9 +513,9 @@ def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
     wanted = answers(
         deployment, target=target.address, failover_timeout=5, failover_precheck=False, postcheck_stall_timeout=30
     )
-    paused = killing(tmp_path, TRIGGER, slow, signal.SIGSTOP)
-    run = workspace.run("failover.yml", wanted, environment=paused, on_event=let_it_come)
-    assert not (tmp_path / "once").exists(), "nothing was paused"
+    with Tripwire(deployment.sentinel_addresses, TRIGGER, instead=slow.pause) as wire:
+        run = workspace.run("failover.yml", {**wanted, "redis_ha_address_map": wire.address_map}, on_event=let_it_come)
+    assert wire.struck, "nothing was paused"
     assert run.succeeded, run.stdout
     assert run.result("Carry out")["outcome"] == "incomplete"
     assert (summary(run)["outcome"], summary(run)["error"]) == ("switched", None)
@@ -551,6 +524,7 @@ def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
     deployment.wait_ready(60)
 
 
+@pytest.mark.exhaustive
 def test_hosts_that_stand_for_deployments_of_their_own_are_moved_side_by_side(workspace: Workspace) -> None:
     names = ("orders", "carts")
     with Deployment(masters=names, replicas=1, down_after_ms=2000) as deployment:
@@ -583,12 +557,13 @@ class TestConfirmation:
         return command_line(workspace, answers(deployment, confirm="true", **more))
 
     @pytest.mark.parametrize("word", ["yes", "no"])
+    @pytest.mark.exhaustive
     def test_only_yes_moves_it(self, word: str, deployment: Deployment, workspace: Workspace) -> None:
         deployment.wait_ready()
         old, replicas = deployment.master(), deployment.replicas()
         program, *words = self.command(deployment, workspace)
         terminal = pexpect.spawn(
-            program, words, env=workspace.environment(), encoding="utf-8", timeout=280, dimensions=(50, 200)
+            program, words, env=workspace.environment(), encoding="utf-8", timeout=800, dimensions=(50, 200)
         )
         try:
             assert terminal.expect(["Type yes to go on", pexpect.EOF]) == 0, terminal.before
@@ -608,6 +583,7 @@ class TestConfirmation:
         else:
             assert "Nobody typed yes. Nothing was changed." in (terminal.before or "")
 
+    @pytest.mark.exhaustive
     def test_without_a_terminal_nothing_is_moved(self, deployment: Deployment, workspace: Workspace) -> None:
         old = deployment.master()
         done = subprocess.run(
@@ -616,13 +592,14 @@ class TestConfirmation:
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
-            timeout=280,
+            timeout=800,
             check=False,
         )
         assert done.returncode == 2
         assert "Nobody typed yes. Nothing was changed." in done.stdout
         assert deployment.master() is old
 
+    @pytest.mark.exhaustive
     def test_under_ansible_runner_it_says_why_it_does_not_ask(
         self, deployment: Deployment, workspace: Workspace
     ) -> None:

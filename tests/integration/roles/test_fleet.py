@@ -25,6 +25,7 @@ ALL = "[all:vars]\nfailover_precheck=false\nfailover_postcheck=false\nreport_tit
 UNCHECKED = {"failover_precheck": False, "failover_postcheck": False}
 """Other tests cover the checks before and after the move of a single deployment."""
 
+pytestmark = pytest.mark.timeout(1800)
 Fleet = Mapping[str, Deployment]
 
 
@@ -92,6 +93,7 @@ def test_one_run_moves_all_and_one_that_is_refused_stops_no_other(fleet: Fleet, 
         assert f'href="{own.name}"' in text
 
 
+@pytest.mark.exhaustive
 def test_hosts_are_emptied_in_the_deployments_that_are_named_and_in_no_other(
     fleet: Fleet, workspace: Workspace
 ) -> None:
@@ -103,6 +105,7 @@ def test_hosts_are_emptied_in_the_deployments_that_are_named_and_in_no_other(
     assert {name for name in NAMES if fleet[name].master() is not old[name]} == {"shop", "search"}
 
 
+@pytest.mark.exhaustive
 def test_slices_are_put_together_by_the_job_after_them_and_a_batch_in_which_one_failed_is_the_last_of_its_slice(
     fleet: Fleet, workspace: Workspace, tmp_path: Path
 ) -> None:

@@ -62,7 +62,7 @@ def run(words: list[str | Path], programs: Path, folder: Path) -> str:
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,
-        timeout=280,
+        timeout=800,
         check=False,
     )
     assert done.returncode == 0, done.stdout + done.stderr
@@ -76,7 +76,7 @@ def handed_on(shown: str) -> dict[str, Any]:
     return summary
 
 
-@pytest.mark.timeout(600)
+@pytest.mark.timeout(1200)
 def test_the_playbook_of_the_archive_moves_a_master_without_loss(programs: Path, tmp_path: Path) -> None:
     run(["ansible-galaxy", "collection", "build", CHECKOUT], programs, tmp_path)
     (archive,) = tmp_path.glob("*.tar.gz")

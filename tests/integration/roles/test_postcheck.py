@@ -29,6 +29,7 @@ def answers(deployment: Deployment, **more: Any) -> dict[str, Any]:
     return {"redis_ha_sentinels": deployment.sentinel_addresses[0], "redis_ha_master_name": "mymaster", **more}
 
 
+@pytest.mark.exhaustive
 def test_a_marker_is_seen_on_every_replica_and_expires(deployment: Deployment, workspace: Workspace) -> None:
     wanted = answers(
         deployment, postcheck_marker="true", postcheck_marker_key_prefix="proof:", postcheck_marker_ttl=600
@@ -46,6 +47,7 @@ def test_a_marker_is_seen_on_every_replica_and_expires(deployment: Deployment, w
     assert len(deployment.master().command("KEYS", "proof:*")) == 1
 
 
+@pytest.mark.exhaustive
 def test_a_marker_that_cannot_be_written_fails_the_check(deployment: Deployment, workspace: Workspace) -> None:
     master = deployment.master()
     master.command("CONFIG", "SET", "maxmemory", "1", "maxmemory-policy", "noeviction")
@@ -135,7 +137,8 @@ def longest_silence_s(run: PlaybookRun) -> float:
     return max((later - earlier).total_seconds() for earlier, later in pairwise(moments))
 
 
-@pytest.mark.timeout(600)
+@pytest.mark.timeout(1200)
+@pytest.mark.exhaustive
 def test_a_replica_that_needs_a_full_resync_of_500_mb_is_waited_for(
     workspace: Workspace, seen_down: Callable[[Deployment, Process], bool]
 ) -> None:

@@ -21,6 +21,7 @@ def answers(deployment: Deployment, **more: Any) -> dict[str, Any]:
     return {"sentinels": ",".join(deployment.sentinel_addresses), "master_name": "mymaster", **more}
 
 
+@pytest.mark.exhaustive
 def test_a_healthy_deployment_passes_and_hands_its_master_on(deployment: Deployment, workspace: Workspace) -> None:
     run = workspace.run("precheck.yml", answers(deployment))
     assert run.succeeded, run.stdout
@@ -38,6 +39,7 @@ def test_a_healthy_deployment_passes_and_hands_its_master_on(deployment: Deploym
     assert "changed=0 " in run.stdout
 
 
+@pytest.mark.exhaustive
 def test_the_role_works_in_check_mode_from_an_inventory_with_a_python_that_cannot_be_used(
     deployment: Deployment, workspace: Workspace
 ) -> None:
@@ -63,6 +65,7 @@ def broken(deployment: Deployment, seen_down: Callable[[Deployment, Process], bo
     deployment.wait_ready()
 
 
+@pytest.mark.exhaustive
 def test_everything_that_fails_is_told_at_once_and_can_be_waived_by_name(
     broken: Deployment, workspace: Workspace
 ) -> None:

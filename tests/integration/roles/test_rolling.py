@@ -79,7 +79,8 @@ def masters(fleet: Deployment) -> dict[str, str]:
     return {name: fleet.master(name).address for name in NAMES}
 
 
-@pytest.mark.timeout(1200)
+@pytest.mark.timeout(2400)
+@pytest.mark.exhaustive
 def test_the_servers_of_some_hosts_are_restarted_by_a_run_that_stopped_and_one_that_went_on_and_nothing_is_lost(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -146,6 +147,7 @@ def move_back_as_typed(fleet: Deployment, workspace: Workspace, state: Path) -> 
     assert (master["name"], master["lossless"]) == (name, True), "what is in its place stays"
 
 
+@pytest.mark.exhaustive
 def test_a_run_whose_hosts_are_limited_does_not_say_that_all_are_done(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -161,7 +163,6 @@ def test_a_run_whose_hosts_are_limited_does_not_say_that_all_are_done(
     assert limited.message.startswith("Done: none. Left: redis-4. They are not among the hosts of --limit.")
 
 
-@pytest.mark.timeout(300)
 def test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -198,6 +199,7 @@ grep -q 'plugins.modules.drain' "$module" && kill -9 $$
 """
 
 
+@pytest.mark.exhaustive
 def test_a_host_stays_up_if_the_drain_was_killed(fleet: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     """A module that was killed says nothing, and its masters may still be on the host."""
     python = tmp_path / "python"
@@ -212,6 +214,7 @@ def test_a_host_stays_up_if_the_drain_was_killed(fleet: Deployment, workspace: W
     assert restarter.restarted == []
 
 
+@pytest.mark.exhaustive
 def test_a_sentinel_that_is_down_stops_no_other_host_if_that_is_accepted(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -234,6 +237,7 @@ def test_a_sentinel_that_is_down_stops_no_other_host_if_that_is_accepted(
     assert masters(fleet) == before
 
 
+@pytest.mark.exhaustive
 def test_a_host_that_nobody_has_is_refused_before_anything_is_done(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -242,6 +246,7 @@ def test_a_host_that_nobody_has_is_refused_before_anything_is_done(
     assert not (tmp_path / "state.json").exists()
 
 
+@pytest.mark.exhaustive
 def test_a_state_file_that_cannot_be_read_is_not_taken_for_none(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -254,6 +259,7 @@ def test_a_state_file_that_cannot_be_read_is_not_taken_for_none(
     ]
 
 
+@pytest.mark.exhaustive
 def test_a_host_is_not_done_before_the_handlers_of_its_maintenance(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -272,6 +278,7 @@ def test_a_host_is_not_done_before_the_handlers_of_its_maintenance(
     assert json.loads(state.read_text())["done"] == []
 
 
+@pytest.mark.exhaustive
 def test_in_check_mode_the_command_says_the_order_and_does_nothing(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -287,6 +294,7 @@ def order_said_by(run: PlaybookRun) -> list[str]:
     return [line.split()[1].strip(":") for line in run.result("Say in which order")["msg"]]
 
 
+@pytest.mark.exhaustive
 def test_in_check_mode_the_job_of_awx_says_the_order_and_does_nothing(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:

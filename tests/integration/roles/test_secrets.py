@@ -19,7 +19,10 @@ pytestmark = pytest.mark.timeout(900)
 RENAMED = "Hush-4711"
 
 
-@pytest.fixture(params=[ENDS[0], None, ENDS[1]], ids=lambda case: case.core if case else "in use")
+@pytest.fixture(
+    params=[None, *(pytest.param(case, marks=pytest.mark.exhaustive) for case in ENDS)],
+    ids=lambda case: case.core if case else "in use",
+)
 def programs(request, tmp_path):
     if request.param is None:
         return Path(PYTHON).parent
@@ -30,7 +33,7 @@ def test_secrets_and_escapes(programs):
     node_config = [f"rename-command REPLICAOF {RENAMED}"]
     with (
         Deployment("redis-7.0", replicas=1, sentinels=1, node_config=node_config) as deployment,
-        Workspace(from_nothing=True) as workspace,
+        Workspace(pipelining=False) as workspace,
     ):
         sentinel, old = deployment.sentinel_addresses[0], deployment.master()
         start = f"{programs}/ansible-playbook redis_ha.sentinel.failover -e failover_precheck=no -e failover_postcheck=no -vvv"

@@ -5,11 +5,14 @@
 
 from __future__ import annotations
 
+import pytest
+
 from lab import Deployment
 from lab.playbooks import Workspace
 from lab.unwritable import unwritable_files
 
 
+@pytest.mark.exhaustive
 def test_the_playbook_fails_unless_no_file_is_to_be_rewritten(deployment: Deployment, workspace: Workspace) -> None:
     asked = {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster"}
     with unwritable_files(deployment):

@@ -17,7 +17,7 @@ from bench.light_writers import LightWriters
 from lab import Deployment
 from lab.playbooks import Workspace
 
-pytestmark = pytest.mark.timeout(900)
+pytestmark = pytest.mark.timeout(1800)
 HOSTS = A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 NAMES = tuple(f"cache-{number}" for number in range(12))
 LONG_AGO = "2020-01-01T00:00:00Z"
@@ -88,6 +88,7 @@ def test_a_drain_under_load_ends_with_its_verdict_and_its_way_back_can_be_pasted
     }
 
 
+@pytest.mark.exhaustive
 def test_a_drain_avoids_hosts_and_only_an_explicit_name_narrows_it(two_masters, workspace):
     first, second = two_masters.master_names
     before = places(two_masters)
@@ -130,11 +131,24 @@ def asking_for_a_change(playbook, deployment, tmp_path):
     }
 
 
-@pytest.mark.parametrize("playbook", ["drain", "move_back", "rolling_maintenance", "drill"])
+LATE = {"not_after": LONG_AGO}, "past not_after"
+UNCONFIRMED = {"confirm": "y"}, "nobody can answer"
+
+
 @pytest.mark.parametrize(
-    ("guard", "said"),
-    [({"not_after": LONG_AGO}, "past not_after"), ({"confirm": "y"}, "nobody can answer")],
-    ids=["late", "confirm"],
+    ("playbook", "guard", "said"),
+    [
+        pytest.param("drain", *UNCONFIRMED, id="confirm-drain"),
+        pytest.param("move_back", *LATE, id="late-move_back"),
+        pytest.param("rolling_maintenance", *LATE, id="late-rolling_maintenance"),
+        pytest.param("drill", *UNCONFIRMED, id="confirm-drill"),
+        pytest.param("drain", *LATE, id="late-drain", marks=pytest.mark.exhaustive),
+        pytest.param("move_back", *UNCONFIRMED, id="confirm-move_back", marks=pytest.mark.exhaustive),
+        pytest.param(
+            "rolling_maintenance", *UNCONFIRMED, id="confirm-rolling_maintenance", marks=pytest.mark.exhaustive
+        ),
+        pytest.param("drill", *LATE, id="late-drill", marks=pytest.mark.exhaustive),
+    ],
 )
 def test_a_guard_stops_each_playbook_and_leaves_a_report_and_a_line(
     two_masters, workspace, tmp_path, playbook, guard, said
@@ -153,11 +167,12 @@ def test_a_guard_stops_each_playbook_and_leaves_a_report_and_a_line(
     assert "evaluated_to" not in run.stdout
 
 
+@pytest.mark.exhaustive
 def test_a_drain_that_is_confirmed_moves(two_masters, workspace):
     own = host_of(next(iter(places(two_masters).values())))
     line = f"ansible-playbook redis_ha.sentinel.drain -e sentinels={two_masters.sentinel_addresses[0]} -e drain_hosts={own} -e confirm=true"
     with pexpect.spawn(
-        "/bin/sh", ["-c", line], env=workspace.environment(), cwd=workspace.folder, encoding="utf-8", timeout=240
+        "/bin/sh", ["-c", line], env=workspace.environment(), cwd=workspace.folder, encoding="utf-8", timeout=800
     ) as child:
         child.expect(f"{own}:\\d+ -> ")
         child.expect("Type yes to go on")
@@ -167,6 +182,7 @@ def test_a_drain_that_is_confirmed_moves(two_masters, workspace):
     assert own not in map(host_of, places(two_masters).values())
 
 
+@pytest.mark.exhaustive
 def test_a_rolling_maintenance_finishes_the_host_in_hand_at_its_deadline_and_goes_on_later(
     two_masters, workspace, tmp_path
 ):
@@ -214,6 +230,7 @@ def test_a_rolling_maintenance_finishes_the_host_in_hand_at_its_deadline_and_goe
 
 
 @pytest.mark.parametrize("playbook", ["rolling_maintenance", "drain"])
+@pytest.mark.exhaustive
 def test_a_limit_that_leaves_out_the_controller_fails(two_masters, workspace, tmp_path, playbook):
     answers = asking_for_a_change(playbook, two_masters, tmp_path)
     run = workspace.run(f"{playbook}.yml", answers, inventory=inventory(workspace), options=f"--limit {A}")
@@ -221,6 +238,7 @@ def test_a_limit_that_leaves_out_the_controller_fails(two_masters, workspace, tm
     assert "which --limit leaves out" in run.message
 
 
+@pytest.mark.exhaustive
 def test_the_history_of_a_fleet_names_each_deployment_also_if_the_precheck_refuses(two_masters, workspace, tmp_path):
     sentinel = two_masters.sentinel_addresses[0]
     hosts = "".join(

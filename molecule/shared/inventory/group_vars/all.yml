@@ -3,7 +3,7 @@
 
 # A host of a scenario is a container. Its name is that of its deployment and a number: `tls-1` belongs to the group `tls`.
 ---
-# .config/molecule/config.yml sets run, network_prefix, third_octet and controller_python.
+# .config/molecule/config.yml sets run, network_prefix and third_octet.
 run_label: redis-ha-sentinel.run
 network: "{{ run }}"
 # This machine has the first address of the network. There the hosts see the controller.
@@ -26,10 +26,7 @@ ansible_connection: community.docker.docker
 ansible_host: "{{ container }}"
 ansible_python_interpreter: /usr/bin/python3
 
-# With controller_python, modules on this machine run as forks of a process that has already loaded their imports (tests/lab/module_server.py). The
-# modules of the roles do so, too, if a scenario gives them this Python in redis_ha_python_interpreter. Only a program that is named by its file runs
-# as a fork.
-load_program: "{{ controller_python }} {{ lookup('ansible.builtin.env', 'LAB_ROOT') | quote }}/tests/lab/load.py"
+load_program: "{{ ansible_playbook_python }} {{ lookup('ansible.builtin.env', 'LAB_ROOT') | quote }}/tests/lab/load.py"
 
 # Servers: one node and one Sentinel on each host. The first host of a deployment begins as the master.
 master_name: mymaster

@@ -3,7 +3,7 @@
 
 ---
 ansible_connection: local
-ansible_python_interpreter: "{{ controller_python }}"
+ansible_python_interpreter: "{{ ansible_playbook_python }}"
 # The masters are those of the fleet.
 deployment: "{{ groups['fleet'] | first | regex_replace('-[0-9]+$') }}"
 master_name: "{{ inventory_hostname }}"

@@ -9,6 +9,6 @@
 
 - name: "Own task: let the next run of the module be killed"
   ansible.builtin.file:
-    path: "{{ lookup('ansible.builtin.env', 'KILL_ONCE') }}"
+    path: "{{ moved }}"
     state: touch
     mode: "0600"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the judges look at, which versions they use, and what the output says if a judge cannot run."""
+"""What the linters look at, which versions they use, and what the output says if a linter cannot run."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def test_modules_are_also_compiled_and_imported_with_the_oldest_python_that_is_p
 
 
 @pytest.mark.parametrize("ci", [False, True], ids=["elsewhere", "in CI"])
-def test_a_core_that_cannot_be_had_is_left_out_in_words_and_fails_in_ci(
+def test_a_core_that_cannot_be_had_is_skipped_in_words_and_fails_in_ci(
     ci: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("CI", "true" if ci else "")
@@ -66,27 +66,14 @@ def test_a_core_that_cannot_be_had_is_left_out_in_words_and_fails_in_ci(
         "sanity.judge = judge\n"
         "sys.exit(not sanity.passes(sanity.Core('2.21', ('3.13',)), Path('archive'), ()))\n"
     )
-    monkeypatch.setitem(check.JUDGES, "sanity", ((sys.executable, str(program)),))
+    monkeypatch.setitem(check.LINTERS, "sanity", ((sys.executable, str(program)),))
     monkeypatch.setenv("PYTHONPATH", str(ROOT / "tests"))
-    result = check.run_judge("sanity")
+    result = check.run_linter("sanity")
     assert result.passed is not ci
     assert str(MISSING) in result.output
     told = f"ansible-core 2.21: {MISSING}; then run `make sanity`, or run it on another machine"
-    assert result.left_out == (() if ci else (told,))
-    assert ("left out of sanity: " in str(result)) is not ci
-
-
-def test_judges_compile_each_text_once_and_leave_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    told = tmp_path / "told"
-    program = (
-        "import os, pathlib, sys\n"
-        f"pathlib.Path({str(told)!r}).write_text(os.environ['LAB_COMPILED'])\n"
-        "sys.exit('sitecustomize' not in sys.modules or not os.path.isdir(os.environ['LAB_COMPILED']))\n"
-    )
-    monkeypatch.setitem(check.JUDGES, "sanity", ((sys.executable, "-c", program),))
-    (result,) = check.run_judges(["sanity"])
-    assert result.passed
-    assert not Path(told.read_text()).exists()
+    assert result.skipped == (() if ci else (told,))
+    assert ("skipped in sanity: " in str(result)) is not ci
 
 
 def test_the_unit_tests_run_beside_a_suite_that_waits_and_their_failure_is_shown(
@@ -102,7 +89,7 @@ def test_the_unit_tests_run_beside_a_suite_that_waits_and_their_failure_is_shown
     assert "---- unit ----\none has failed\n" in capfd.readouterr().out
 
 
-def test_every_script_of_bash_is_judged() -> None:
+def test_every_script_of_bash_is_linted() -> None:
     listed = subprocess.run(["git", "ls-files", "-z"], cwd=ROOT, check=True, capture_output=True, text=True).stdout
     scripts = {
         name

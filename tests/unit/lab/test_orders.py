@@ -1,17 +1,13 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The bytes that a program sends show which of its messages change something."""
+"""Which messages of a module count as orders."""
 
 from __future__ import annotations
 
-import json
-from functools import partial
-from pathlib import Path
-
 import pytest
 
-from lab.killed_run import Messages, changes, commands_of
+from lab.orders import changes, commands_of
 
 
 def message(*commands: str) -> bytes:
@@ -67,16 +63,3 @@ def test_what_only_asks(command: str) -> None:
 def test_a_transaction_that_is_thrown_away_changes_nothing() -> None:
     assert changes(commands_of(message("REPLICAOF NO ONE", "DISCARD"))) == []
     assert changes(commands_of(message("INFO replication", "REPLICAOF NO ONE", "EXEC"))) == [["REPLICAOF", "NO", "ONE"]]
-
-
-def test_messages_are_written_down_before_they_are_sent(tmp_path: Path) -> None:
-    log, sent = tmp_path / "log", []
-    messages = Messages(log, None, "before")
-
-    def send(text: str) -> None:
-        sent.append((text, log.read_text().count("\n")))
-
-    for text in ("INFO", "CONFIG REWRITE", "ROLE", "REPLICAOF NO ONE"):
-        messages.send("127.0.0.1:1", message(text), partial(send, text))
-    assert sent == [("INFO", 0), ("CONFIG REWRITE", 1), ("ROLE", 1), ("REPLICAOF NO ONE", 2)]
-    assert [json.loads(line)["number"] for line in log.read_text().splitlines()] == [1, 2]

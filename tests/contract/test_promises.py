@@ -1,0 +1,57 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Each promise of docs/testing.md has its proofs, and `make test` runs those that the page says it does."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from tools import check, scenarios
+
+ROOT = Path(__file__).resolve().parents[2]
+TABLE = (ROOT / "docs/testing.md").read_text().split("## Which promise is proved where")[1]
+ROWS = [line.split("|")[1:-1] for line in TABLE.splitlines() if line.startswith("| ")][1:]
+LINTED_BY = {word for commands in check.LINTERS.values() for command in commands for word in command}
+
+
+def paths(cell: str) -> list[str]:
+    """The files and folders that a cell names, as paths in the checkout."""
+    names = (re.sub("^_move/", "unit/plugins/module_utils/_move/", name) for name in cell.split("`")[1::2])
+    return [name if name.startswith("molecule/") else f"tests/{name}" for name in names if " " not in name]
+
+
+@pytest.fixture(scope="module")
+def selected() -> set[str]:
+    """The files of the table that have a test in `make test`."""
+    named = {path for _promise, proofs, _further in ROWS for path in paths(proofs)}
+    tests = sorted(path for path in named - LINTED_BY if path.startswith("tests/") and (ROOT / path).exists())
+    markers = " or ".join(f"({check.selection(suite, exhaustive=False)[1]})" for suite in ("timed", "integration"))
+    command = [sys.executable, "-m", "pytest", "--collect-only", "-qq", "--assert=plain", "-m", markers, *tests]
+    collected = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    assert collected.returncode == 0, collected.stdout[-4000:]
+    return set(re.findall(r"^(tests/\S+\.py): \d+$", collected.stdout, re.MULTILINE))
+
+
+def test_every_proof_exists() -> None:
+    named = [path for row in ROWS for cell in row for path in paths(cell)]
+    assert len(named) > len(ROWS) > 30
+    assert [path for path in named if not (ROOT / path).exists()] == []
+
+
+def test_make_test_proves_every_promise(selected: set[str]) -> None:
+    folders = {str(Path(file).parent) for file in selected}
+    run = selected | folders | LINTED_BY | {f"molecule/{name}" for name in scenarios.MAIN}
+    assert [promise for promise, proofs, _further in ROWS if not paths(proofs)] == []
+    assert [path for _promise, proofs, _further in ROWS for path in paths(proofs) if path not in run] == []
+
+
+@pytest.mark.parametrize(
+    ("suite", "markers"), [("unit", "not timed"), ("integration", "not timed"), ("timed", "timed")]
+)
+def test_make_test_all_passes_over_no_test(suite: str, markers: str) -> None:
+    assert check.command_of(suite, [], exhaustive=True)[-2:] == ("-m", markers)

@@ -1,0 +1,101 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads the messages of a module as a server does, and tells which of them are orders: those that change something."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+QUESTIONS = frozenset(
+    [
+        "AUTH",
+        "COMMAND",
+        "DBSIZE",
+        "ECHO",
+        "EXEC",
+        "HELLO",
+        "INFO",
+        "MULTI",
+        "PING",
+        "PSUBSCRIBE",
+        "PUBSUB",
+        "PUNSUBSCRIBE",
+        "ROLE",
+        "SELECT",
+        "SUBSCRIBE",
+        "TIME",
+        "UNSUBSCRIBE",
+        "WAIT",
+    ]
+)
+"""Commands that change nothing that other clients can see."""
+CHANGES = {
+    "ACL": frozenset(("DELUSER", "LOAD", "SAVE", "SETUSER")),
+    "CLIENT": frozenset(("KILL", "PAUSE", "UNPAUSE")),
+    "CONFIG": frozenset(("SET", "REWRITE", "RESETSTAT")),
+    "MODULE": frozenset(("LOAD", "LOADEX", "UNLOAD")),
+    "SENTINEL": frozenset(
+        ("CONFIG", "DEBUG", "FAILOVER", "FLUSHCONFIG", "MONITOR", "REMOVE", "RESET", "SET", "SIMULATE-FAILURE")
+    ),
+}
+"""Commands of which only these subcommands change something."""
+_HELLO_FIELDS = 8
+_NOBODY = "redis_ha.sentinel:"
+"""The prefix of a master's name that does not exist. With such a name the module tests whether it is permitted to give an order."""
+
+Command = list[str]
+
+
+def commands_of(message: bytes) -> list[Command]:
+    """Return the commands of a message, as a server reads them."""
+    commands, rest = [], message
+    while rest:
+        head, _end, rest = rest.partition(b"\r\n")
+        words = []
+        for _number in range(int(head[1:])):
+            length, _end, rest = rest.partition(b"\r\n")
+            size = int(length[1:])
+            words.append(rest[:size].decode(errors="replace"))
+            rest = rest[size + 2 :]
+        commands.append(words)
+    return commands
+
+
+def changes(commands: Sequence[Command]) -> list[Command]:
+    """Return the commands that change something. A transaction that is discarded has none."""
+    if commands and commands[-1][0].upper() == "DISCARD":
+        return []
+    return [command for command in commands if _changes(command)]
+
+
+def _changes(command: Command) -> bool:
+    name = command[0].upper()
+    if any(word.startswith(_NOBODY) for word in command[2:3]):
+        return False
+    if name in CHANGES:
+        return len(command) > 1 and command[1].upper() in CHANGES[name]
+    if name == "PUBLISH" and len(command) > 2:
+        # Sentinel ignores a hello that does not have all its fields.
+        return len(command[2].split(",")) == _HELLO_FIELDS
+    return name not in QUESTIONS
+
+
+class Transactions:
+    """Tells which commands a message makes a server run. Those of a transaction run with its EXEC."""
+
+    def __init__(self) -> None:
+        self._queued: dict[object, list[Command]] = {}
+
+    def run_by(self, connection: object, message: bytes) -> list[Command]:
+        """Return the commands that run when this message arrives."""
+        running = []
+        for command in commands_of(message):
+            name = command[0].upper()
+            if name == "MULTI":
+                self._queued[connection] = []
+            elif name in ("EXEC", "DISCARD"):
+                running += self._queued.pop(connection, []) * (name == "EXEC")
+            else:
+                self._queued.get(connection, running).append(command)
+        return running
