@@ -4,7 +4,7 @@
 """Every `make` command on the pages reaches a program that understands it.
 
 Each command is typed into a shell, and the real make runs. Stand-ins take the place of the programs and write down their arguments. The tests
-check these arguments against the real programs: they must know the options, and the judges, suites and tests that are named must exist.
+check these arguments against the real programs: they must know the options, and the linters, suites and tests that are named must exist.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ def typed(tmp_path_factory: pytest.TempPathFactory) -> Mapping[str, list[list[st
 def understood_by_check(words: list[str]) -> None:
     names, _dashes, handed_on = " ".join(words).partition(" --")
     for name in names.split():
-        assert name in (*check.JUDGES, *check.SUITES, "judges")
+        assert name in check.NAMES
     if names == "molecule":
         for _option, scenario in re.findall(r"(-s|--scenario-name) (\S+)", handed_on):
             assert (CHECKOUT / "molecule" / scenario / "molecule.yml").exists()

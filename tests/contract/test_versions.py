@@ -54,11 +54,11 @@ def test_the_ends_are_the_oldest_and_the_newest_that_are_supported() -> None:
     [
         (FIRST, "passed", "true", "log"),
         (FIRST, "failed", "", "error"),
-        (FIRST, "left out", "", "skip"),
-        (FIRST, "left out", "true", "error"),
+        (FIRST, "skipped", "", "skip"),
+        (FIRST, "skipped", "true", "error"),
     ],
 )
-def test_a_case_that_fails_or_is_left_out_in_ci_fails_its_session(
+def test_a_case_that_fails_or_is_skipped_in_ci_fails_its_session(
     case: Case, ended: str, ci: str, called: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     outcome = Outcome(case, ended, "why")
