@@ -69,7 +69,7 @@ def test_the_master_that_is_named_gets_its_details(deployment: Deployment) -> No
     code, output = playbook(deployment, "status", "master_name=queue")
     assert code == 0, output
     assert all(process.address in output for process in (*deployment.nodes("queue"), *deployment.sentinels))
-    assert f"would be promoted: {row_of(output, 'queue')[5]}; writes would stand still for about" in output
+    assert f"would be promoted: {row_of(output, 'queue')[5]}; the write pause would be about" in output
     assert "cache" not in output
 
 
@@ -98,7 +98,7 @@ def test_it_finds_what_the_check_and_the_move_find_and_fails_as_told(deployment:
         code, output = playbook(deployment, "status", "fail_on=critical")
         assert code == 2, output
         assert row_of(output, "queue")[5] == "-"
-        assert output.index("What to do: ") < output.index("Hand it on") < output.index("3 masters: 1 critical")
+        assert output.index("What to do: ") < output.index("Export the result") < output.index("3 masters: 1 critical")
     finally:
         deployment.master("queue").command("CONFIG", "SET", "masterauth", "")
         deployment.replicas("cache")[0].command("CONFIG", "SET", "replica-read-only", "yes")

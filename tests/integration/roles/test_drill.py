@@ -79,7 +79,7 @@ def test_it_times_every_part_and_gives_everything_back(
     assert found["planned"]["write_gap_ms"] < found["write_gap_ms"]
     said = run.result("Say what came of it")["msg"]
     assert said[0] == f"mymaster: Sentinel moved the master by itself from {old.address} to {found['new_master']}"
-    assert any("beside it, the move back: writes stood still" in line for line in said)
+    assert any("beside it, the move back: write pause" in line for line in said)
     page = Path(found["report_files"]["html"]).read_text()
     assert f"Sentinel moved mymaster by itself from {old.address} to {found['new_master']}." in page
     rows = re.findall(
@@ -104,7 +104,7 @@ def test_a_job_of_awx_refuses_a_deployment_that_nobody_allowed_to_be_hurt(
     run = workspace.run("drill.yml", answers, inventory=inventory(workspace))
     assert run.status == "failed"
     assert (
-        "Set drill: true (drill_allowed in a role or a survey) if this deployment may be hurt. Nothing was done."
+        "Set drill: true (drill_allowed in a role or a survey) if this deployment may be disrupted. Nothing was done."
         in run.message
     )
     assert not run.results("Stop ")

@@ -176,7 +176,7 @@ def test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there(
             f"{process.address} {is_one}does not answer" for process in there for is_one in ("", "is a Sentinel that ")
         )
         assert any(words in stopped.message for words in silent)
-        assert "Done: none. Left: redis-5. Mend what is named and run again: the run goes on here." in stopped.message
+        assert "Done: none. Left: redis-5. Fix what is named and run again: the run goes on here." in stopped.message
         restarter.keeps_down.clear()
         for process in there:
             process.start()
