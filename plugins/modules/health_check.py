@@ -27,7 +27,7 @@ attributes:
     description: Whether the task can run in the background.
     support: none
   check_mode:
-    description: Looks and changes nothing. In check mode it writes no file either, whatever O(check_config_writable) says.
+    description: Changes nothing. In check mode it writes no file either, whatever O(check_config_writable) says.
     support: full
   diff_mode:
     description: There is nothing to compare.
@@ -43,7 +43,7 @@ options:
     required: true
   phase:
     description:
-      - V(before), whether the deployment is fit for its master to be moved.
+      - V(before), whether the master can be moved safely.
       - V(after), whether the move has ended as it should.
     type: str
     choices: [before, after]
@@ -54,8 +54,8 @@ options:
     type: int
   min_fit_replicas:
     description:
-      - How many replicas must be fit to be promoted, from 0 to 1000.
-      - Each replica that is not fit is a warning. Too few fit replicas are critical.
+      - How many replicas must be eligible for promotion, from 0 to 1000.
+      - Each replica that is not eligible is a warning. Too few eligible replicas are critical.
     type: int
     default: 1
   max_lag_bytes:
@@ -89,7 +89,7 @@ options:
     default: false
   patience:
     description:
-      - For how many seconds to repeat the checks while a problem may pass by itself, for example while Sentinel connects again after a
+      - For how many seconds to retry the checks while a problem may pass by itself, for example while Sentinel connects again after a
         failover. From 0 to 600.
     type: float
     default: 3.0
@@ -112,7 +112,7 @@ EXAMPLES = r"""
     that: before.healthy
     fail_msg: "{{ before.checks | selectattr('status', 'eq', 'critical') | map(attribute='detail') | join('; ') }}"
 
-- name: Look whether the move has ended as it should
+- name: Check whether the move has ended as it should
   redis_ha.sentinel.health_check:
     sentinels: ["192.0.2.11:26379"]
     master_name: mymaster
@@ -159,7 +159,7 @@ checks:
       differences: []
 snapshot:
   description:
-    - What every server said. Hand it to a later run as O(baseline).
+    - What every server replied. Hand it to a later run as O(baseline).
     - Beside RV(snapshot.master_name) and RV(snapshot.taken_at) it has what M(redis_ha.sentinel.topology_info) returns for one master. It holds no secrets.
   returned: success
   type: dict
@@ -257,14 +257,14 @@ def _gather(pool: ConnectionPool, params: Mapping[str, Any], baseline: Baseline 
 
 def _save_configs(pool: ConnectionPool, phase: str, context: CheckContext) -> ProbeResults:
     return replace(
-        context.evidence,
+        context.probes,
         config_saves=save_sentinel_configs(pool, context.snapshot),
         role_saves=save_role(pool, role_changers(context, phase)),
     )
 
 
 def check_health(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Run the checks, and repeat them for up to ``patience`` seconds while a problem may pass by itself."""
+    """Run the checks, and retry them for up to ``patience`` seconds while a problem may pass by itself."""
     params, clock = module.params, Clock()
     baseline = _baseline(params["baseline"])
     for _waited_s in polling_loop(clock, RETRY_AFTER_S, params["patience"]):
@@ -274,7 +274,7 @@ def check_health(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
             break
     writes = params["check_config_writable"] and not module.check_mode
     if writes:
-        context = replace(context, evidence=_save_configs(pool, params["phase"], context))
+        context = replace(context, probes=_save_configs(pool, params["phase"], context))
         checks = examine(context, params["phase"])
     return {"changed": writes, **_result(checks, context.snapshot, clock)}
 

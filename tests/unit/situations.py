@@ -67,7 +67,7 @@ def nodes(*changed: NodeView) -> list[NodeView]:
     return list(known.values())
 
 
-def evidence(snapshot: Snapshot, **changes: Any) -> ProbeResults:
+def probes(snapshot: Snapshot, **changes: Any) -> ProbeResults:
     """What a healthy deployment answers to the questions beyond a snapshot."""
     reachable = [node for node in snapshot.nodes if node.reachable]
     fields: dict[str, Any] = {
@@ -92,11 +92,11 @@ def before(
     *,
     baseline: Baseline | None = None,
     thresholds: dict[str, Any] | None = None,
-    **changed_evidence: Any,
+    **changed_probes: Any,
 ) -> CheckContext:
     """A situation before the master is moved. It is healthy, except for what is given."""
     seen = snapshot(sentinels, nodes)
-    return CheckContext(seen, evidence(seen, **changed_evidence), Thresholds(**(thresholds or {})), baseline)
+    return CheckContext(seen, probes(seen, **changed_probes), Thresholds(**(thresholds or {})), baseline)
 
 
 COUNTERS = {"loading": "0", "sync_full": "0", "sync_partial_ok": "0"}
@@ -142,11 +142,11 @@ def after(
     *,
     baseline: Baseline | None = BASELINE,
     thresholds: dict[str, Any] | None = None,
-    **changed_evidence: Any,
+    **changed_probes: Any,
 ) -> CheckContext:
     """A situation after R was promoted. It is healthy, except for what is given."""
     seen = snapshot(views_after() if sentinels is None else sentinels, nodes_after() if nodes is None else nodes)
-    return CheckContext(seen, evidence(seen, **changed_evidence), Thresholds(**(thresholds or {})), baseline)
+    return CheckContext(seen, probes(seen, **changed_probes), Thresholds(**(thresholds or {})), baseline)
 
 
 @dataclass(frozen=True)

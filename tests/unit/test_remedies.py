@@ -93,6 +93,12 @@ def test_dangerous_advice_stands_with_its_condition(text: str) -> None:
             assert re.search(condition, text), f"{advice} without {condition}: {text}"
 
 
+def test_a_reset_by_hand_is_advised_only_with_the_reason_why_the_module_will_not_do() -> None:
+    by_hand = [text for (text,) in (it.values for it in SENTENCES) if "SENTINEL RESET" in text]
+    assert by_hand
+    assert [text for text in by_hand if not re.search(r"(module |redis_ha\.sentinel\.)forget", text)] == []
+
+
 @pytest.mark.parametrize("advice", DANGEROUS)
 def test_every_rule_can_fail(advice: str) -> None:
     told = {

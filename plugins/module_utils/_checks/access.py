@@ -31,7 +31,7 @@ _UNREACHABLE_REMEDIES = {
     "clients": "Raise maxclients on it (CONFIG SET maxclients, CONFIG REWRITE), or end connections that nobody needs: a run holds up to {connections} "
     "at a time "
     "to each node.",
-    "unreachable": "Start it, or open the way to it; behind NAT or a container network set address_map.",
+    "unreachable": "Start it, or make it reachable; behind NAT or a container network set address_map.",
 }
 
 PROTECTED_MODE = (
@@ -45,12 +45,17 @@ DEAD_MASTER = (
 )
 """What to do about a master that does not answer. It would come back as a master, with old data or none."""
 
-RESET = "SENTINEL RESET on one Sentinel after the other, at least 30 s apart, never during a failover"
+FORGET = "run redis_ha.sentinel.forget with its address in servers"
+"""How to let the Sentinels forget a server that is gone for good. The module refuses whenever a reset would do harm."""
+RESET = FORGET
 
-FORGET_REPLACED = f"Let the Sentinels forget the old run ids of those that came back: {RESET}."
+FORGET_REPLACED = (
+    "Let the Sentinels forget the old run ids of those that came back: run redis_ha.sentinel.forget with dead_for=60."
+)
+"""An old run id has no address that could be named."""
 
 CONNECTIONS_TO_A_NODE = 3
-"""A run needs one connection for questions and orders, one for its lock, and one to try a login."""
+"""A run needs one connection for its commands, one for its lock, and one to try a login."""
 
 
 def access_check(kind: str, address: Address, error: str, error_code: str) -> Check:
@@ -88,9 +93,7 @@ def node_check(snapshot: Snapshot, address: Address, error: str, error_code: str
     check = access_check("node", address, error, error_code)
     if check.name != "node_unreachable" or "protected mode" in error or not may_be_master(snapshot, address):
         return check
-    return replace(
-        check, remedy=f"Open the way to it; behind NAT or a container network set address_map. {DEAD_MASTER}"
-    )
+    return replace(check, remedy=f"Make it reachable; behind NAT or a container network set address_map. {DEAD_MASTER}")
 
 
 @CheckSpec(

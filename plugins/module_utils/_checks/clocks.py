@@ -23,7 +23,7 @@ CLOCKS_APART_MS = 1_000
     statuses=(WARNING,),
 )
 def check_clocks(context: CheckContext) -> list[Check]:
-    found = context.evidence.clocks_ahead_ms
+    found = context.probes.clocks_ahead_ms
     apart = [
         finding(
             WARNING,

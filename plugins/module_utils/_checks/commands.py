@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The commands that the program sends to data nodes, and what a node refuses of them.
+"""The commands that the module sends to data nodes, and what a node refuses of them.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -94,12 +94,12 @@ def command_checks(node: NodeView, commands: Sequence[str], part: str) -> list[C
         return []
     if is_out_of_memory(refused.values()):
         return [out_of_memory(node, part)]
-    said = "; ".join(f"{name}: {text}" for name, text in refused.items())
+    errors = "; ".join(f"{name}: {text}" for name, text in refused.items())
     permission = any("NOPERM" in text for text in refused.values())
     return [
         refusal(
             "node_not_permitted" if permission else "command_unavailable",
-            f"{node.address} ({part}) refuses {', '.join(refused)} ({said})",
+            f"{node.address} ({part}) refuses {', '.join(refused)} ({errors})",
             "Give the collection's user these permissions (docs/permissions.md)." if permission else RENAMED_REMEDY,
         )
     ]

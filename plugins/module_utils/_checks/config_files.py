@@ -26,9 +26,9 @@ FIRST_WITH_SAVE_ERRORS = (7, 0, 0)
     statuses=(CRITICAL,),
 )
 def check_sentinel_config_writable(context: CheckContext) -> list[Check]:
-    if not context.evidence.config_saves:
+    if not context.probes.config_saves:
         return []
-    failed = {address: text for address, text in context.evidence.config_saves.items() if text}
+    failed = {address: text for address, text in context.probes.config_saves.items() if text}
     if failed:
         return [
             finding(
@@ -42,7 +42,7 @@ def check_sentinel_config_writable(context: CheckContext) -> list[Check]:
     silent = [
         view.address
         for view in context.snapshot.informed_sentinels
-        if view.version < FIRST_WITH_SAVE_ERRORS and view.address in context.evidence.config_saves
+        if view.version < FIRST_WITH_SAVE_ERRORS and view.address in context.probes.config_saves
     ]
     if silent:
         return [not_known(f"before Redis 7.0 a Sentinel answers OK even if it could not save ({joined(silent)})")]
@@ -79,7 +79,7 @@ def check_config_files(context: CheckContext) -> list[Check]:
 def check_node_config_writable(context: CheckContext) -> list[Check]:
     saves = {
         address: text
-        for address, text in context.evidence.role_saves.items()
+        for address, text in context.probes.role_saves.items()
         if not context.snapshot.same(address, context.old_master)
     }
     if not saves:

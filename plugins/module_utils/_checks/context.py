@@ -39,9 +39,9 @@ class ProbeResults:
         config_saves: For each Sentinel: why it could not save its configuration; empty if it could.
         role_saves: For each node whose role may change or has changed: why CONFIG REWRITE failed; empty if it did not.
         clients: For each node: its connections. Only after a move.
-        refusals: For each node: what it has refused by the end of the second look. Only after a move.
-        later: A second look at the replication of each node.
-        write_rate_bytes_s: How fast the master's offset grew between the two looks.
+        refusals: For each node: what it has refused by the end of the sampling. Only after a move.
+        later: A later sample of the replication of each node.
+        write_rate_bytes_s: How fast the master's offset grew between the first and the last sample.
         clocks_ahead_ms: For each replica: by how much its clock is at least ahead of the master's. It is negative for a clock that is behind.
         coordination_refused: For each node and user of the Sentinels: the commands of a coordinated failover that it may not send.
         full_sync_refused: For each node: the users of replicas that could not get a full synchronisation from it.
@@ -92,7 +92,7 @@ class CheckContext:
 
     Attributes:
         snapshot: What every server replied.
-        evidence: What was asked beyond that.
+        probes: What was asked beyond that.
         thresholds: The caller's limits.
         baseline: An earlier snapshot, if the caller gave one.
         phase: ``before`` or ``after``.
@@ -101,12 +101,17 @@ class CheckContext:
     """
 
     snapshot: Snapshot
-    evidence: ProbeResults = field(default_factory=ProbeResults)
+    probes: ProbeResults = field(default_factory=ProbeResults)
     thresholds: Thresholds = field(default_factory=Thresholds)
     baseline: Baseline | None = None
     phase: str = BEFORE
     forecast: Forecast = field(default_factory=Forecast)
     earlier: Sequence[Check] = ()
+
+    @property
+    def evidence(self) -> ProbeResults:
+        """The former name of ``probes``."""
+        return self.probes
 
     @property
     def master(self) -> NodeView | None:

@@ -86,14 +86,14 @@ def described(differences: Sequence[Difference]) -> str:
     return "; ".join([*map(str, differences[:MOST_NAMED]), *([f"and {more} more"] if more > 0 else [])])
 
 
-def as_check(replica: Address, differences: Sequence[Difference], status: Status, way_out: str = "") -> Check:
-    """The check for differences of one replica that belong to one check. ``way_out`` says how to move all the same."""
+def as_check(replica: Address, differences: Sequence[Difference], status: Status, override: str = "") -> Check:
+    """The check for differences of one replica that belong to one check. ``override`` says how to move all the same."""
     remedies = dict.fromkeys(it.remedy for it in differences[:MOST_NAMED])
     return Check(
         differences[0].check,
         status,
         f"{replica} differs in {described(differences)}",
-        " ".join([*remedies, way_out]).strip(),
+        " ".join([*remedies, override]).strip(),
         tuple(
             {"setting": it.setting, "master": it.master, "replica": it.replica, "consequence": it.consequence}
             for it in differences[:MOST_ROWS]

@@ -47,9 +47,9 @@ def _led_by_a_sentinel(context: CheckContext, status: Status, remedy: str) -> li
         return [ok("no failover is in progress")]
     if stuck := stuck_leader_in(context.snapshot):
         return [stuck]
-    said = "; ".join(
+    text = "; ".join(
         f"Sentinel {view.address} leads a failover ({view.master.failover_state or 'in progress'})"
         for view in context.failover_leaders
         if view.master
     )
-    return [finding(status, said, remedy)]
+    return [finding(status, text, remedy)]

@@ -33,7 +33,7 @@ _HEALTH_REMEDIES = {
     "no_eviction": "Give it the maxmemory-policy of the master.",
     "older_version": "Upgrade it first, or promote another one: replicas are upgraded before their master.",
     "newer_version": "This is right during an upgrade. Upgrade the others soon: they may be unable to read a full synchronisation of a newer version.",
-    "incomplete": "Its log has the errors. Mend the cause: a module or command that only the master has, or an older version. Then let it copy "
+    "incomplete": "Its log has the errors. Fix the cause: a module or command that only the master has, or an older version. Then let it copy "
     "everything: stop it, remove its data files, start it as a replica.",
     "writable": "CONFIG SET replica-read-only yes on it, and see that nobody wrote to it.",
     "unannounced": "CONFIG SET replica-announced yes on it, or set its replica-priority to 0.",
@@ -53,14 +53,16 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
     if nobody := critical(check_replicas_exist(context.snapshot)):
         return nobody
     replicas = assess(context)
-    unfit = sorted((replica for replica in replicas if not replica.fit), key=lambda replica: str(replica.address))
-    fit, wanted = len(replicas) - len(unfit), context.thresholds.min_fit_replicas
-    count = f"{fit} of {counted(len(replicas), 'replica')} {'is' if fit == 1 else 'are'} fit"
-    if fit >= wanted:
+    ineligible = sorted(
+        (replica for replica in replicas if not replica.eligible), key=lambda replica: str(replica.address)
+    )
+    eligible, wanted = len(replicas) - len(ineligible), context.thresholds.min_fit_replicas
+    count = f"{eligible} of {counted(len(replicas), 'replica')} {'is' if eligible == 1 else 'are'} eligible"
+    if eligible >= wanted:
         return [ok(count)]
-    reasons = "; ".join(f"{replica.address}: {_texts(replica.reasons)}" for replica in unfit)
+    reasons = "; ".join(f"{replica.address}: {_texts(replica.reasons)}" for replica in ineligible)
     remedies = dict.fromkeys(
-        _replica_remedy(replica.address, code) for replica in unfit for code, _text in replica.reasons
+        _replica_remedy(replica.address, code) for replica in ineligible for code, _text in replica.reasons
     )
     detail = f"{count}, {wanted} {'is' if wanted == 1 else 'are'} wanted" + (f" ({reasons})" if reasons else "")
     return [finding(CRITICAL, detail, " ".join(remedies) or "Attach more replicas, or lower min_fit_replicas.")]
@@ -87,8 +89,8 @@ class ReplicaHealth:
 
     Attributes:
         eligibility: How the failover itself assesses it.
-        reasons: Why it is not fit, as (code, text).
-        reservations: What speaks against it although it is fit, as (code, text).
+        reasons: Why it is not eligible, as (code, text).
+        reservations: What speaks against it although it is eligible, as (code, text).
         info_age_ms: The age of the oldest INFO that a Sentinel has of it.
     """
 
@@ -102,22 +104,22 @@ class ReplicaHealth:
         return self.eligibility.address
 
     @property
-    def fit(self) -> bool:
+    def eligible(self) -> bool:
         return not self.reasons
 
     def as_check(self) -> Check:
         if self.reasons:
             reasons = self.reasons + self.reservations
-            return self._check(WARNING, f"replica {self.address} is not fit: {_texts(reasons)}", reasons)
+            return self._check(WARNING, f"replica {self.address} is not eligible: {_texts(reasons)}", reasons)
         if self.reservations:
             return self._check(
-                WARNING, f"replica {self.address} is fit, but: {_texts(self.reservations)}", self.reservations
+                WARNING, f"replica {self.address} is eligible, but: {_texts(self.reservations)}", self.reservations
             )
         lag = "lag not known" if self.eligibility.lag_bytes < 0 else f"{self.eligibility.lag_bytes} bytes behind"
         facts = (
             f"link up, {lag}, priority {self.eligibility.priority}, seen by Sentinel {self.info_age_ms} ms ago or less"
         )
-        return ok(f"replica {self.address} is fit: {facts}")
+        return ok(f"replica {self.address} is eligible: {facts}")
 
     def _check(self, status: Status, detail: str, reasons: Sequence[tuple[str, str]]) -> Check:
         remedies = dict.fromkeys(_replica_remedy(self.address, code) for code, _text in reasons)
@@ -159,14 +161,14 @@ def _assess(context: CheckContext, eligibility: Eligibility) -> ReplicaHealth:
         error, code = (node.error, node.error_code) if node else ("nobody asked it", "unreachable")
         reasons.append((f"node_{code}", f"it cannot be asked: {error}"))
     else:
-        reasons += _own_objections(context, node)
+        reasons += _probed_reasons(context, node)
         reservations += _reservations(context, node)
     return ReplicaHealth(eligibility, tuple(reasons), tuple(reservations), age_ms)
 
 
-def _own_objections(context: CheckContext, node: NodeView) -> list[tuple[str, str]]:
+def _probed_reasons(context: CheckContext, node: NodeView) -> list[tuple[str, str]]:
     reasons = []
-    held = context.evidence.held.get(node.address)
+    held = context.probes.held.get(node.address)
     if held:
         reasons.append(("target_paused", f"writes are held on it: {held}"))
     silence_s = int(node.info.get("master_last_io_seconds_ago", "-1"))
@@ -237,7 +239,7 @@ def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeVie
                 f"its backlog begins at offset {replication.backlog_first_offset}, too late for {joined(too_old)}: that would need a full synchronisation",
             )
         )
-    rate = context.evidence.write_rate_bytes_s
+    rate = context.probes.write_rate_bytes_s
     followers = len(nodes) - 2
     at_once = min(
         (view.master.parallel_syncs for view in context.snapshot.informed_sentinels if view.master), default=1

@@ -21,7 +21,7 @@ def _status(context: CheckContext) -> Status:
 
 def _who_restores(context: CheckContext, action: str) -> str:
     if context.phase == BEFORE:
-        return "The next run of redis_ha.sentinel.failover puts this right."
+        return "The next run of redis_ha.sentinel.failover restores this."
     return f"Run redis_ha.sentinel.failover again: the run {action}."
 
 
@@ -56,22 +56,22 @@ def check_no_fence(context: CheckContext) -> list[Check]:
     after=410,
 )
 def check_no_steering(context: CheckContext) -> list[Check]:
-    steered = overridden_nodes(context.snapshot)
-    if not steered:
+    overridden = overridden_nodes(context.snapshot)
+    if not overridden:
         return [ok("no node has a priority that an interrupted run left")]
     return [
         finding(
             _status(context),
             f"{address} has the raised replica-priority of an interrupted run",
-            f"{_who_restores(context, 'puts the priority back')} By hand: CONFIG SET replica-priority {priority}, then CONFIG REWRITE.",
+            f"{_who_restores(context, 'restores the priority')} By hand: CONFIG SET replica-priority {priority}, then CONFIG REWRITE.",
         )
-        for address, priority in steered.items()
+        for address, priority in overridden.items()
     ]
 
 
 @CheckSpec("no_pause", "No node's writes are paused. Before a move a warning.", before=420, after=420, may_recover=True)
 def check_no_pause(context: CheckContext) -> list[Check]:
-    held = context.evidence.held
+    held = context.probes.held
     paused = {address: text for address, text in held.items() if text}
     if paused:
         return [

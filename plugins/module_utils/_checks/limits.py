@@ -9,7 +9,6 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.errors import RefusedError
-from .access import RESET
 
 MOST_MASTERS = 2000
 """In one run. A run for one master does not count the others."""
@@ -44,6 +43,8 @@ def require_few_servers(master_name: str, replicas: int = 0, sentinels: int = 0)
             raise RefusedError(
                 "too_many_servers",
                 f"{count} {kind} are listed for {master_name}, and the limit is {most}",
-                f"Sentinel never forgets a server by itself. If some are gone for good, let it forget them: {RESET}.",
+                f"Sentinel never forgets a server by itself, and redis_ha.sentinel.forget has the same limit."
+                f" If some are gone for good: SENTINEL RESET {master_name}"
+                " on one Sentinel after the other, at least 30 s apart, never during a failover.",
                 "check",
             )

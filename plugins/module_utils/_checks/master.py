@@ -34,7 +34,7 @@ def check_master_role(snapshot: Snapshot) -> list[Check]:
 
 
 def check_master_node(snapshot: Snapshot) -> list[Check]:
-    """The master itself can be asked, is a master, and is fit to be demoted."""
+    """The master itself can be asked, is a master, and can be demoted."""
     address = snapshot.master_address
     node = snapshot.node(address)
     if address is None or node is None:
@@ -109,30 +109,30 @@ def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
     for other in own_nodes(snapshot):
         if not other.is_master or other.replication is None or snapshot.same(other.address, master.address):
             continue
-        said = f"the Sentinels name {master.address}, but {other.address} says it is a master, too"
+        text = f"the Sentinels name {master.address}, but {other.address} says it is a master, too"
         apart = written_apart(master.replication, other.replication)
         if apart == 0:
-            said += f"; it has the same history, and has taken no write since {master.address} took over"
+            text += f"; it has the same history, and has taken no write since {master.address} took over"
             remedy = "It came back as a master. Sentinel makes it a replica within about 20 s, and nothing is lost: wait, and look again with topology_info."
         elif apart is not None:
-            said += f"; it has the same history, and {apart} bytes were written to it since {master.address} took over"
+            text += f"; it has the same history, and {apart} bytes were written to it since {master.address} took over"
             remedy = (
                 "It came back, or was cut off. Sentinel makes it a replica within about 20 s, and then the writes that only it has are lost. If they may "
                 "matter, stop it now and save its data, before anything else."
             )
         elif other.replication.attached or holds_data(other):
-            said += "; it may hold writes that the other master lacks"
+            text += "; it may hold writes that the other master lacks"
             remedy = (
                 "Sentinel makes it a replica within about 20 s, and then the writes that only it has are lost. If they may matter, stop it now and save its "
                 "data, before anything else. Then look again with topology_info."
             )
         else:
-            said += "; it holds no data"
+            text += "; it holds no data"
             remedy = (
                 "It was started without replicaof, and holds no data. Sentinel makes it a replica within about 20 s: wait, and look again with "
                 "topology_info."
             )
-        checks.append(refusal("two_masters", said, remedy))
+        checks.append(refusal("two_masters", text, remedy))
     return checks
 
 
@@ -175,17 +175,17 @@ def check_connections(node: NodeView, part: str) -> list[Check]:
     ]
 
 
-def expected_mismatch(said: str, expected: Address | None, remedy: str = "") -> Check:
+def expected_mismatch(text: str, expected: Address | None, remedy: str = "") -> Check:
     """The failed check for a master that is not the one that the caller expects.
 
     Args:
-        said: Which node is the master, as part of a sentence.
+        text: Which node is the master, as part of a sentence.
         expected: The master that the caller expects.
         remedy: What the caller can do besides looking at the deployment.
     """
     return refusal(
         "expected_master_mismatch",
-        f"{said}, not {expected} as expected",
+        f"{text}, not {expected} as expected",
         f"Somebody moved the master: look at the deployment again before you go on. {remedy}".strip(),
     )
 
@@ -207,7 +207,7 @@ def check_one_master(context: CheckContext) -> list[Check]:
             finding(
                 CRITICAL,
                 f"no node says that it is a master; the Sentinels name {named or 'different ones'}",
-                "Run redis_ha.sentinel.failover again: it finishes what was interrupted. Sentinel itself needs about half a minute.",
+                "Run redis_ha.sentinel.failover again: it finishes what was interrupted. Sentinel itself takes much longer.",
             )
         ]
     if len(masters) == 1:

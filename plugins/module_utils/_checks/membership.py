@@ -53,7 +53,7 @@ def check_other_names(snapshot: Snapshot) -> list[Check]:
             "Find out under which name these Sentinels watch it (SENTINEL MASTERS there, or permit the collection's user SUBSCRIBE to __sentinel__:hello on the"
             f" nodes). Then let only Sentinels that know each other as Sentinels of {snapshot.master_name} watch it."
         )
-    return [refusal("other_names", "; ".join(_other_names_said(snapshot, names)), remedy)]
+    return [refusal("other_names", "; ".join(_describe_other_names(snapshot, names)), remedy)]
 
 
 def _finish_first(snapshot: Snapshot) -> str:
@@ -80,12 +80,12 @@ def _follows_master(snapshot: Snapshot, address: Address) -> bool:
     return node is not None and node.role is not None and snapshot.same(node.role.master, snapshot.master_address)
 
 
-def _other_names_said(snapshot: Snapshot, names: Iterable[OtherName]) -> list[str]:
-    said: dict[tuple[str, Address], list[str]] = {}
+def _describe_other_names(snapshot: Snapshot, names: Iterable[OtherName]) -> list[str]:
+    details: dict[tuple[str, Address], list[str]] = {}
     for other in names:
-        said.setdefault((other.name, other.server), []).append(other.sentinel)
+        details.setdefault((other.name, other.server), []).append(other.sentinel)
     texts = []
-    for (name, server), sentinels in said.items():
+    for (name, server), sentinels in details.items():
         if name == snapshot.master_name:
             what = f"as {name}, too, and the Sentinels that were asked do not know that Sentinel"
         else:
@@ -108,24 +108,25 @@ def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
     foreign = foreign_nodes(snapshot)
     if not foreign:
         return [ok("every node that answers belongs to this deployment")]
-    said = []
+    details = []
     for node in foreign:
         replication = node.replication
         if replication is None:
-            said.append(f"{node.address} cannot be asked ({node.error}), and follows a master of another deployment")
+            details.append(f"{node.address} cannot be asked ({node.error}), and follows a master of another deployment")
             continue
         part = f"follows {replication.master}" if replication.master else "is a master of its own"
-        said.append(f"{node.address} {part}, with another history of writes ({replication.replid[:8]}...)")
+        details.append(f"{node.address} {part}, with another history of writes ({replication.replid[:8]}...)")
     master = snapshot.node(snapshot.master_address)
     ours = f", {master.replication.replid[:8]}..." if master is not None and master.replication is not None else ""
     return [
         refusal(
             "foreign_node",
             f"the Sentinels list nodes under {snapshot.master_name} (master {snapshot.master_address}{ours}) that belong to another deployment: "
-            f"{'; '.join(said)}",
+            f"{'; '.join(details)}",
             "If the data of such a node matter, act now: Sentinel makes it a replica of our master, which empties it: a master 10 to 20 s after it was listed, "
-            "a replica after failover-timeout. While no failover is going on and every replica of ours is up and attached, "
-            f"SENTINEL RESET {snapshot.master_name} on each Sentinel: within ten seconds it lists again what is attached to the master, and nothing else. If "
+            f"a replica after failover-timeout. Run redis_ha.sentinel.forget with master_name={snapshot.master_name} and the node in servers. It resets one "
+            "Sentinel at a time, which is too slow for a master: then, while no failover is going on and every replica of ours is up and attached, send "
+            f"SENTINEL RESET {snapshot.master_name} to every Sentinel at once. If "
             "the node belongs to this deployment and was away too long to be recognised, save what only it has, empty it, and start it as a replica.",
         )
     ]
@@ -144,13 +145,12 @@ def check_duplicate_addresses(snapshot: Snapshot) -> list[Check]:
     found = duplicate_addresses(snapshot)
     if not found:
         return [ok("every server is known at one address")]
-    said = dict.fromkeys(f"{joined(it.addresses)} are one server, and Sentinel takes it for several" for it in found)
+    details = dict.fromkeys(f"{joined(it.addresses)} are one server, and Sentinel takes it for several" for it in found)
     return [
         refusal(
             "one_address",
-            "; ".join(said),
-            "Let it announce one address for good (replica-announce-ip, replica-announce-port; CONFIG REWRITE). Then, while no failover is going on and every "
-            f"replica is up and attached, SENTINEL RESET {snapshot.master_name} on one Sentinel after the other, at least 30 s apart: each lists again only "
-            "what is attached to the master.",
+            "; ".join(details),
+            "Let it announce one address for good (replica-announce-ip, replica-announce-port; CONFIG REWRITE). Then run redis_ha.sentinel.forget "
+            f"with master_name={snapshot.master_name} and the other address in servers.",
         )
     ]

@@ -57,8 +57,8 @@ def _check_writes_now(master: NodeView | None) -> list[Check]:
     return [
         refusal(
             "min_replicas",
-            f"the master {master.address} refuses writes: {good} of the {wanted} replicas that min-replicas-to-write demands are in step",
-            "Mend or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
+            f"the master {master.address} refuses writes: {good} of the {wanted} replicas that min-replicas-to-write demands are in sync",
+            "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
         )
     ]
 
@@ -96,5 +96,5 @@ def would_refuse_writes(short: Iterable[str]) -> Check:
     return refusal(
         "min_replicas",
         f"once promoted, it would refuse writes, because its min-replicas-to-write could not be met: {'; '.join(short)}",
-        "Mend or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node, and CONFIG REWRITE.",
+        "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node, and CONFIG REWRITE.",
     )

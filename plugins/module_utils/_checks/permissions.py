@@ -105,7 +105,7 @@ def check_node_permissions(context: CheckContext) -> list[Check]:
     before=340,
 )
 def check_sentinel_user(context: CheckContext) -> list[Check]:
-    found = context.evidence.sentinel_refused
+    found = context.probes.sentinel_refused
     checks = [
         sentinel_user_check(address, user, refused)
         for address, users in found.items()
@@ -130,7 +130,7 @@ def _coordination_checks(context: CheckContext) -> list[Check]:
     status = CRITICAL if context.forecast.strategy == Strategy.COORDINATED else WARNING
     return [
         replace(sentinel_user_check(*where, commands, FOR_COORDINATED), status=status)
-        for where, commands in context.evidence.coordination_refused.items()
+        for where, commands in context.probes.coordination_refused.items()
     ]
 
 

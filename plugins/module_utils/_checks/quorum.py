@@ -62,4 +62,4 @@ def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
         return f"No number of votes reaches that quorum: SENTINEL SET {snapshot.master_name} quorum {count // 2 + 1} on every Sentinel, or add Sentinels."
     if {other.replaced for other in snapshot.sentinels if not other.reachable} == {True}:
         return FORGET_REPLACED
-    return "Start the Sentinels that are down, or mend the network between them: without a majority the other Sentinels could not heal a failure."
+    return "Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels could not heal a failure."

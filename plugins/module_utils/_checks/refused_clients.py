@@ -38,7 +38,7 @@ def check_refused_clients(context: CheckContext) -> list[Check]:
         for node in replicas
         if (refused := _refused_writes(context, node))
     ]
-    unasked = [node.address for node in replicas if context.evidence.clients.get(node.address) is None]
+    unasked = [node.address for node in replicas if context.probes.clients.get(node.address) is None]
     if checks or not unasked:
         return checks or [ok("no client sends writes to a replica")]
     return [not_known(f"{joined(unasked)} did not list their clients")]
@@ -46,9 +46,9 @@ def check_refused_clients(context: CheckContext) -> list[Check]:
 
 def _refused_writes(context: CheckContext, replica: NodeView) -> str:
     """Whose writes a replica refuses. Empty if nothing shows that it refuses any."""
-    now = context.evidence.refusals.get(replica.address)
+    now = context.probes.refusals.get(replica.address)
     count = now.since(parse_refusals(replica.info)).writes if now is not None else None
-    rows = [row for row in context.evidence.clients.get(replica.address) or () if row.idle_s <= STILL_THERE_S]
+    rows = [row for row in context.probes.clients.get(replica.address) or () if row.idle_s <= STILL_THERE_S]
     if found := writers(rows, MAY_WRITE if count else ()):
         return f"the writes of {clients_in_words(found)}"
     return f"writes ({count} during this check) of clients that its list does not show" if count else ""

@@ -77,7 +77,7 @@ def _not_following(context: CheckContext, node: NodeView, master: NodeView | Non
 def _out_of_step(context: CheckContext, address: Address, replica: Replication, master: Replication) -> tuple[str, str]:
     if stale := replica.why_link_is_stale(master):
         return f"calls its link up, but {stale}", ERRORS["target_link_down"].remedy
-    later = context.evidence.later.get(address)
+    later = context.probes.later.get(address)
     if later is not None and later.applied_offset < master.offset and later.applied_offset <= replica.applied_offset:
         return (
             f"stands still at offset {later.applied_offset}, the master was at {master.offset}",

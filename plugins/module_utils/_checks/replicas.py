@@ -14,7 +14,7 @@ from .._model.address import Address
 from .._model.identity import unlisted_replicas
 from .._model.replies import ReplicaEntry
 from .._model.snapshot import Snapshot, once_per_snapshot
-from .access import RESET
+from .access import FORGET
 from .context import CheckContext
 from .eligibility import Eligibility, assess_replicas
 from .result import WARNING, Check, counted, finding, joined, ok, refusal
@@ -80,7 +80,7 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
                 finding(
                     WARNING,
                     f"replica {shown} is dead, and the Sentinels still list it",
-                    f"Start it. If it is gone for good, let the Sentinels forget it: {RESET}.",
+                    f"Start it. If it is gone for good, let the Sentinels forget it: {FORGET}.",
                 )
             )
     checks += _unlisted(context, entries)

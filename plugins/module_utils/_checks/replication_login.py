@@ -25,10 +25,10 @@ from .spec import CheckSpec
     codes=("masterauth_missing",),
 )
 def check_replication_login(context: CheckContext) -> list[Check]:
-    logins = context.evidence.logins
+    logins = context.probes.logins
     if failed := failed_logins(context.snapshot, logins):
         return failed
-    if refused := context.evidence.full_sync_refused:
+    if refused := context.probes.full_sync_refused:
         return [_full_sync_check(address, users) for address, users in refused.items()]
     certified = sorted({pair[0] for pair in logins if by_certificate(*map(context.snapshot.node, pair))})
     if certified:
@@ -72,9 +72,9 @@ def _login_check(snapshot: Snapshot, follower: Address, texts: Mapping[Address, 
     part = "the master" if snapshot.same(follower, snapshot.master_address) else "a replica"
     without = node is not None and node.master_auth_set is False
     lacks = "it has no masterauth" if without else "with its masteruser and masterauth"
-    said = "; ".join(f"{leader}: {text}" for leader, text in texts.items())
+    errors = "; ".join(f"{leader}: {text}" for leader, text in texts.items())
     return refusal(
         "replication_login",
-        f"{follower} ({part}) could not follow a new master, {lacks} ({said})",
+        f"{follower} ({part}) could not follow a new master, {lacks} ({errors})",
         "CONFIG SET masterauth (and masteruser) to what a replica needs, on every node, the master too, and CONFIG REWRITE.",
     )

@@ -12,7 +12,7 @@ from .._model.address import Address
 from .._model.identity import equal_ids, is_name
 from .._model.replies import PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
-from .access import DEAD_MASTER, FORGET_REPLACED, RESET, access_check
+from .access import DEAD_MASTER, FORGET, FORGET_REPLACED, access_check
 from .context import CheckContext
 from .result import WARNING, Check, counted, critical, finding, joined, ok, refusal
 from .spec import CheckSpec, Required
@@ -65,8 +65,8 @@ def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> 
             "sentinels_missing",
             f"{answering} of the {known} known Sentinels answer, {wanted} are wanted; "
             + "; ".join(reason.detail for reason in reasons),
-            "Start the others, or open the way to them; behind NAT or a container network set address_map. If one is gone for good, let "
-            f"Sentinel forget it ({RESET}), or set min_sentinels to accept that fewer answer.",
+            "Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let "
+            f"Sentinel forget it ({FORGET}), or set min_sentinels to accept that fewer answer.",
         )
     ]
 
@@ -105,21 +105,21 @@ def _check_known_and_agreed(snapshot: Snapshot) -> list[Check]:
 
 def check_master_known(snapshot: Snapshot) -> list[Check]:
     """Every Sentinel that answers knows a master of this name."""
-    ignorant = [view.address for view in snapshot.reachable_sentinels if view.master is None]
-    if not ignorant:
+    not_monitoring = [view.address for view in snapshot.reachable_sentinels if view.master is None]
+    if not not_monitoring:
         return [ok(f"every Sentinel knows {snapshot.master_name}")]
     if not snapshot.informed_sentinels:
         return [
             refusal(
                 "master_unknown",
-                f"no master named {snapshot.master_name!r} at Sentinel {joined(ignorant)}",
+                f"no master named {snapshot.master_name!r} at Sentinel {joined(not_monitoring)}",
                 "Use a name that `redis_ha.sentinel.topology_info` lists, or ask the Sentinels that watch this master.",
             )
         ]
     return [
         refusal(
             "sentinels_disagree",
-            f"Sentinel {joined(ignorant)} knows no master named {snapshot.master_name!r}, the others do",
+            f"Sentinel {joined(not_monitoring)} knows no master named {snapshot.master_name!r}, the others do",
             "Configure it there (SENTINEL MONITOR), or name only Sentinels that watch this master.",
         )
     ]
@@ -135,10 +135,10 @@ def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
     }
     if len(opinions) <= 1:
         return [ok(f"all name {snapshot.master_address}")]
-    said = "; ".join(
+    text = "; ".join(
         f"{view.address} says {view.current} of epoch {view.master.config_epoch}" for view in views if view.master
     )
-    return [refusal("sentinels_disagree", f"the Sentinels disagree: {said}", _why_they_disagree(snapshot, opinions))]
+    return [refusal("sentinels_disagree", f"the Sentinels disagree: {text}", _why_they_disagree(snapshot, opinions))]
 
 
 def unresolved(host: str) -> str:
@@ -181,8 +181,8 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
             "them: SENTINEL MONITOR with the address of the master."
         )
     return (
-        "Wait ten seconds and look again with topology_info: the news of a failover spreads within seconds. If they still disagree, one Sentinel is "
-        "cut off from the others: mend its network first."
+        "Wait ten seconds and look again with topology_info: the hellos of a failover spread within seconds. If they still disagree, one Sentinel is "
+        "cut off from the others: fix its network first."
     )
 
 
@@ -198,19 +198,19 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
 ).of_snapshot
 def check_master_seen(snapshot: Snapshot) -> list[Check]:
     views = snapshot.informed_sentinels
-    blind = [view for view in views if view.master and view.master.flags & CALLED_DOWN]
-    if not blind:
+    seeing_sdown = [view for view in views if view.master and view.master.flags & CALLED_DOWN]
+    if not seeing_sdown:
         return [ok("every Sentinel reaches the master")]
-    said = "; ".join(
+    text = "; ".join(
         f"Sentinel {view.address} sees the master {view.master.address} as {joined(sorted(view.master.flags & DOWN_FLAGS))}"
-        for view in blind
+        for view in seeing_sdown
         if view.master
     )
-    if len(blind) == len(views):
-        remedy = f"If the master runs, mend the network between it and the Sentinels. {DEAD_MASTER}"
+    if len(seeing_sdown) == len(views):
+        remedy = f"If the master runs, fix the network between it and the Sentinels. {DEAD_MASTER}"
     else:
-        remedy = "The others reach it, so this Sentinel is cut off: mend its network, or its auth-user and auth-pass (SENTINEL SET)."
-    return [refusal("master_seen", said, remedy)]
+        remedy = "The others reach it, so this Sentinel is cut off: fix its network, or its auth-user and auth-pass (SENTINEL SET)."
+    return [refusal("master_seen", text, remedy)]
 
 
 @CheckSpec(
@@ -272,7 +272,7 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                         refusal(
                             "sentinels_apart",
                             f"Sentinel {view.address} does not know Sentinel {other.address}",
-                            "They meet through the nodes within seconds. If they do not: mend the network between this Sentinel and the nodes, "
+                            "They meet through the nodes within seconds. If they do not: fix the network between this Sentinel and the nodes, "
                             "and check that its user may PUBLISH and SUBSCRIBE there.",
                         )
                     )
@@ -281,7 +281,7 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                     refusal(
                         "sentinels_apart",
                         f"Sentinel {view.address} does not reach Sentinel {other.address} ({joined(sorted(entry.flags & DOWN_FLAGS))}), which answers here",
-                        "Mend the network between the two, or their passwords (sentinel-user, sentinel-pass).",
+                        "Fix the network between the two, or their passwords (sentinel-user, sentinel-pass).",
                     )
                 )
             elif entry.last_hello_ms > HELLO_MAX_AGE_MS:
@@ -290,7 +290,7 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                         "sentinels_apart",
                         f"Sentinel {view.address} has heard no hello of Sentinel {other.address} for {entry.last_hello_ms} ms",
                         f"If Sentinel {other.address} was started just now, wait some seconds. Otherwise it can send neither to the nodes nor to the other "
-                        "Sentinels: mend its network, or what it logs in with (auth-user, auth-pass, sentinel-user, sentinel-pass).",
+                        "Sentinels: fix its network, or what it logs in with (auth-user, auth-pass, sentinel-user, sentinel-pass).",
                     )
                 )
     return checks or [ok("each Sentinel knows and reaches the others")]
@@ -322,12 +322,12 @@ def _dead_peers(snapshot: Snapshot) -> list[Check]:
     if not silent_ms:
         return []
     known = len(snapshot.sentinels)
-    said = joined(f"{address} (silent for {silence // 1000} s)" for address, silence in sorted(silent_ms.items()))
+    text = joined(f"{address} (silent for {silence // 1000} s)" for address, silence in sorted(silent_ms.items()))
     return [
         finding(
             WARNING,
-            f"Sentinel {said} is dead and still counts: the majority is {known // 2 + 1} of {known}",
-            f"Start it. If it is gone for good, let the others forget it: {RESET}.",
+            f"Sentinel {text} is dead and still counts: the majority is {known // 2 + 1} of {known}",
+            f"Start it. If it is gone for good, let the others forget it: {FORGET}.",
         )
     ]
 

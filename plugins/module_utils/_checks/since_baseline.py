@@ -133,7 +133,7 @@ def check_old_master(context: CheckContext) -> list[Check]:
                 "meanwhile is lost.",
             )
         ]
-    saved = context.evidence.role_saves.get(node.address)
+    saved = context.probes.role_saves.get(node.address)
     if saved:
         return [
             finding(
@@ -175,13 +175,13 @@ def check_resynchronised(context: CheckContext) -> list[Check]:
     full, partial = master.sync_counters
     full -= before.full_resyncs
     partial -= before.partial_resyncs or 0
-    said = f"since the baseline {master.address} served {partial} partial and {full} full synchronisations"
+    text = f"since the baseline {master.address} served {partial} partial and {full} full synchronisations"
     if full <= 0:
-        return [ok(said)]
+        return [ok(text)]
     return [
         finding(
             WARNING,
-            said,
+            text,
             "Nothing is lost. If no replica was restarted meanwhile, raise repl-backlog-size on every node, so that a partial one is enough next time.",
         )
     ]

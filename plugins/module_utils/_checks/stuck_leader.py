@@ -35,7 +35,8 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
                 " Without this Sentinel the others are too few to replace it",
                 f"Waiting does not help, and do not start it yet: the replicas would copy what it had saved last. Send SENTINEL FAILOVER {entry.name}"
                 f" to Sentinel {next(iter(others))}: it promotes another replica, and writes that only {master} had are lost. Only if it then"
-                f" names {entry.address}, which the leader still watches, send SENTINEL RESET {entry.name} to Sentinel {leader} at once.",
+                f" names {entry.address}, which the leader still watches, send SENTINEL RESET {entry.name} to Sentinel {leader} at once."
+                " The module forget cannot do that: it refuses during a failover.",
             )
     return None
 
@@ -51,6 +52,6 @@ def _are_too_few(rows: Sequence[MasterEntry]) -> bool:
 
 
 def stuck_leader_in(snapshot: Snapshot) -> Check | None:
-    """As :func:`stuck_leader`, by what the Sentinels said in a snapshot."""
+    """As :func:`stuck_leader`, by the Sentinels' replies in a snapshot."""
     views = snapshot.informed_sentinels
     return stuck_leader(snapshot, {view.address: (view.master, view.current) for view in views if view.master})

@@ -111,7 +111,7 @@ class Comparison(NamedTuple):
             for it in self.at_least(Weight.CRITICAL)
             if not (accept_loss if it.weight == Weight.LOSS else it.check in waivers)
         ]
-        return [as_check(self.address, rows, CRITICAL, way_out(rows)) for rows in by_check(standing)]
+        return [as_check(self.address, rows, CRITICAL, how_to_override(rows)) for rows in by_check(standing)]
 
 
 def by_check(differences: Collection[Difference]) -> list[list[Difference]]:
@@ -119,7 +119,7 @@ def by_check(differences: Collection[Difference]) -> list[list[Difference]]:
     return [rows for name in ASPECTS if (rows := [it for it in differences if it.check == name])]
 
 
-def way_out(differences: list[Difference]) -> str:
+def how_to_override(differences: list[Difference]) -> str:
     """How to move in spite of the critical differences of one check."""
     if differences[0].weight == Weight.LOSS:
         return "Only if these data do not matter, set accept_loss to true."
@@ -153,14 +153,14 @@ def _compare_all(context: CheckContext) -> tuple[list[Comparison], list[Check]]:
     """The comparisons that could be made, and their findings. These are critical only if no replica will do, and only for the one that lacks the least."""
     replicas = [it for it in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes) if it.priority != 0]
     compared = {it.address: compare(context.snapshot, it.address) for it in replicas}
-    best = min((compared[it.address] for it in replicas if it.fit), key=lambda it: it.harm, default=None)
+    best = min((compared[it.address] for it in replicas if it.eligible), key=lambda it: it.harm, default=None)
     found = [check for it in compared.values() for check in _checks(it, it is best)]
     return [it for it in compared.values() if it.made], found
 
 
 def _checks(comparison: Comparison, is_best: bool) -> list[Check]:
     return [
-        as_check(comparison.address, rows, CRITICAL, way_out(rows))
+        as_check(comparison.address, rows, CRITICAL, how_to_override(rows))
         if is_best and rows[0].weight >= Weight.CRITICAL
         else as_check(comparison.address, rows, WARNING)
         for rows in by_check(comparison.differences)

@@ -45,14 +45,14 @@ def check_no_tilt(context: CheckContext) -> list[Check]:
 
 
 def check_tilt(snapshot: Snapshot) -> list[Check]:
-    """No Sentinel is in TILT. A Sentinel in TILT answers an order with +OK, and then does nothing for 30 s."""
+    """No Sentinel is in TILT. A Sentinel in TILT answers SENTINEL FAILOVER with +OK, and then does nothing for 30 s."""
     tilted = [view.address for view in snapshot.reachable_sentinels if view.tilt]
     if not tilted:
         return [ok("no Sentinel is in TILT")]
     return [
         refusal(
             "tilt",
-            f"Sentinel {joined(tilted)} is in TILT: its clock jumped, or its process stood still for two seconds",
+            f"Sentinel {joined(tilted)} is in TILT: its clock jumped, or its process stalled for two seconds",
             "Wait 30 s: it leaves TILT by itself. If TILT comes back, look for an overloaded or suspended host.",
         )
     ]

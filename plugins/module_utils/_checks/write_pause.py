@@ -14,7 +14,7 @@ from .result import WARNING, Check, finding, joined, not_known, ok
 from .spec import CheckSpec
 
 LEAST_DOWN_AFTER_MS = 2_000
-"""Writes may stand still for half of ``down-after-milliseconds``. Below this value, that is less than the default ``catch_up_timeout`` of 1 s."""
+"""The write pause may last half of ``down-after-milliseconds``. Below this value, that is less than the default ``catch_up_timeout`` of 1 s."""
 
 HARMLESS_MODULES = frozenset(
     {"vectorset", "lua", "rejson", "json", "bf", "search", "searchlight", "timeseries", "ldap"}
@@ -39,11 +39,11 @@ def check_modules(context: CheckContext) -> list[Check]:
         if (strange := [name for name in node.modules or () if _writes_by_itself(context, node, name)])
     }
     if doubtful:
-        said = "; ".join(f"{joined(names)} on {address}" for address, names in doubtful.items())
+        text = "; ".join(f"{joined(names)} on {address}" for address, names in doubtful.items())
         return [
             finding(
                 WARNING,
-                f"loaded modules that may write by themselves: {said}",
+                f"loaded modules that may write by themselves: {text}",
                 "Make sure that it writes only when a client asks it to. Most versions of the server abort if a module writes from a timer or a thread "
                 "while writes are paused.",
             )
@@ -76,13 +76,13 @@ def check_pause_budget(context: CheckContext) -> list[Check]:
     if down_after_ms >= LEAST_DOWN_AFTER_MS:
         return [
             ok(
-                f"writes may stand still for {budget_ms} ms before Sentinel could think the master down",
+                f"the write pause may last {budget_ms} ms before Sentinel could see the master down",
             )
         ]
     return [
         finding(
             WARNING,
-            f"down-after-milliseconds is {down_after_ms}: writes may stand still for {budget_ms} ms at most",
+            f"down-after-milliseconds is {down_after_ms}: the write pause may last {budget_ms} ms at most",
             f"Raise it to {LEAST_DOWN_AFTER_MS} or more (SENTINEL SET on every Sentinel): a replica needs that time to catch up under load.",
         )
     ]

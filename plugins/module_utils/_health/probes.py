@@ -29,10 +29,10 @@ MISSING_KEY = "redis_ha.sentinel:no-such-key"
 """A key that does not exist. PFCOUNT with this key changes nothing, but a pause of writes holds it up."""
 
 HELD_AFTER_S = 0.5
-SECOND_LOOK_S = 0.25
+SAMPLING_S = 0.25
 """The write rate is measured over at least this time."""
-SECOND_LOOK_LIMIT_S = 2.0
-SECOND_LOOK_POLL_S = 0.05
+SAMPLING_LIMIT_S = 2.0
+SAMPLING_POLL_S = 0.05
 
 SENTINEL_COMMANDS: dict[str, tuple[object, ...]] = {
     "PING": ("PING",),
@@ -65,17 +65,17 @@ def probed_context(
     context = CheckContext(snapshot, ProbeResults(), thresholds, baseline)
     plan = planned(context) if phase == BEFORE else None
     promoted = plan.new_master if isinstance(plan, Plan) and plan.action == Action.MOVE else None
-    return replace(context, evidence=run_probes(pool, snapshot, clock, phase == BEFORE, promoted))
+    return replace(context, probes=run_probes(pool, snapshot, clock, phase == BEFORE, promoted))
 
 
 def run_probes(
     pool: ConnectionPool, snapshot: Snapshot, clock: Clock, moving_soon: bool, promoted: Address | None = None
 ) -> ProbeResults:
-    """Collect all evidence that can be had without writing a file.
+    """Collect all that can be had without writing a file.
 
     Args:
         pool: The clients.
-        snapshot: What everybody said.
+        snapshot: What every server replied.
         clock: The clock.
         moving_soon: Also check what matters before a move: the logins between nodes, their clocks, and the permissions of Sentinel's user.
         promoted: The replica that a move would promote. Sentinel may choose one that cannot be asked from here.
@@ -87,14 +87,14 @@ def run_probes(
         (node.address for node in reachable),
         lambda address: _held(pool, _node(snapshot, address), known_rows[address]),
     )
-    later, rate = look_again(pool, snapshot, clock)
-    evidence = ProbeResults(
+    later, rate = sample_replication(pool, snapshot, clock)
+    probes = ProbeResults(
         held={address: None if isinstance(answer, Exception) else answer for address, answer in held.items()},
         later=later,
         write_rate_bytes_s=rate,
     )
     if not moving_soon:
-        return replace(evidence, clients=known_rows, refusals=_refusals(pool, known_rows))
+        return replace(probes, clients=known_rows, refusals=_refusals(pool, known_rows))
     wants_abort = any(view.version == NEEDS_FAILOVER_ABORT for view in snapshot.reachable_sentinels)
     commands = {**SENTINEL_COMMANDS, **(FAILOVER_ABORT if wants_abort else {})}
     refused = pool.gather(
@@ -104,7 +104,7 @@ def run_probes(
     addresses = [node.address for node in reachable]
     coordinates = any(view.coordinated for view in snapshot.reachable_sentinels)
     return replace(
-        evidence,
+        probes,
         coordination_refused=coordination_refused(pool, snapshot, addresses) if coordinates else {},
         full_sync_refused=full_sync_refused(pool, snapshot, addresses),
         logins=try_logins(pool, *possible_links(snapshot, promoted)),
@@ -226,10 +226,10 @@ def _clocks_ms(pool: ConnectionPool, nodes: Iterable[Address]) -> dict[Address, 
     return {address: int(it) // 1000 if isinstance(it, str) else None for address, it in answers.items()}
 
 
-def look_again(
+def sample_replication(
     pool: ConnectionPool, snapshot: Snapshot, clock: Clock
 ) -> tuple[dict[Address, Replication], float | None]:
-    """Look at the replication of every node again, until each replica whose link is up has reached the master's offset of the first look.
+    """Sample the replication of every node, until each replica whose link is up has reached the master's offset of the first sample.
 
     It takes 0.25 s at least and about 2 s at most.
 
@@ -240,24 +240,24 @@ def look_again(
     if master is None or not master.reachable or not master.is_master:
         return {}, None
     began_s = clock.now_s()
-    looks = _looks(pool, snapshot)
-    first = looks.get(master.address)
+    samples = _replication_of_all(pool, snapshot)
+    first = samples.get(master.address)
     if first is None:
-        return looks, None
+        return samples, None
     while True:
-        clock.sleep(SECOND_LOOK_POLL_S)
-        looks.update(_looks(pool, snapshot))
+        clock.sleep(SAMPLING_POLL_S)
+        samples.update(_replication_of_all(pool, snapshot))
         now_s = clock.now_s()
         behind = [
             address
-            for address, look in looks.items()
-            if address != master.address and look.link_up and look.applied_offset < first.offset
+            for address, sample in samples.items()
+            if address != master.address and sample.link_up and sample.applied_offset < first.offset
         ]
-        if now_s - began_s >= (SECOND_LOOK_LIMIT_S if behind else SECOND_LOOK_S):
-            return looks, max(0, looks[master.address].offset - first.offset) / (now_s - began_s)
+        if now_s - began_s >= (SAMPLING_LIMIT_S if behind else SAMPLING_S):
+            return samples, max(0, samples[master.address].offset - first.offset) / (now_s - began_s)
 
 
-def _looks(pool: ConnectionPool, snapshot: Snapshot) -> dict[Address, Replication]:
+def _replication_of_all(pool: ConnectionPool, snapshot: Snapshot) -> dict[Address, Replication]:
     answers = pool.gather(
         (node.address for node in own_nodes(snapshot) if node.reachable),
         lambda address: parse_replication(parse_info(pool.node(address).query("INFO", "replication"))),

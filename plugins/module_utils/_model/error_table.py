@@ -46,8 +46,8 @@ _LOOK = "Look at this server, and at the deployment with `topology_info`, and ru
 _LOOK_AT_NODE = "Look at this node and run again."
 _REPORT = "Report it with `msg`, and run again."
 _REPORT_IN_FULL = (
-    "This is a fault of the program, not of the servers: please report it with this message. Look at the deployment with topology_info, and run"
-    " again: the next run puts right what this one has begun."
+    "This is a bug of the module, not a fault of the servers: please report it with this message. Look at the deployment with topology_info, and run"
+    " again: the next run finishes or undoes what this one has begun."
 )
 _SET_BY_HAND = "Set it by hand, or run again when the node can be asked."
 _EQUALISE = "Run the command in `msg`, or add this code to `waivers`."
@@ -96,7 +96,7 @@ SECTIONS = (
             "sentinels_missing": Row(
                 "Fewer Sentinels answer than `min_sentinels` (default: all), or one fell silent before the demotion.",
                 "Start them. If one is gone for good or has a new run id, run `forget`, or set `min_sentinels`.",
-                "Start it, or mend the way to it, and run again.",
+                "Start it, or make it reachable, and run again.",
             ),
             "master_unknown": Row(
                 "No Sentinel knows this master, or its address.", "Use a name that `topology_info` lists."
@@ -110,7 +110,8 @@ SECTIONS = (
                 "On all but one: stop it, remove `sentinel myid`, start it.",
             ),
             "too_many_servers": Row(
-                "The deployment exceeds [the limits](compatibility.md#limits).", "Name fewer masters, or run `forget`."
+                "The deployment exceeds [the limits](compatibility.md#limits).",
+                "Name fewer masters, or follow `remedy`.",
             ),
             "tilt": Row("A Sentinel is in TILT.", "Wait 30 s and run again."),
             "no_quorum": Row(
@@ -167,7 +168,8 @@ SECTIONS = (
                 "Point the applications to one name, then `SENTINEL REMOVE` the other.",
             ),
             "foreign_node": Row(
-                "A Sentinel lists a node of another deployment, and will overwrite its data.", "Run `forget` at once."
+                "A Sentinel lists a node of another deployment, and will overwrite its data.",
+                "Follow `remedy` at once.",
             ),
             "one_address": Row(
                 "A Sentinel lists one server at several addresses.", "Let it announce one, then run `forget`."
@@ -216,7 +218,7 @@ SECTIONS = (
             "no_suitable_replica": Row("No replica is eligible.", "Fix what `msg` names."),
             "target_down": Row(
                 "Sentinel sees the replica down.",
-                "Start it, or mend its network, and wait until Sentinel sees it again.",
+                "Start it, or fix its network, and wait until Sentinel sees it again.",
             ),
             "target_never_promoted": Row(
                 "Its priority is 0.", "Set its `replica-priority` to more than 0, or name another target."
@@ -224,11 +226,11 @@ SECTIONS = (
             "target_stale": Row(
                 "Sentinel's last `INFO` of it is too old.",
                 "Fix the network between them.",
-                "Mend the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
+                "Fix the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
             ),
             "target_link_down": Row(
                 "Its link to the master is down.",
-                "Mend its replication: look at `masterauth`, the network and its log.",
+                "Fix its replication: look at `masterauth`, the network and its log.",
             ),
             "target_is_master": Row(
                 "It is a master itself.",
@@ -254,7 +256,7 @@ SECTIONS = (
             "target_not_catching_up": Row(
                 "It does not catch up within `catch_up_timeout`.",
                 "Wait, or raise that option.",
-                "Wait until the replica has caught up, or raise catch_up_timeout: writes may then stand still for that long.",
+                "Wait until the replica has caught up, or raise catch_up_timeout: the write pause may then last that long.",
                 code="target_lagging",
             ),
             "target_not_steerable": Row(
@@ -281,7 +283,7 @@ SECTIONS = (
             "news_closed": Row(
                 "`promotion: program` was asked for, and the module cannot publish hellos.",
                 "Fix what `msg` names, or use `promotion: auto`.",
-                "Mend what is named, or leave promotion at auto: then Sentinel promotes, and writes stand still for about 1.2 s.",
+                "Fix what is named, or leave promotion at auto: then Sentinel promotes, and the write pause is longer.",
             ),
             "no_lossless_way": Row(
                 "No lossless strategy is left. Always the last of several reasons.", "Fix the others."
@@ -351,7 +353,7 @@ SECTIONS = (
             "catch_up_timeout": Row(
                 "The replicas did not catch up in time.",
                 "Find what slows them, or raise `catch_up_timeout`.",
-                "Nothing was moved; writes stood still for {stood_ms} ms. Look at what slows this replica, or raise catch_up_timeout.",
+                "Nothing was moved; writes were paused for {stood_ms} ms. Look at what slows this replica, or raise catch_up_timeout.",
             ),
             "late_writes": Row(
                 "A replica that Sentinel could promote lacked acknowledged writes. Nothing was lost.",
@@ -390,7 +392,7 @@ SECTIONS = (
             "left_to_do": Row(
                 "The master was moved, but a Sentinel or replica has not followed, or a file was not rewritten.",
                 "Fix what `msg` names. A slow replica needs only time.",
-                "Mend what is named; a replica that is only slow needs nothing but time. Look with topology_info.",
+                "Fix what is named; a replica that is only slow needs nothing but time. Look with topology_info.",
             ),
             "repair_left": Row("As above, after the master was moved.", _SET_BY_HAND, code="repair_failed"),
             "master_elsewhere": Row(
@@ -402,7 +404,7 @@ SECTIONS = (
                 "After the move, Sentinel failed over again. There may be two masters, or none.",
                 "Look with `topology_info`, and into the Sentinels' logs.",
                 "Look with topology_info whether one master is left. Find out in the logs of the Sentinels why they failed over."
-                " They may have seen {master} as down. Or an order to fail over came late, perhaps from this run. Run again if the master should be elsewhere.",
+                " They may have seen {master} as down. Or a SENTINEL FAILOVER came late, perhaps from this run. Run again if the master should be elsewhere.",
             ),
             "rival_won": Row(
                 "A concurrent failover promoted a replica. The old master's last writes may be lost.",
@@ -449,7 +451,7 @@ SECTIONS = (
             "writes_missing": Row(
                 "After an interrupted run, the replica lacks acknowledged writes, and an unreachable Sentinel may promote it.",
                 "Bring that Sentinel back and run again at once, or these writes are lost.",
-                "Start this Sentinel, or mend the way to it, and run again at once: the run makes {old_master} the master again, and nothing is lost. If the"
+                "Start this Sentinel, or make it reachable, and run again at once: the run makes {old_master} the master again, and nothing is lost. If the"
                 " process of this Sentinel has certainly ended, REPLICAOF NO ONE on {old_master} does the same. If nobody does either, {if_left_alone}."
                 " If it promotes one, the writes that only {old_master} has are lost.",
             ),

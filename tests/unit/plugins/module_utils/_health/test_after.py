@@ -71,7 +71,7 @@ CASES = [
         situation=after(nodes=nodes_after(unreachable(S))),
         status="critical",
         details=("node 10.0.0.3:6379: Connection refused",),
-        remedy="Start it, or open the way to it; behind NAT or a container network set address_map.",
+        remedy="Start it, or make it reachable; behind NAT or a container network set address_map.",
     ),
     case_after(
         id="one did not before",
@@ -101,7 +101,7 @@ CASES = [
         situation=after(nodes=nodes_after(follower(R))),
         status="critical",
         details=("no node says that it is a master; the Sentinels name 10.0.0.2:6379",),
-        remedy="Run redis_ha.sentinel.failover again: it finishes what was interrupted. Sentinel itself needs about half a minute.",
+        remedy="Run redis_ha.sentinel.failover again: it finishes what was interrupted. Sentinel itself takes much longer.",
     ),
     case_after(
         id="another one",
@@ -259,7 +259,7 @@ CASES = [
         situation=after(nodes=nodes_after(follower(S, link={"link_up": False, "link_down_s": 12}))),
         status="critical",
         details=("10.0.0.3:6379 has no link to the master for 12 s",),
-        remedy="Mend its replication: look at masterauth, the network and its log.",
+        remedy="Fix its replication: look at masterauth, the network and its log.",
     ),
     case_after(
         id="a link from before the promotion",
@@ -267,7 +267,7 @@ CASES = [
         situation=after(nodes=nodes_after(follower(S, link={"replid": "e" * 40}))),
         status="critical",
         details=("10.0.0.3:6379 calls its link up, but it has not connected to the master since the promotion",),
-        remedy="Mend its replication: look at masterauth, the network and its log.",
+        remedy="Fix its replication: look at masterauth, the network and its log.",
     ),
     case_after(
         id="synchronising",
@@ -400,9 +400,9 @@ CASES = [
         ),
         status="critical",
         details=(
-            "the master 10.0.0.2:6379 refuses writes: 1 of the 2 replicas that min-replicas-to-write demands are in step",
+            "the master 10.0.0.2:6379 refuses writes: 1 of the 2 replicas that min-replicas-to-write demands are in sync",
         ),
-        remedy="Mend or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
+        remedy="Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
     ),
     case_after(
         id="restored",
@@ -452,7 +452,7 @@ CASES = [
         situation=after(nodes=nodes_after(follower(S, config={}, link={"priority": 1_000_000_100}))),
         status="critical",
         details=("10.0.0.3:6379 has the raised replica-priority of an interrupted run",),
-        remedy="Run redis_ha.sentinel.failover again: the run puts the priority back. By hand: CONFIG SET replica-priority 100, then CONFIG REWRITE.",
+        remedy="Run redis_ha.sentinel.failover again: the run restores the priority. By hand: CONFIG SET replica-priority 100, then CONFIG REWRITE.",
     ),
     case_after(
         id="no pause",

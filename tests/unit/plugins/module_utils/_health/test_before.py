@@ -19,8 +19,8 @@ from unit.situations import Case, after, before, follower, new_master, nodes, no
 LEADING = master_entry(flags=frozenset({"master", "failover_in_progress"}), failover_state="wait_promotion")
 OF_R, OF_S = "replica 10.0.0.2:6379", "replica 10.0.0.3:6379"
 BOTH_FIT = (
-    f"{OF_R} is fit: link up, 0 bytes behind, priority 100, seen by Sentinel 3000 ms ago or less",
-    f"{OF_S} is fit: link up, 0 bytes behind, priority 100, seen by Sentinel 3000 ms ago or less",
+    f"{OF_R} is eligible: link up, 0 bytes behind, priority 100, seen by Sentinel 3000 ms ago or less",
+    f"{OF_S} is eligible: link up, 0 bytes behind, priority 100, seen by Sentinel 3000 ms ago or less",
 )
 
 
@@ -31,8 +31,8 @@ def settings(**changes: str) -> dict[str, str]:
 
 
 def unfit(id_: str, text: str, remedy: str, **fields: Any) -> Case:
-    """A row in which R is not fit, for one reason, and S is fit."""
-    return Case(id_, "replica", before(**fields), "warning", (f"{OF_R} is not fit: {text}",), remedy)
+    """A row in which R is not eligible, for one reason, and S is fit."""
+    return Case(id_, "replica", before(**fields), "warning", (f"{OF_R} is not eligible: {text}",), remedy)
 
 
 def seen_by_sentinel(**changes: Any) -> dict[str, Any]:
@@ -44,11 +44,11 @@ def said_by_itself(**changes: Any) -> dict[str, Any]:
 
 
 REPLICAS = [
-    Case("both are fit", "replica", before(), "ok", BOTH_FIT, ""),
+    Case("both are eligible", "replica", before(), "ok", BOTH_FIT, ""),
     unfit(
         "stopped",
         "Sentinel 10.0.0.1:26379 sees it down (s_down,slave); it cannot be asked: Connection refused",
-        "Start it, or mend its network, and wait until Sentinel sees it again. Start it, or open the way to it; behind NAT or a container network set "
+        "Start it, or fix its network, and wait until Sentinel sees it again. Start it, or make it reachable; behind NAT or a container network set "
         "address_map.",
         sentinels=views(replicas=(replica_entry(R, flags=frozenset({"slave", "s_down"})), replica_entry(S))),
         nodes=nodes(unreachable(R)),
@@ -68,13 +68,13 @@ REPLICAS = [
     unfit(
         "without a link",
         "its link to the master is down",
-        "Mend its replication: look at masterauth, the network and its log.",
+        "Fix its replication: look at masterauth, the network and its log.",
         **said_by_itself(link={"link_up": False}),
     ),
     unfit(
         "without a link for long",
         "its link to the master has been down for 60000 ms",
-        "Mend its replication: look at masterauth, the network and its log.",
+        "Fix its replication: look at masterauth, the network and its log.",
         **seen_by_sentinel(link_up=False, link_down_ms=60_000),
     ),
     unfit(
@@ -104,13 +104,13 @@ REPLICAS = [
     unfit(
         "not heard of by Sentinel",
         "Sentinel 10.0.0.1:26379 had its last INFO 31000 ms ago",
-        "Mend the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
+        "Fix the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
         **seen_by_sentinel(info_age_ms=31_000),
     ),
     unfit(
         "not heard of for longer than is asked for",
         "a Sentinel had its last INFO 3000 ms ago",
-        "Mend the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
+        "Fix the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
         sentinels=views(replicas=(replica_entry(R), replica_entry(S, info_age_ms=1500))),
         thresholds={"max_info_age_s": 2.0},
     ),
@@ -146,8 +146,8 @@ REPLICAS = [
 
 
 def reserved(id_: str, text: str, remedy: str, **fields: Any) -> Case:
-    """A row in which R is fit, but has something that a person should know."""
-    return Case(id_, "replica", before(**fields), "warning", (f"{OF_R} is fit, but: {text}",), remedy)
+    """A row in which R is eligible, but has something that a person should know."""
+    return Case(id_, "replica", before(**fields), "warning", (f"{OF_R} is eligible, but: {text}",), remedy)
 
 
 RESERVATIONS = [
@@ -160,7 +160,7 @@ RESERVATIONS = [
     reserved(
         "incomplete",
         "it could not run commands of its master (3 so far), and skipped them: it may lack writes",
-        "Its log has the errors. Mend the cause: a module or command that only the master has, or an older version. Then let it copy everything: stop it, "
+        "Its log has the errors. Fix the cause: a module or command that only the master has, or an older version. Then let it copy everything: stop it, "
         "remove its data files, start it as a replica.",
         **said_by_itself(info={"loading": "0", "unexpected_error_replies": "3"}),
     ),
@@ -221,7 +221,7 @@ RESERVATIONS = [
         ),
         "warning",
         (
-            f"{OF_R} is fit, but: its backlog begins at offset 996, too late for 10.0.0.3:6379: that would need a full synchronisation",
+            f"{OF_R} is eligible, but: its backlog begins at offset 996, too late for 10.0.0.3:6379: that would need a full synchronisation",
         ),
     ),
     Case(
@@ -241,7 +241,7 @@ RESERVATIONS = [
         before(write_rate_bytes_s=1_000_000.0),
         "warning",
         tuple(
-            f"{replica} is fit, but: its backlog holds 1048576 bytes, and 4000000 may be written until the last replica follows (1000000 bytes/s now)"
+            f"{replica} is eligible, but: its backlog holds 1048576 bytes, and 4000000 may be written until the last replica follows (1000000 bytes/s now)"
             for replica in (OF_R, OF_S)
         ),
     ),
@@ -292,7 +292,7 @@ NODES = [
         before(nodes=nodes(unreachable(OM))),
         "critical",
         ("node 10.0.0.1:6379: Connection refused",),
-        "Open the way to it; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would copy what it had saved, "
+        "Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would copy what it had saved, "
         "and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, "
         "docs/troubleshooting.md says "
         "what to do.",
@@ -352,28 +352,28 @@ NODES = [
         ("10.0.0.1:6379 has replica-read-only no: once demoted, it would go on accepting writes, which are then lost",),
         "CONFIG SET replica-read-only yes on it.",
     ),
-    Case("all are fit", "fit_replicas", before(), "ok", ("2 of 2 replicas are fit",), ""),
+    Case("all are eligible", "fit_replicas", before(), "ok", ("2 of 2 replicas are eligible",), ""),
     Case(
         "one is enough",
         "fit_replicas",
         before(nodes=nodes(unreachable(R))),
         "ok",
-        ("1 of 2 replicas is fit",),
+        ("1 of 2 replicas is eligible",),
     ),
     Case(
         "two are wanted",
         "fit_replicas",
         before(nodes=nodes(unreachable(R)), thresholds={"min_fit_replicas": 2}),
         "critical",
-        ("1 of 2 replicas is fit, 2 are wanted (10.0.0.2:6379: it cannot be asked: Connection refused)",),
-        "Start it, or open the way to it; behind NAT or a container network set address_map.",
+        ("1 of 2 replicas is eligible, 2 are wanted (10.0.0.2:6379: it cannot be asked: Connection refused)",),
+        "Start it, or make it reachable; behind NAT or a container network set address_map.",
     ),
     Case(
         "more are wanted than there are",
         "fit_replicas",
         before(thresholds={"min_fit_replicas": 3}),
         "critical",
-        ("2 of 2 replicas are fit, 3 are wanted",),
+        ("2 of 2 replicas are eligible, 3 are wanted",),
         "Attach more replicas, or lower min_fit_replicas.",
     ),
     Case(
@@ -382,7 +382,7 @@ NODES = [
         before([replace(views()[0], master=LEADING), *views()[1:]], nodes(unreachable(R), unreachable(S))),
         "warning",
         (
-            "0 of 2 replicas are fit, 1 is wanted (10.0.0.2:6379: it cannot be asked: Connection refused; 10.0.0.3:6379: it cannot be asked: Connection "
+            "0 of 2 replicas are eligible, 1 is wanted (10.0.0.2:6379: it cannot be asked: Connection refused; 10.0.0.3:6379: it cannot be asked: Connection "
             "refused) (a failover is in progress)",
         ),
     ),
@@ -457,7 +457,7 @@ NODES = [
         (
             "once promoted, it would refuse writes, because its min-replicas-to-write could not be met: 10.0.0.2:6379 demands 3 and would have 2",
         ),
-        "Mend or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node, and CONFIG REWRITE.",
+        "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node, and CONFIG REWRITE.",
     ),
     Case(
         "no replica could meet it",
@@ -482,9 +482,9 @@ NODES = [
         ),
         "critical",
         (
-            "the master 10.0.0.1:6379 refuses writes: 1 of the 2 replicas that min-replicas-to-write demands are in step",
+            "the master 10.0.0.1:6379 refuses writes: 1 of the 2 replicas that min-replicas-to-write demands are in sync",
         ),
-        "Mend or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
+        "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
     ),
     Case(
         "under our fence it is what was set before",
@@ -586,7 +586,7 @@ NODES = [
         "pause_budget",
         before(),
         "ok",
-        ("writes may stand still for 2500 ms before Sentinel could think the master down",),
+        ("the write pause may last 2500 ms before Sentinel could see the master down",),
         "",
     ),
     Case(
@@ -594,7 +594,7 @@ NODES = [
         "pause_budget",
         before(views(master=master_entry(down_after_ms=1000))),
         "warning",
-        ("down-after-milliseconds is 1000: writes may stand still for 500 ms at most",),
+        ("down-after-milliseconds is 1000: the write pause may last 500 ms at most",),
         "Raise it to 2000 or more (SENTINEL SET on every Sentinel): a replica needs that time to catch up under load.",
     ),
     Case(
@@ -651,7 +651,7 @@ NODES = [
         ),
         "warning",
         ("10.0.0.1:6379 refuses writes, because an interrupted run left its fence",),
-        "The next run of redis_ha.sentinel.failover puts this right. By hand: CONFIG SET min-replicas-max-lag 10 and CONFIG SET min-replicas-to-write 1, "
+        "The next run of redis_ha.sentinel.failover restores this. By hand: CONFIG SET min-replicas-max-lag 10 and CONFIG SET min-replicas-to-write 1, "
         "then CONFIG REWRITE.",
     ),
     Case(
@@ -672,7 +672,7 @@ NODES = [
         ),
         "warning",
         ("10.0.0.3:6379 has the raised replica-priority of an interrupted run",),
-        "The next run of redis_ha.sentinel.failover puts this right. By hand: CONFIG SET replica-priority 90, then CONFIG REWRITE.",
+        "The next run of redis_ha.sentinel.failover restores this. By hand: CONFIG SET replica-priority 90, then CONFIG REWRITE.",
     ),
     Case("no pause", "no_pause", before(), "ok", ("no node that answers holds writes",), ""),
     Case(

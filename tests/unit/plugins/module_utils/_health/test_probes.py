@@ -18,9 +18,9 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool imp
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import Tls
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.probes import (
     FAILOVER_ABORT,
-    SECOND_LOOK_LIMIT_S,
-    SECOND_LOOK_POLL_S,
-    SECOND_LOOK_S,
+    SAMPLING_LIMIT_S,
+    SAMPLING_POLL_S,
+    SAMPLING_S,
     SENTINEL_COMMANDS,
     run_probes,
     save_role,
@@ -393,7 +393,7 @@ def test_the_second_look_waits_for_a_replica_that_comes_late(pool: ProbedFleet) 
     pool.clock.at_s += 2.0
     found = evidence(pool)
     assert found.later[R].applied_offset >= found.later[OM].offset - RATE_BYTES_S * 1.01
-    assert pool.clock.at_s - 52.0 == pytest.approx(1.0, abs=2 * SECOND_LOOK_POLL_S)
+    assert pool.clock.at_s - 52.0 == pytest.approx(1.0, abs=2 * SAMPLING_POLL_S)
     assert found.write_rate_bytes_s == pytest.approx(RATE_BYTES_S, rel=0.01)
 
 
@@ -401,11 +401,11 @@ def test_the_second_look_does_not_wait_for_ever_nor_for_a_link_that_is_down(pool
     pool.nodes[R].lag_s = 1e6
     began_s = pool.clock.at_s = 52.0
     evidence(pool)
-    assert pool.clock.at_s - began_s == pytest.approx(SECOND_LOOK_LIMIT_S, abs=2 * SECOND_LOOK_POLL_S)
+    assert pool.clock.at_s - began_s == pytest.approx(SAMPLING_LIMIT_S, abs=2 * SAMPLING_POLL_S)
     began_s = pool.clock.at_s
     pool.nodes[R].link = "down"
     evidence(pool)
-    assert pool.clock.at_s - began_s == pytest.approx(SECOND_LOOK_S, abs=2 * SECOND_LOOK_POLL_S)
+    assert pool.clock.at_s - began_s == pytest.approx(SAMPLING_S, abs=2 * SAMPLING_POLL_S)
 
 
 def test_a_master_that_goes_back_has_no_negative_rate(pool: ProbedFleet) -> None:

@@ -138,7 +138,7 @@ CUT_OFF = Case(
     before(with_view(1, master=master_entry(flags=frozenset({"master", "s_down", "disconnected"})))),
     "critical",
     ("Sentinel 10.0.0.2:26379 sees the master 10.0.0.1:6379 as disconnected, s_down",),
-    "The others reach it, so this Sentinel is cut off: mend its network, or its auth-user and auth-pass (SENTINEL SET).",
+    "The others reach it, so this Sentinel is cut off: fix its network, or its auth-user and auth-pass (SENTINEL SET).",
 )
 
 WELL = [
@@ -169,8 +169,8 @@ CASES = [
         before([*views()[:2], dead(views()[2])]),
         "critical",
         ("2 of the 3 known Sentinels answer, 3 are wanted; Sentinel 10.0.0.3:26379: Connection refused",),
-        "Start the others, or open the way to them; behind NAT or a container network set address_map. If one is gone for good, let Sentinel "
-        "forget it (SENTINEL RESET on one Sentinel after the other, at least 30 s apart, never during a failover), or set min_sentinels to "
+        "Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let Sentinel "
+        "forget it (run redis_ha.sentinel.forget with its address in servers), or set min_sentinels to "
         "accept that fewer answer.",
     ),
     Case(
@@ -179,7 +179,7 @@ CASES = [
         before([*views()[:2], dead(views()[2])], thresholds={"min_sentinels": 2}),
         "warning",
         ("Sentinel 10.0.0.3:26379: Connection refused",),
-        "Start it, or open the way to it; behind NAT or a container network set address_map.",
+        "Start it, or make it reachable; behind NAT or a container network set address_map.",
     ),
     Case(
         "one wants a password",
@@ -230,8 +230,8 @@ CASES = [
             "the Sentinels disagree: 10.0.0.1:26379 says 10.0.0.1:6379 of epoch 1; 10.0.0.2:26379 says 10.0.0.1:6379 of epoch 7; "
             "10.0.0.3:26379 says 10.0.0.1:6379 of epoch 1",
         ),
-        "Wait ten seconds and look again with topology_info: the news of a failover spreads within seconds. If they still disagree, one Sentinel is cut off "
-        "from the others: mend its network first.",
+        "Wait ten seconds and look again with topology_info: the hellos of a failover spread within seconds. If they still disagree, one Sentinel is cut off "
+        "from the others: fix its network first.",
     ),
     Case(
         "one does not know the master",
@@ -262,7 +262,7 @@ CASES = [
             "Sentinel 10.0.0.1:26379 sees the master 10.0.0.1:6379 as o_down, s_down; Sentinel 10.0.0.2:26379 sees the master 10.0.0.1:6379 as o_down, "
             "s_down; Sentinel 10.0.0.3:26379 sees the master 10.0.0.1:6379 as o_down, s_down",
         ),
-        "If the master runs, mend the network between it and the Sentinels. If it is dead, do not start it yet: the replicas would copy what it had saved, "
+        "If the master runs, fix the network between it and the Sentinels. If it is dead, do not start it yet: the replicas would copy what it had saved, "
         "and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, "
         "docs/troubleshooting.md says "
         "what to do.",
@@ -293,7 +293,7 @@ CASES = [
         before(with_view(0, quorum_ok=False, quorum_detail="1 usable Sentinels. Not enough available Sentinels")),
         "critical",
         ("Sentinel 10.0.0.1:26379: 1 usable Sentinels. Not enough available Sentinels",),
-        "Start the Sentinels that are down, or mend the network between them: without a majority the other Sentinels could not heal a failure.",
+        "Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels could not heal a failure.",
     ),
     Case(
         "they know each other",
@@ -316,7 +316,7 @@ CASES = [
         before(with_view(0, peers=(peer_entry(L1),))),
         "critical",
         ("Sentinel 10.0.0.1:26379 does not know Sentinel 10.0.0.3:26379",),
-        "They meet through the nodes within seconds. If they do not: mend the network between this Sentinel and the nodes, and check that its user may "
+        "They meet through the nodes within seconds. If they do not: fix the network between this Sentinel and the nodes, and check that its user may "
         "PUBLISH and SUBSCRIBE there.",
     ),
     Case(
@@ -332,7 +332,7 @@ CASES = [
         before(with_view(0, peers=(peer_entry(L1), peer_entry(L2, flags=L2_DOWN)))),
         "critical",
         ("Sentinel 10.0.0.1:26379 does not reach Sentinel 10.0.0.3:26379 (s_down), which answers here",),
-        "Mend the network between the two, or their passwords (sentinel-user, sentinel-pass).",
+        "Fix the network between the two, or their passwords (sentinel-user, sentinel-pass).",
     ),
     Case(
         "one hears no hello",
@@ -340,7 +340,7 @@ CASES = [
         before(with_view(0, peers=(peer_entry(L1), peer_entry(L2, last_hello_ms=12_345)))),
         "critical",
         ("Sentinel 10.0.0.1:26379 has heard no hello of Sentinel 10.0.0.3:26379 for 12345 ms",),
-        "If Sentinel 10.0.0.3:26379 was started just now, wait some seconds. Otherwise it can send neither to the nodes nor to the other Sentinels: mend its "
+        "If Sentinel 10.0.0.3:26379 was started just now, wait some seconds. Otherwise it can send neither to the nodes nor to the other Sentinels: fix its "
         "network, or what it logs in with (auth-user, auth-pass, sentinel-user, sentinel-pass).",
     ),
     Case(
@@ -349,8 +349,7 @@ CASES = [
         before(peers_without_l2()),
         "warning",
         ("Sentinel 10.0.0.3:26379 (silent for 90 s) is dead and still counts: the majority is 2 of 3",),
-        "Start it. If it is gone for good, let the others forget it: SENTINEL RESET on one Sentinel after the other, at least 30 s apart, never during a "
-        "failover.",
+        "Start it. If it is gone for good, let the others forget it: run redis_ha.sentinel.forget with its address in servers.",
     ),
     Case("no TILT", "no_tilt", before(), "ok", ("no Sentinel is in TILT",), ""),
     Case(
@@ -358,7 +357,7 @@ CASES = [
         "no_tilt",
         before(with_view(1, tilt=True)),
         "critical",
-        ("Sentinel 10.0.0.2:26379 is in TILT: its clock jumped, or its process stood still for two seconds",),
+        ("Sentinel 10.0.0.2:26379 is in TILT: its clock jumped, or its process stalled for two seconds",),
         "Wait 30 s: it leaves TILT by itself. If TILT comes back, look for an overloaded or suspended host.",
     ),
     case_after(
@@ -463,8 +462,7 @@ CASES = [
         ),
         "warning",
         ("replica 10.0.0.9:6379 is dead, and the Sentinels still list it",),
-        "Start it. If it is gone for good, let the Sentinels forget it: SENTINEL RESET on one Sentinel after the other, at least 30 s apart, never during "
-        "a failover.",
+        "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers.",
     ),
     Case(
         "a replica that nobody lists",

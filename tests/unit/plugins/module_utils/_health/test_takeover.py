@@ -25,12 +25,12 @@ def cases(name: str, alike: str, master: Node, replica: Node, differs: str, reme
     """No replica differs, one does, and the only one that may be promoted does."""
     detail = f"{R} differs in {differs}"
     never = {**master, "replication": replica_node(S, link={"priority": 0}).replication}
-    way_out = f"To move all the same, add {name} to waivers."
+    override = f"To move all the same, add {name} to waivers."
     if name == "takeover_data":
-        way_out = "Only if these data do not matter, set accept_loss to true."
+        override = "Only if these data do not matter, set accept_loss to true."
     yield Case("alike", name, situation(master, master, master), "ok", (alike,))
     yield Case("another will do", name, situation(master, replica, master), "warning", (detail,), remedy)
-    yield Case("none will do", name, situation(master, replica, never), "critical", (detail,), f"{remedy} {way_out}")
+    yield Case("none will do", name, situation(master, replica, never), "critical", (detail,), f"{remedy} {override}")
 
 
 NOT_COORDINATED = {(OM, "watcher"): ("FAILOVER", "CLIENT PAUSE")}
