@@ -128,7 +128,7 @@ def _check_hidden(context: CheckContext) -> list[Check]:
 
 def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]:
     """No hidden replica that Sentinel could promote is behind the master. Nobody could see whether Sentinel has noticed a raised priority."""
-    behind = [it for it in assess_replicas(snapshot, max_lag_bytes) if it.hidden and it.electable and not it.in_step]
+    behind = [it for it in assess_replicas(snapshot, max_lag_bytes) if it.hidden and it.electable and not it.in_sync]
     if not behind:
         return [
             ok(

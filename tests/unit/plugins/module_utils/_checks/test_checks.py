@@ -146,8 +146,8 @@ def test_whether_a_replica_could_be_promoted(
     seen = snapshot(views(replicas=(replica_entry(R, **entry), replica_entry(S))), nodes(replica_node(R, link=link)))
     found = next(eligibility for eligibility in assess_replicas(seen, max_lag_bytes=100) if eligibility.address == R)
     assert [code for code, _text in found.sentinel_reasons] == sentinel_objects
-    assert [code for code, _text in found.own_objections] == we_object
-    assert found.fit == (not sentinel_objects and not we_object)
+    assert [code for code, _text in found.own_reasons] == we_object
+    assert found.eligible == (not sentinel_objects and not we_object)
     assert found.electable == (not sentinel_objects)
 
 
@@ -169,7 +169,7 @@ def test_the_data_of_a_full_cache_fit_into_a_replica_with_the_same_limit(limit: 
     master = master_node(info={"used_memory": "1010"}, config={"maxmemory": "1000"})
     seen = snapshot(views(replicas=(replica_entry(R),)), [master, replica_node(R, config={"maxmemory": limit})])
     (found,) = assess_replicas(seen, max_lag_bytes=100)
-    assert [code for code, _text in found.own_objections] == ([] if fits else ["target_too_small"])
+    assert [code for code, _text in found.own_reasons] == ([] if fits else ["target_too_small"])
 
 
 FAILED_SAVE = {"rdb_last_bgsave_status": "err"}
@@ -198,17 +198,17 @@ def test_a_replica_that_would_refuse_writes_as_a_master_is_not_fit(
     master = master_node(info=master_info, config={"maxmemory": "1000"})
     seen = snapshot(views(replicas=(replica_entry(R),)), [master, replica_node(R, info=info, config=config)])
     (found,) = assess_replicas(seen, max_lag_bytes=100)
-    assert [code for code, _text in found.own_objections] == ([] if why is None else ["target_refuses_writes"])
-    assert why is None or why in found.own_objections[0][1]
+    assert [code for code, _text in found.own_reasons] == ([] if why is None else ["target_refuses_writes"])
+    assert why is None or why in found.own_reasons[0][1]
 
 
 def test_a_replica_that_would_refuse_writes_is_still_waited_for_and_is_better_than_no_master() -> None:
     """Sentinel may choose it if the target dies. So it has to have every write, too."""
     replica = replica_node(R, info=FAILED_SAVE)
     (found,) = assess_replicas(snapshot(views(replicas=(replica_entry(R),)), [master_node(), replica]), 100)
-    assert (found.fit, found.in_step) == (False, True)
+    assert (found.eligible, found.in_sync) == (False, True)
     (found,) = assess_replicas(snapshot(views(replicas=(replica_entry(R),)), [replica]), 100)
-    assert found.fit
+    assert found.eligible
 
 
 def test_replicas_stand_in_the_order_in_which_sentinel_prefers_them() -> None:

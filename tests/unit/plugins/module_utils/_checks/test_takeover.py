@@ -335,10 +335,10 @@ def test_redisearch_gets_a_warning_if_it_is_in_use(ran: Sequence[str], status: s
 
 
 @pytest.mark.parametrize(("flags", "fit"), [("", True), ("s_down", False), ("s_down o_down", True)])
-def test_a_sentinel_that_alone_sees_the_master_down_wants_a_younger_info(flags: str, fit: bool) -> None:
+def test_a_sentinel_that_alone_sees_the_master_down_wants_a_younger_info(flags: str, eligible: bool) -> None:
     master = master_entry(flags=frozenset({"master", *flags.split()}))
     seen = snapshot(views(master=master, replicas=(replica_entry(R, info_age_ms=7000),)))
-    assert assess_replicas(seen, 1000)[0].fit is fit
+    assert assess_replicas(seen, 1000)[0].eligible is eligible
 
 
 def test_protected_mode_has_a_remedy_of_its_own() -> None:
