@@ -54,7 +54,7 @@
     check_tls: >-
       Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel announces,
       or the one that address_map leads to (docs/connecting.md).
-    check_way: Start it, or open the way to it; behind NAT or a container network set address_map.
+    check_way: Start it, or make it reachable; behind NAT or a container network set address_map.
     check_option: Correct this option; the documentation of the module has its form and range.
     no_way: no strategy is left that loses nothing, and the master is not down.
     no_way_remedy: "Mend what is named: the master is up, and SENTINEL FAILOVER alone would throw away what it acknowledges meanwhile."

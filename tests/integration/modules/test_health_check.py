@@ -336,8 +336,8 @@ def test_a_replica_is_stopped(sick: Deployment) -> None:
         )
         result = look_at(sick, min_fit_replicas=2)
         assert wrong(result) == {"fit_replicas": "critical", "replica": "warning", "known_replicas": "warning"}
-        assert f"1 of 2 replicas is fit, 2 are wanted ({replica.address}: " in told(result, "fit_replicas")
-        assert f"replica {replica.address} is not fit: " in told(result, "replica")
+        assert f"1 of 2 replicas is eligible, 2 are wanted ({replica.address}: " in told(result, "fit_replicas")
+        assert f"replica {replica.address} is not eligible: " in told(result, "replica")
         assert "it cannot be asked: Connection refused" in told(result, "replica")
         assert "Start it" in told(result, "replica")
         assert f"replica {replica.address} is dead, and the Sentinels still list it" in told(result, "known_replicas")
@@ -370,7 +370,7 @@ def test_a_replica_is_never_to_be_promoted(sick: Deployment) -> None:
     with setting(replica, replica_priority=0):
         result = look_at(sick, min_fit_replicas=2)
         assert wrong(result) == {"replica": "warning", "fit_replicas": "critical"}
-        assert f"replica {replica.address} is not fit: its replica-priority is 0" in told(result, "replica")
+        assert f"replica {replica.address} is not eligible: its replica-priority is 0" in told(result, "replica")
         assert "Set its replica-priority to more than 0" in told(result, "replica")
 
 
@@ -382,7 +382,7 @@ def test_a_replica_cannot_log_in_to_the_master(sick: Deployment) -> None:
         result = look_at(sick, min_fit_replicas=2)
         assert {"replica", "fit_replicas", "replication_login"} <= wrong(result).keys()
         assert "its link to the master is down" in told(result, "replica")
-        assert "Mend its replication: look at masterauth" in told(result, "replica")
+        assert "Fix its replication: look at masterauth" in told(result, "replica")
         assert f"{replica.address} (a replica) could not follow a new master" in told(result, "replication_login")
         result = look_at(sick, "after")
         assert wrong(result)["replica_follows"] == "critical"
@@ -437,7 +437,7 @@ def test_a_sentinel_is_down_and_then_the_quorum_is_lost(sick: Deployment) -> Non
         assert "set min_sentinels to accept that fewer answer" in told(result, "sentinels_reachable")
         assert f"Sentinel {third.address} (silent for " in told(result, "known_sentinels")
         assert "is dead and still counts" in told(result, "known_sentinels")
-        assert "SENTINEL RESET" in told(result, "known_sentinels")
+        assert "redis_ha.sentinel.forget" in told(result, "known_sentinels")
         second.stop()
         sick.wait_for(lambda: flags_of_peers(first).count("s_down") == 2, 10, "the quorum to be lost")
         result = look_at(sick, min_sentinels=1)
@@ -460,7 +460,7 @@ def test_a_sentinel_is_cut_off(sick: Deployment) -> None:
         result = look_at(sick)
         assert wrong(result)["master_seen"] == "critical"
         assert f"Sentinel {sentinel.address} sees the master {sick.master().address} as " in told(result, "master_seen")
-        assert "this Sentinel is cut off: mend its network, or its auth-user and auth-pass" in told(
+        assert "this Sentinel is cut off: fix its network, or its auth-user and auth-pass" in told(
             result, "master_seen"
         )
     finally:
@@ -485,7 +485,7 @@ def test_a_sentinel_is_not_reached_by_the_others(sick: Deployment) -> None:
             for other in others:
                 said = f"Sentinel {other.address} does not reach Sentinel {sentinel.address} ("
                 assert said in told(result, "known_sentinels")
-            assert "Mend the network between the two, or their passwords" in told(result, "known_sentinels")
+            assert "Fix the network between the two, or their passwords" in told(result, "known_sentinels")
         finally:
             client.acl_setuser("default", enabled=True, nopass=True)
 

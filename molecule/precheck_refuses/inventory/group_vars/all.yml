@@ -14,19 +14,19 @@ sees_down: '[ "$(for all in MASTER REPLICAS SENTINELS; do redis-cli -p 26379 SEN
 
 # Remedies that the check names in several of the states.
 remedies:
-  unreachable: Start it, or open the way to it; behind NAT or a container network set address_map.
+  unreachable: Start it, or make it reachable; behind NAT or a container network set address_map.
   master_unreachable: >-
-    Open the way to it; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would copy what it had saved,
+    Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would copy what it had saved,
     and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, docs/troubleshooting.md says
     what to do.
   sentinels_missing: >-
-    Start the others, or open the way to them; behind NAT or a container network set address_map. If one is gone for good, let Sentinel forget it
-    (SENTINEL RESET on one Sentinel after the other, at least 30 s apart, never during a failover), or set min_sentinels to accept that fewer answer.
-  target_down: Start it, or mend its network, and wait until Sentinel sees it again.
-  master_seen: "The others reach it, so this Sentinel is cut off: mend its network, or its auth-user and auth-pass (SENTINEL SET)."
+    Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let Sentinel forget it
+    (run redis_ha.sentinel.forget with its address in servers), or set min_sentinels to accept that fewer answer.
+  target_down: Start it, or fix its network, and wait until Sentinel sees it again.
+  master_seen: "The others reach it, so this Sentinel is cut off: fix its network, or its auth-user and auth-pass (SENTINEL SET)."
   no_quorum: >-
-    Start the Sentinels that are down, or mend the network between them: without a majority the other Sentinels could not heal a failure.
-  known_sentinels: Mend the network between the two, or their passwords (sentinel-user, sentinel-pass).
+    Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels could not heal a failure.
+  known_sentinels: Fix the network between the two, or their passwords (sentinel-user, sentinel-pass).
 no_quorum: >-
   Sentinel %s: 1 usable Sentinels. Not enough available Sentinels to reach the specified quorum for this master. Not enough available Sentinels to
   reach the majority and authorize a failover

@@ -52,6 +52,6 @@ states:
       mymaster is not fit to be moved: 2 of N checks failed.
       FAILED master_seen: Sentinel {{ sentinels[2] }} sees the master {{ nodes[0] }} as s_down
       What to do: {{ remedies.master_seen }}
-      FAILED fit_replicas: 1 of 2 replicas is fit, 2 are wanted
+      FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted
       ({{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); its link to the master is down)
-      What to do: {{ remedies.target_down }} Mend its replication: look at masterauth, the network and its log.
+      What to do: {{ remedies.target_down }} Fix its replication: look at masterauth, the network and its log.

@@ -14,7 +14,7 @@ states:
       mymaster is not fit to be moved: 2 of N checks failed.
       FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are wanted; Sentinel {{ sentinels[2] }}: no connection in time
       What to do: {{ remedies.sentinels_missing }}
-      FAILED fit_replicas: 1 of 2 replicas is fit, 2 are wanted ({{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave);
+      FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted ({{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave);
       it cannot be asked: no connection in time)
       What to do: {{ remedies.target_down }} {{ remedies.unreachable }}
   - name: a host is cut off from the others
@@ -40,7 +40,7 @@ states:
       What to do: {{ remedies.known_sentinels }}
       FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[1] }} (s_down), which answers here
       What to do: {{ remedies.known_sentinels }}
-      FAILED fit_replicas: 0 of 2 replicas are fit, 1 is wanted
+      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is wanted
       ({{ nodes[1] }}: Sentinel {{ sentinels[2] }} sees it down (s_down,slave);
       {{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave))
       What to do: {{ remedies.target_down }}
@@ -56,7 +56,7 @@ states:
     max_lag_bytes: 100000
     said: >-
       mymaster is not fit to be moved: 1 of N checks failed.
-      FAILED fit_replicas: 0 of 2 replicas are fit, 1 is wanted
+      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is wanted
       ({{ nodes[1] }}: it is N bytes behind the master, 100000 are allowed;
       {{ nodes[2] }}: it is N bytes behind the master, 100000 are allowed)
       What to do: Wait until it has caught up, or raise max_lag_bytes.

@@ -18,7 +18,7 @@ states:
       What to do: {{ remedies.sentinels_missing }}
       FAILED quorum: {{ no_quorum | format(sentinels[0]) }}
       What to do: {{ remedies.no_quorum }}
-      FAILED fit_replicas: 0 of 2 replicas are fit, 1 is wanted
+      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is wanted
       ({{ nodes[1] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it cannot be asked: no connection in time;
       {{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it cannot be asked: no connection in time)
       What to do: {{ remedies.target_down }} {{ remedies.unreachable }}
@@ -28,7 +28,7 @@ states:
     min_fit_replicas: 2
     said: >-
       mymaster is not fit to be moved: 1 of N checks failed.
-      FAILED fit_replicas: 1 of 2 replicas is fit, 2 are wanted ({{ nodes[2] }}: it cannot be asked: no connection in time)
+      FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted ({{ nodes[2] }}: it cannot be asked: no connection in time)
       What to do: {{ remedies.unreachable }}
   - name: the controller reaches no Sentinel
     broken:

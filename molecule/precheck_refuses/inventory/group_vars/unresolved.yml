@@ -16,7 +16,7 @@ states:
       mymaster is not fit to be moved: 2 of N checks failed.
       FAILED master_role: node unresolved-1:6379: the name cannot be resolved: Name or service not known
       What to do: {{ remedies.master_unreachable }}
-      FAILED fit_replicas: 0 of 2 replicas are fit, 1 is wanted
+      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is wanted
       (unresolved-2:6379: it cannot be asked: the name cannot be resolved: Name or service not known;
       unresolved-3:6379: it cannot be asked: the name cannot be resolved: Name or service not known)
       What to do: {{ remedies.unreachable }}
