@@ -334,7 +334,7 @@ def test_redisearch_gets_a_warning_if_it_is_in_use(ran: Sequence[str], status: s
     assert [it.status for it in checks if it.name == "modules"] == [status]
 
 
-@pytest.mark.parametrize(("flags", "fit"), [("", True), ("s_down", False), ("s_down o_down", True)])
+@pytest.mark.parametrize(("flags", "eligible"), [("", True), ("s_down", False), ("s_down o_down", True)])
 def test_a_sentinel_that_alone_sees_the_master_down_wants_a_younger_info(flags: str, eligible: bool) -> None:
     master = master_entry(flags=frozenset({"master", *flags.split()}))
     seen = snapshot(views(master=master, replicas=(replica_entry(R, info_age_ms=7000),)))
