@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.lanes import trace
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.states import course
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.states import state_diagram
 from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.faults import Fault
 from unit.runs import assert_never_split, assert_truthful, masters, run
@@ -196,4 +196,8 @@ def test_the_report_says_that_the_master_was_moved_though_something_is_left() ->
     assert (shown.moved, shown.master_after) == (True, str(R))
     traced = trace(shown)
     assert traced is not None
-    assert [state.title for state in course(shown, traced).states] == ["Ready", "Promoted before", "Ready, work left"]
+    assert [state.title for state in state_diagram(shown, traced).states] == [
+        "Ready",
+        "Promoted before",
+        "Ready, work left",
+    ]
