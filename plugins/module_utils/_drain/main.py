@@ -39,8 +39,8 @@ from .result import Ended
 SNAPSHOT_IS_GOOD_S = 20.0
 """How old a snapshot may be when a move begins. What matters is checked again right before writes stop."""
 
-CHANGED_SINCE = ("master_changed", "failover_started")
-"""Errors that show that the shared snapshot is out of date: somebody has moved the master since. The move is tried again with a new one."""
+CHANGED_SINCE = ("master_changed", "failover_started", "target_cordoned")
+"""Errors that show that the shared snapshot is out of date: the master was moved, or a replica cordoned. The move is tried again with a new one."""
 
 EVENTS_LOST = "events-lost"
 """The channel of the event that says that a Sentinel has closed the connection."""

@@ -26,9 +26,6 @@ from .._model.steps import Step
 from .result import Record
 from .stranded import Stranded
 
-LOCK_NAME = "redis_ha.sentinel:failover"
-"""The name of a run's connection to the old master. By this name two runs see each other in CLIENT LIST."""
-
 TELL_EVERY_S = 2.0
 """How often a run that waits reports what it waits for."""
 

@@ -14,11 +14,12 @@ from collections.abc import Sequence
 
 from .._checks.commands import may
 from .._client.connection import Client
+from .._client.lock import LOCK_NAME
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.refusals import parse_refusals
 from .._model.replies import ClientRow, parse_client_list
-from .context import LOCK_NAME, Run, Wait
+from .context import Run, Wait
 from .queries import FAST_ANSWER_S
 from .stranded import ANSWER_S, Stranded, read_refusals, time_to_wait_s
 

@@ -24,7 +24,7 @@ from .._model.snapshot import Snapshot
 from .._model.strategy import Strategy
 from .candidate import choose_move
 from .plan import Action, Plan, Repair
-from .recovery import find_repairs, is_fence, plan_to_finish_move, plan_to_finish_telling, plan_to_join
+from .recovery import find_repairs, is_fence, plan_to_finish_announcing, plan_to_finish_move, plan_to_join
 from .strategies import is_down, plan_move
 
 
@@ -52,7 +52,7 @@ def _decide(snapshot: Snapshot, request: Request, deaf: Collection[Address]) -> 
     notes = (*(check.detail for check in reachable if check.status != "ok"), *_unmatched_hosts(snapshot, request))
     if not snapshot.informed_sentinels:
         _require(check_master_known(snapshot))
-    joined = plan_to_join(snapshot, request) or plan_to_finish_telling(snapshot, request)
+    joined = plan_to_join(snapshot, request) or plan_to_finish_announcing(snapshot, request)
     if joined is not None:
         return joined
     old_master = _agreed_master(snapshot, request)

@@ -126,7 +126,7 @@ def _require_way_without_fence(move: Move, asked: Strategy, blockers: list[Check
 
 
 def _unsteerable(move: Move) -> list[Address]:
-    nodes = ((it.address, move.snapshot.node(it.address)) for it in move.steering)
+    nodes = ((it.address, move.snapshot.node(it.address)) for it in move.priority_overrides)
     return [address for address, node in nodes if not may(node, SETTING_COMMANDS)]
 
 
@@ -141,7 +141,7 @@ def any_candidate_will_do(move: Move) -> bool:
 def fenced_steering(move: Move) -> tuple[PriorityOverride, ...]:
     """The priorities that a fenced move has to raise: those of lagging rivals, or of all rivals if Sentinel must choose a particular replica."""
     will_do = any_candidate_will_do(move)
-    return tuple(it for it in move.steering if it.address in move.lagging or not will_do)
+    return tuple(it for it in move.priority_overrides if it.address in move.lagging or not will_do)
 
 
 def fenced_blockers(move: Move) -> list[Check]:
@@ -214,7 +214,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
     not_waited = (
         f"Sentinel could choose {it.address}, and the run does not wait for it: {it.why_not}"
         for it in move.electable
-        if not it.in_step
+        if not it.in_sync
     )
     return Plan(
         Action.MOVE,
@@ -270,7 +270,7 @@ def _by_sentinel(move: Move, strategy: Strategy, leaders: list[SentinelView], bl
         new_master=move.target.address,
         others=move.others,
         lagging=move.lagging,
-        priority_overrides=move.steering if steerable else (),
+        priority_overrides=move.priority_overrides if steerable else (),
         leaders=_last_asked_first(move.snapshot, leaders),
         promotion=PromotedBy.SENTINEL,
         promotion_reason="this is Sentinel's own way",

@@ -11,13 +11,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ..._checks.commands import is_asked
+from ..._checks.markers import is_cordon, is_cordoned
 from ..._client.connection import Client
+from ..._client.lock import LOCK_NAME, earlier_holder
 from ..._model.address import Address
 from ..._model.errors import ServerError, failure
-from ..._model.replies import ClientRow, parse_client_list
+from ..._model.replies import ClientRow, Replication, parse_client_list
 from ..._model.steps import LOCK
 from ..._plan.plan import Action, Plan
-from ..context import LOCK_NAME, Run
+from ..context import Run
+from ..queries import FAST_ANSWER_S, applied
 
 
 def lock(run: Run, plan: Plan) -> None:
@@ -35,6 +38,18 @@ def lock(run: Run, plan: Plan) -> None:
             raise failure("node_unreachable", str(error)) from error
         if plan.action != Action.JOIN:
             _note_pause(run, plan.old_master, rows)
+        if plan.action == Action.MOVE and run.request.in_drain and run.shared.snapshot is not None:
+            _refuse_new_cordon(run, plan)
+
+
+def _refuse_new_cordon(run: Run, plan: Plan) -> None:
+    """The snapshot of a drain may be older than a cordon. The move would promote that replica, or restore its priority without the cordon."""
+    replicas = [
+        it for it in (plan.replica_to_promote, *plan.other_candidates, *plan.lagging) if is_asked(run.snapshot, it)
+    ]
+    for address, reply in applied(run, replicas, FAST_ANSWER_S).items():
+        if isinstance(reply, Replication) and is_cordon(reply.priority) and not is_cordoned(run.snapshot, address):
+            raise failure("target_cordoned", f"{address} was cordoned after the drain had begun")
 
 
 def _note_pause(run: Run, master: Address, rows: Sequence[ClientRow]) -> None:
@@ -52,13 +67,12 @@ def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
     # The id is asked each time: after a lost connection the new one has the same name and another id.
     own = int(client.query("CLIENT", "ID"))
     rows = parse_client_list(client.query("CLIENT", "LIST"))
-    others = sorted((row for row in rows if row.name == LOCK_NAME and row.id < own), key=lambda row: row.id)
-    if others:
+    if other := earlier_holder(rows, own):
         raise failure(
             "another_run",
             f"another run of this program is moving {run.request.master_name}: its connection to {client.address}"
-            f" comes from {others[0].address} and is {others[0].age_s} s old",
-            connection=others[0].id,
+            f" comes from {other.address} and is {other.age_s} s old",
+            connection=other.id,
         )
     return rows
 

@@ -14,12 +14,13 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.lock import LOCK_NAME
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline, TimelineEntry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import UnknownOutcomeError, failure
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import LOCK_NAME, Run
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.resume import _has_everything
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.priorities import raised_priorities
