@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 import builtins
 import functools
+import importlib
 import itertools
 import os
 import re
@@ -23,12 +24,9 @@ import yaml
 from ansible.parsing.splitter import parse_kv
 from ansible_collections.redis_ha.sentinel.plugins.doc_fragments.connection import ModuleDocFragment
 from ansible_collections.redis_ha.sentinel.plugins.inventory import sentinel as inventory
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible import argspec as _options
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.answers import BRIEF
-from ansible_collections.redis_ha.sentinel.plugins.modules import status_info
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import SHARED
 
-from lab.modules import CHECKOUT, COLLECTIONS
+from lab.modules import CHECKOUT, COLLECTIONS, modules_that_run
 from lab.pages import (
     NOT_RUN,
     PAGES,
@@ -57,16 +55,23 @@ PROGRAMS = frozenset({"ansible", "ansible-galaxy", "ansible-inventory", "ansible
 # Variables that a role sets for the tasks after it.
 HANDED_ON = frozenset({"redis_ha_failover", "report_files"})
 MODULE = "redis_ha.sentinel."
-OPTIONS: dict[str, dict[str, Any]] = {
-    "drain": {**_options.DRAIN, **BRIEF},
-    "failover": {**_options.FAILOVER, **BRIEF},
-    "health_check": {**_options.HEALTH, **BRIEF},
-    "status_info": {**status_info.OPTIONS, **BRIEF},
-    "replication_marker": _options.MARKER,
-    "topology_info": _options.TOPOLOGY,
-    "wait_for_replicas": _options.WAIT,
-    "wait_for_servers": _options.SERVERS,
-}
+PLUGINS = "ansible_collections.redis_ha.sentinel.plugins"
+MODULES = frozenset(modules_that_run())
+
+
+@functools.cache
+def options_of(module: str) -> dict[str, Any]:
+    """The documented options of a module, with those of its fragments. test_modules.py holds them against the argument spec."""
+    documented = yaml.safe_load(importlib.import_module(f"{PLUGINS}.modules.{module}").DOCUMENTATION)
+    options = dict(documented.get("options") or {})
+    for fragment in documented["extends_documentation_fragment"]:
+        file, _dot, part = fragment.removeprefix(MODULE).partition(".")
+        texts = importlib.import_module(f"{PLUGINS}.doc_fragments.{file}").ModuleDocFragment
+        for name, rules in (
+            yaml.safe_load(getattr(texts, part.upper() or "DOCUMENTATION")).get("options") or {}
+        ).items():
+            options[name] = {**rules, **options.get(name, {})}
+    return options
 
 
 def of_language(language: str) -> list[Block]:
@@ -154,7 +159,7 @@ def module_calls() -> Iterator[tuple[str, str, dict[str, Any]]]:
     for block in of_language("yaml"):
         for task in tasks_within(yaml.safe_load(block.text)):
             for name, options in task.items():
-                if name.removeprefix(MODULE) in OPTIONS and name.startswith(MODULE):
+                if name.removeprefix(MODULE) in MODULES and name.startswith(MODULE):
                     yield str(block), name.removeprefix(MODULE), options
 
 
@@ -170,9 +175,9 @@ def test_modules_are_called_with_options_that_they_have() -> None:
     calls = list(module_calls())
     assert len(calls) > 20
     for where, name, options in calls:
-        known = {**_options.CONNECTION, **OPTIONS[name]}
+        known = options_of(name)
         assert not set(options) - set(known), where
-        required = {option for option, rules in OPTIONS[name].items() if rules.get("required")}
+        required = {option for option, rules in known.items() if rules.get("required")}
         assert required <= set(options), where
         for option, value in options.items():
             assert value in known[option].get("choices", [value]), (where, option)

@@ -1,0 +1,82 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The manual stays short, each of its pages can be found, and no link or message leads to a page or heading that is gone."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterator
+
+import pytest
+
+from lab.modules import CHECKOUT
+from lab.pages import PAGES
+from lab.tracked import tracked_files
+
+README_WORDS = 1_000
+MANUAL_WORDS = 38_000
+MENU = "docs/README.md"
+
+
+def read(page: str) -> str:
+    return (CHECKOUT / page).read_text()
+
+
+def prose(text: str) -> str:
+    """A text without its code blocks, where `#` begins a comment and brackets are no link."""
+    return re.sub(r"^```.*?^```$", "", text, flags=re.MULTILINE | re.DOTALL)
+
+
+def anchors(text: str) -> set[str]:
+    """The anchors that GitHub makes of the headings."""
+    headings = re.findall(r"^#+ (.+)$", prose(text), re.MULTILINE)
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+def links(page: str, text: str) -> Iterator[tuple[str, str]]:
+    """The links of a page to the checkout, each as a path from its root and an anchor, which may be empty."""
+    for path, anchor in re.findall(r"\]\((?![a-z]+:)([^)#\s]*)#?([^)\s]*)\)", prose(text)):
+        yield os.path.normpath(os.path.join(os.path.dirname(page), path)) if path else page, anchor
+
+
+def dead(targets: Iterator[tuple[str, str]]) -> list[tuple[str, str]]:
+    return [
+        (path, anchor)
+        for path, anchor in targets
+        if not (CHECKOUT / path).exists() or (anchor and anchor not in anchors(read(path)))
+    ]
+
+
+def test_the_manual_is_short() -> None:
+    words = {page: len(read(page).split()) for page in PAGES}
+    assert words["README.md"] <= README_WORDS
+    assert sum(words.values()) <= MANUAL_WORDS, words
+
+
+@pytest.mark.parametrize("page", PAGES)
+def test_no_link_is_dead(page: str) -> None:
+    assert dead(links(page, read(page))) == []
+
+
+def test_a_dead_link_is_found() -> None:
+    text = "[a](gone.md) [b](../README.md#gone) [c](#gone) [d](#start) [e](../COPYING) [f](https://example.org/gone.md)"
+    assert dead(links(MENU, text)) == [("docs/gone.md", ""), ("README.md", "gone"), (MENU, "gone")]
+
+
+def test_the_menu_has_every_page() -> None:
+    assert set(PAGES) - {path for path, _anchor in links(MENU, read(MENU))} == {"README.md", MENU}
+
+
+def test_the_readme_leads_to_every_page_of_docs() -> None:
+    """In a release its links are absolute, so only their ends are compared."""
+    readme = read("README.md")
+    assert [page for page in PAGES if page.startswith("docs/") and page != MENU and f"{page})" not in readme] == []
+
+
+def test_every_page_that_a_message_or_a_comment_names_is_there() -> None:
+    files = [file for folder in ("plugins", "roles", "playbooks", "awx") for file in tracked_files(CHECKOUT, folder)]
+    named = {found for file in files for found in re.findall(r"\b(docs/[\w/.-]+\.md)(?:#([\w-]+))?", file.read_text())}
+    assert named
+    assert dead(iter(sorted(named))) == []
