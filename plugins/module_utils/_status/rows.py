@@ -112,10 +112,10 @@ def _move(examined: Examined) -> Plan | RefusedError:
     if not isinstance(plan, Plan) or plan.action != Action.MOVE:
         return plan
     followers, target = (plan.old_master, *plan.other_candidates), plan.replica_to_promote
-    logins = {(it, target): seen.evidence.logins.get((it, target)) for it in followers}
+    logins = {(it, target): seen.probes.logins.get((it, target)) for it in followers}
     failed = failed_logins(seen.snapshot, logins) or [
         sentinel_user_check(address, user, commands, FOR_COORDINATED)
-        for (address, user), commands in seen.evidence.coordination_refused.items()
+        for (address, user), commands in seen.probes.coordination_refused.items()
         if plan.strategy == Strategy.COORDINATED and address in (plan.old_master, target)
     ]
     return refuse(failed) if failed else plan
