@@ -172,9 +172,11 @@ def test_sentinel_promotes_a_cordoned_replica_only_if_no_other_is_left(server: s
         assert deployment.wait_for(deployment.master, 90, "a new master") is other
 
         def follows() -> bool:
-            told = cordoned.command("INFO", "replication")
-            return (told["master_port"], told["master_link_status"]) == (other.port, "up")
+            link = cordoned.command("INFO", "replication")
+            rows = ask(deployment, "topology_info")["masters"][NAME]["sentinels"]
+            has_ended = all((row["master"], row["flags"]) == (other.address, ["master"]) for row in rows)
+            return has_ended and (link["master_port"], link["master_link_status"]) == (other.port, "up")
 
-        deployment.wait_for(follows, 60, "the cordoned replica to follow")
+        deployment.wait_for(follows, 60, "the end of the failover")
         other.kill()
         assert deployment.wait_for(deployment.master, 90, "the last replica as the master") is cordoned
