@@ -26,8 +26,8 @@ def candidate_lines(planned: Mapping[str, Any], checks: Sequence[Mapping[str, st
 
 
 def _why_not(said: str) -> str:
-    if said.startswith("is not fit: "):
-        return said[len("is not fit: ") :]
+    if said.startswith("is not eligible: "):
+        return said[len("is not eligible: ") :]
     return f"it {said}; likeness to the master comes first, then replica-priority, then the master's own version, then what Sentinel itself prefers"
 
 

@@ -9,9 +9,9 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.candid
 
 CHECKS = [
     {"name": "quorum", "detail": "each Sentinel sees it"},
-    {"name": "replica", "detail": "replica 192.0.2.22:6379 is fit: link up"},
-    {"name": "replica", "detail": "replica 192.0.2.23:6379 is fit, but: an older version"},
-    {"name": "replica", "detail": "replica 192.0.2.24:6379 is not fit: priority 0"},
+    {"name": "replica", "detail": "replica 192.0.2.22:6379 is eligible: link up"},
+    {"name": "replica", "detail": "replica 192.0.2.23:6379 is eligible, but: an older version"},
+    {"name": "replica", "detail": "replica 192.0.2.24:6379 is not eligible: priority 0"},
 ]
 
 
@@ -24,7 +24,9 @@ def test_the_chosen_one_comes_first_then_why_not_each_other() -> None:
     }
     first, fit, unfit, note = candidate_lines(planned, CHECKS)
     assert first == "would be promoted: 192.0.2.22:6379; the write pause would be about 12 ms, 1100 ms at most"
-    assert fit.startswith("not 192.0.2.23:6379: it is fit, but: an older version; likeness to the master comes first")
+    assert fit.startswith(
+        "not 192.0.2.23:6379: it is eligible, but: an older version; likeness to the master comes first"
+    )
     assert unfit == "not 192.0.2.24:6379: priority 0"
     assert note == "note: look here"
 
