@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -17,7 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context 
     ProbeResults,
     Thresholds,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check, critical
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
@@ -65,6 +65,16 @@ def nodes(*changed: NodeView) -> list[NodeView]:
     """The three nodes of a healthy deployment, some of them changed."""
     known = {node.address: node for node in (master_node(), replica_node(R), replica_node(S), *changed)}
     return list(known.values())
+
+
+def settings(**changes: str) -> dict[str, str]:
+    """The settings of a node. Their names have underscores in the place of hyphens."""
+    plain = {"replica-priority": "100", "min-replicas-to-write": "0", "min-replicas-max-lag": "10", "maxmemory": "0"}
+    return {**plain, **{name.replace("_", "-"): value for name, value in changes.items()}}
+
+
+def codes(checks: Sequence[Check]) -> list[str]:
+    return [check.name for check in critical(checks)]
 
 
 def probes(snapshot: Snapshot, **changes: Any) -> ProbeResults:
@@ -155,15 +165,18 @@ class Case:
 
     id: str
     name: str
-    situation: CheckContext
+    context: CheckContext
     status: str
     details: tuple[str, ...]
     remedy: str | None = None
     phase: str = BEFORE
 
+    def __str__(self) -> str:
+        return f"{self.name}: {self.id}"
+
     def found(self) -> list[Check]:
         """The findings of the check that are not ok. If nothing is wrong, the findings that are ok."""
-        checks = [check for check in examine(self.situation, self.phase) if check.name == self.name]
+        checks = [check for check in examine(self.context, self.phase) if check.name == self.name]
         return [check for check in checks if check.status != "ok"] or checks
 
     def verify(self) -> None:
@@ -172,10 +185,10 @@ class Case:
         details = [check.detail for check in found]
         assert details == list(self.details), f"found: {details}"
         statuses = {check.status for check in found}
-        assert statuses == {self.status}, f"found: {statuses}"
+        assert statuses == ({self.status} if self.details else set()), f"found: {statuses}"
         for check in found:
             assert bool(check.remedy) == (self.status != "ok"), f"a remedy belongs to what is wrong: {check}"
-        assert self.remedy in (None, found[0].remedy), f"found: {found[0].remedy}"
+        assert self.remedy is None or self.remedy == found[0].remedy, f"found: {found[0].remedy}"
 
 
 def case_after(**fields: Any) -> Case:

@@ -121,13 +121,13 @@ def test_every_rule_can_fail(advice: str) -> None:
 def told_of_a_dead_master(*flags: str) -> Iterator[str]:
     """Every remedy for a deployment in which only the master is dead, and the Sentinels show it with these flags."""
     seen = views(master=master_entry(flags=frozenset({"master", *flags})))
-    situation = before(seen, nodes(unreachable(OM)))
-    yield from (check.remedy for check in examine(situation, "before"))
+    context = before(seen, nodes(unreachable(OM)))
+    yield from (check.remedy for check in examine(context, "before"))
     yield from (check.remedy for check in examine(after(seen, nodes(unreachable(OM))), "after"))
-    yield from (check.remedy for check in replication_progress(situation.snapshot, 0).unsettled)
-    yield from (row.remedy for row in missing(situation.snapshot, everything(situation.snapshot), 0))
+    yield from (check.remedy for check in replication_progress(context.snapshot, 0).unsettled)
+    yield from (row.remedy for row in missing(context.snapshot, everything(context.snapshot), 0))
     with pytest.raises(RefusedError) as refused:
-        decide(situation.snapshot, Request(NAME, strategy="fenced"))
+        decide(context.snapshot, Request(NAME, strategy="fenced"))
     yield refused.value.remedy
 
 

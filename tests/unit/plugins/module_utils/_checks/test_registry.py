@@ -20,7 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.spec import CheckSpec, Required
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.error_table import ERRORS
 from unit.builders import snapshot
-from unit.plugins.module_utils._health.test_main import TABLE
+from unit.plugins.module_utils._checks.all_cases import TABLE
 from unit.situations import views
 
 
@@ -51,7 +51,7 @@ def test_the_codes_of_the_checks_are_error_codes() -> None:
 
 @pytest.mark.parametrize("required", Required)
 def test_a_required_check_refuses_with_a_code_that_it_declares(required: Required) -> None:
-    found = {check.name for case in TABLE for check in unmet(case.situation.snapshot, required)}
+    found = {check.name for case in TABLE for check in unmet(case.context.snapshot, required)}
     assert found
     assert found <= {code for spec in CHECKS.values() if spec.required is required for code in spec.codes}
 

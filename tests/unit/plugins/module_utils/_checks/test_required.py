@@ -11,7 +11,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine, planned
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.strategies import is_down
-from unit.plugins.module_utils._health.test_main import TABLE
+from unit.plugins.module_utils._checks.all_cases import TABLE
 from unit.situations import Case
 
 SITUATIONS = [case for case in TABLE if case.phase == BEFORE]
@@ -31,22 +31,22 @@ BEYOND_A_PLAN = {
 
 
 def failed(case: Case) -> set[str]:
-    return {check.name for check in examine(case.situation, BEFORE) if check.status == CRITICAL}
+    return {check.name for check in examine(case.context, BEFORE) if check.status == CRITICAL}
 
 
-@pytest.mark.parametrize("case", SITUATIONS, ids=lambda case: f"{case.name}: {case.id}")
+@pytest.mark.parametrize("case", SITUATIONS, ids=str)
 def test_the_pre_check_fails_on_what_the_move_would_refuse(case: Case) -> None:
-    if isinstance(planned(case.situation), RefusedError):
+    if isinstance(planned(case.context), RefusedError):
         assert failed(case)
     else:
         assert "move_possible" not in failed(case)
 
 
-@pytest.mark.parametrize("case", SITUATIONS, ids=lambda case: f"{case.name}: {case.id}")
+@pytest.mark.parametrize("case", SITUATIONS, ids=str)
 def test_the_move_refuses_what_the_pre_check_fails_on(case: Case) -> None:
     wrong = failed(case) - BEYOND_A_PLAN
-    found = planned(case.situation)
+    found = planned(case.context)
     if wrong and not isinstance(found, RefusedError):
         # A master that is down does not stop the move: a failover is made for this case.
         assert wrong == {"master_seen"}
-        assert is_down(case.situation.snapshot)
+        assert is_down(case.context.snapshot)

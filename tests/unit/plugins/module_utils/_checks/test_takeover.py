@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The comparison of a replica with the master: what counts as a difference, how much, and what follows for the choice."""
+"""Whether a replica can take over from the master: one comparison of data, users, replication, modules and settings."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -28,13 +28,18 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render i
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.checks import check_lines
 from unit.builders import NAME, OM, R, S, master_entry, master_node, replica_entry, replica_node, snapshot
 from unit.report_runs import SWITCHED
-from unit.situations import unreachable, views
+from unit.situations import Case, before, unreachable, views
 
 SLIGHT, HARMFUL, CRITICAL, LOSS = Weight
+
 DEFAULT_USER = "user default on nopass ~* &* +@all"
+
 APP = "id=9 addr=x name= age=1 flags=N capa= db=0 sub=0 user=app\n"
+
 NEWER: dict[str, Any] = {"version": (8, 0, 2), "compatible_version": (8, 0, 2)}
+
 DENIED = ReplyError("x", "NOPERM", "no")
+
 Node = Mapping[str, Any]
 
 
@@ -70,6 +75,92 @@ def compared(master: Node, replica: Node) -> Comparison:
 
 def weights(master: Node, replica: Node) -> list[Weight]:
     return [it.weight for it in compared(master, replica).differences]
+
+
+WITH_USER: Node = {"users": ["user app on #a"], "clients": APP, "settings": {"hz": "10", "appendonly": "yes"}}
+
+WITHOUT_USER: Node = {**WITH_USER, "users": []}
+
+
+def context(master: Node, first: Node, second: Node) -> CheckContext:
+    return before(
+        nodes=[told(master_node(), **master), told(replica_node(R), **first), told(replica_node(S), **second)]
+    )
+
+
+def cases(name: str, alike: str, master: Node, replica: Node, differs: str, remedy: str) -> Iterator[Case]:
+    """No replica differs, one does, and the only one that may be promoted does."""
+    detail = f"{R} differs in {differs}"
+    never = {**master, "replication": replica_node(S, link={"priority": 0}).replication}
+    override = f"To move all the same, add {name} to waivers."
+    if name == "takeover_data":
+        override = "Only if these data do not matter, set accept_loss to true."
+    yield Case("alike", name, context(master, master, master), "ok", (alike,))
+    yield Case("another will do", name, context(master, replica, master), "warning", (detail,), remedy)
+    yield Case("none will do", name, context(master, replica, never), "critical", (detail,), f"{remedy} {override}")
+
+
+CASES = [
+    *cases(
+        "takeover_data",
+        "nothing shows that a replica has other data than the master",
+        {"info": {"db0": "keys=5"}},
+        {"info": {"db0": "keys=3"}},
+        "keys (master: 5, replica: 3): it has the offset of the master, and what it lacks would be lost",
+        f"Look at the log of {R}. Then let it copy everything: stop it, remove its data files, start it as a replica.",
+    ),
+    *cases(
+        "takeover_users",
+        "the replicas have the users of the master",
+        {"users": ["user app on #a"], "clients": APP},
+        {},
+        "user app (master: on, replica: missing): it could not log in, and it is connected to the master",
+        f"On {R}: ACL SETUSER app reset, followed by the rules that ACL LIST shows for it on the master; then ACL SAVE or CONFIG REWRITE.",
+    ),
+    *cases(
+        "takeover_replication",
+        "the master could follow each replica",
+        {"settings": {"port": "6379", "tls-port": "6380", "tls-replication": "no"}},
+        {"settings": {"port": "6380", "tls-port": "6379", "tls-replication": "yes"}},
+        "tls-replication (master: no, replica: yes): the old master could not follow it, because its port 6379 speaks only TLS",
+        f"On {OM}: CONFIG SET tls-replication yes, and CONFIG REWRITE.",
+    ),
+    *cases(
+        "takeover_modules",
+        "the replicas have the modules of the master",
+        {"modules": {"bf": 2}, "ran": ["BF.ADD"]},
+        {},
+        "module bf (master: version 2, replica: missing): its commands would be unknown, and the master has run some",
+        f"Load the same modules on {R} as on the master (loadmodule).",
+    ),
+    *cases(
+        "takeover_settings",
+        "the replicas have the settings of the master",
+        {"settings": {"maxclients": "500"}, "info": {"connected_clients": "200"}},
+        {"settings": {"maxclients": "100"}},
+        "maxclients (master: 500, replica: 100): fewer clients could connect, and the master has 200 connections",
+        f"On {R}: CONFIG SET maxclients 500, and CONFIG REWRITE.",
+    ),
+    Case(
+        "not permitted",
+        "takeover_users",
+        context({"users": DENIED}, {}, {}),
+        "ok",
+        ("not known: the users were not compared, because ACL LIST is refused (docs/permissions.md)",),
+    ),
+    Case(
+        "no replica answers",
+        "takeover_data",
+        before(nodes=[told(master_node()), unreachable(R), unreachable(S)]),
+        "ok",
+        ("not known: no replica could be compared with the master",),
+    ),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()
 
 
 @pytest.mark.parametrize(
@@ -267,10 +358,6 @@ def test_another_number_of_keys_counts_only_if_lag_does_not_explain_it(
     link = replica_node(R, link={"applied_offset": 1000 - behind_bytes}).replication
     replica = {"settings": settings, "info": {"db0": f"keys={keys},expires=0", **info}, "replication": link}
     assert weights({"settings": settings, "info": {"db0": "keys=100"}}, replica) == ([weight] if weight else [])
-
-
-WITH_USER: Node = {"users": ["user app on #a"], "clients": APP, "settings": {"hz": "10", "appendonly": "yes"}}
-WITHOUT_USER: Node = {**WITH_USER, "users": []}
 
 
 def test_a_replica_that_cannot_take_over_is_not_waited_for_and_its_priority_is_raised() -> None:

@@ -1,0 +1,73 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Servers that cannot be asked: the cause, the remedy, and the check `nodes_reachable`."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.access import access_check
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.baseline import Baseline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from unit.builders import (
+    R,
+    S,
+)
+from unit.situations import (
+    BASELINE,
+    Case,
+    after,
+    case_after,
+    nodes_after,
+    unreachable,
+)
+
+
+def baseline_without(address: Address) -> Baseline:
+    """The baseline as it is if this node could not be asked before the move."""
+    return replace(
+        BASELINE,
+        nodes=tuple(replace(node, reachable=False) if node.address == address else node for node in BASELINE.nodes),
+    )
+
+
+CASES = [
+    case_after(id="all", name="nodes_reachable", context=after(), status="ok", details=("all 3 nodes answer",)),
+    case_after(
+        id="one does not",
+        name="nodes_reachable",
+        context=after(nodes=nodes_after(unreachable(S))),
+        status="critical",
+        details=("node 10.0.0.3:6379: Connection refused",),
+        remedy="Start it, or make it reachable; behind NAT or a container network set address_map.",
+    ),
+    case_after(
+        id="one did not before",
+        name="nodes_reachable",
+        context=after(nodes=nodes_after(unreachable(S)), baseline=baseline_without(S)),
+        status="warning",
+        details=("node 10.0.0.3:6379: Connection refused (as in the baseline)",),
+    ),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()
+
+
+@pytest.mark.parametrize(
+    ("code", "expected"),
+    [
+        ("auth", "node_auth"),
+        ("tls", "node_tls"),
+        ("not_permitted", "node_not_permitted"),
+        ("strange", "node_unreachable"),
+    ],
+)
+def test_a_server_that_cannot_be_asked(code: str, expected: str) -> None:
+    check = access_check("node", R, "no", code)
+    assert (check.name, check.detail) == (expected, "node 10.0.0.2:6379: no")
+    assert check.remedy

@@ -1,0 +1,100 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether Sentinels and nodes can save their configuration."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.config_files import role_changers
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import AFTER, BEFORE
+from unit.builders import L0, L1, L2, OM, R, S, master_node, replica_node
+from unit.situations import (
+    Case,
+    after,
+    before,
+    follower,
+    new_master,
+    nodes,
+    nodes_after,
+    views,
+)
+
+FILE = {"loading": "0", "config_file": "/etc/redis.conf"}
+
+
+CASES = [
+    Case(
+        "saved",
+        "sentinel_config_writable",
+        before(config_saves={L0: "", L1: "", L2: ""}),
+        "ok",
+        ("every Sentinel saved its configuration",),
+        "",
+    ),
+    Case(
+        "one cannot save",
+        "sentinel_config_writable",
+        before(config_saves={L0: "", L1: "ERR Failed to save config file. Check server logs.", L2: ""}),
+        "critical",
+        ("Sentinel 10.0.0.2:26379 cannot save its configuration: ERR Failed to save config file. Check server logs.",),
+        "Look for a full disk, and at the owner and the permissions of its file and of the folder, which it must be able to write to. Until it can save, it "
+        "forgets at a restart which node is the master.",
+    ),
+    Case(
+        "too old to say",
+        "sentinel_config_writable",
+        before(views(version=(6, 2, 5)), config_saves={L0: "", L1: "", L2: ""}),
+        "ok",
+        (
+            "not known: before Redis 7.0 a Sentinel answers OK even if it could not save (10.0.0.1:26379, 10.0.0.2:26379, 10.0.0.3:26379)",
+        ),
+    ),
+    Case("nobody asked", "sentinel_config_writable", before(), "", ()),
+    Case(
+        "all can save",
+        "node_config_writable",
+        before(role_saves={OM: "", R: "", S: ""}),
+        "ok",
+        ("3 nodes saved their configuration",),
+    ),
+    Case(
+        "a replica cannot save",
+        "node_config_writable",
+        before(role_saves={OM: "", R: "ERR Rewriting config file: Permission denied", S: ""}),
+        "critical",
+        ("10.0.0.2:6379 cannot save its configuration: ERR Rewriting config file: Permission denied",),
+    ),
+    Case(
+        "files",
+        "config_file",
+        before(nodes=nodes(master_node(info={"config_file": "redis.conf"}))),
+        "ok",
+        ("every node that answers was started with a configuration file",),
+        "",
+    ),
+    Case(
+        "no file",
+        "config_file",
+        before(nodes=nodes(master_node(info={"config_file": ""}))),
+        "warning",
+        ("10.0.0.1:6379 was started without a configuration file: its role cannot be saved",),
+        "Start it with a file that it can write to. Otherwise it comes back from each restart in its first role, and Sentinel needs about 20 s to correct "
+        "that.",
+    ),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()
+
+
+def test_whose_files_are_written() -> None:
+    steered = {"replica-priority": "1000000100", "min-replicas-to-write": "0", "min-replicas-max-lag": "10"}
+    ours = nodes(master_node(info=FILE), replica_node(R, info=FILE), replica_node(S, info=FILE, config=steered))
+    assert role_changers(before(nodes=ours), BEFORE) == [OM, R]
+    assert role_changers(before(nodes=nodes(master_node(info={"config_file": ""}))), BEFORE) == []
+    moved = after(nodes=nodes_after(follower(OM, info=FILE), follower(S, info=FILE), new_master(info=FILE)))
+    assert role_changers(moved, AFTER) == [OM, R]
+    assert role_changers(after(nodes=nodes_after(master_node(info=FILE))), AFTER) == []

@@ -1,0 +1,290 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether each replica, and enough of them, could be promoted: what a move requires (`eligibility.py`), and what only the probes show."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from unit.builders import R, S, master_entry, master_node, replica_entry, replica_node
+from unit.situations import Case, before, nodes, settings, unreachable, views
+
+LEADING = master_entry(flags=frozenset({"master", "failover_in_progress"}), failover_state="wait_promotion")
+
+OF_R, OF_S = "replica 10.0.0.2:6379", "replica 10.0.0.3:6379"
+
+BOTH_ELIGIBLE = (
+    f"{OF_R} is eligible: link up, 0 bytes behind, priority 100, seen by Sentinel 3000 ms ago or less",
+    f"{OF_S} is eligible: link up, 0 bytes behind, priority 100, seen by Sentinel 3000 ms ago or less",
+)
+
+
+def ineligible(id_: str, text: str, remedy: str, **fields: Any) -> Case:
+    """A row in which R is not eligible, for one reason, and S is fit."""
+    return Case(id_, "replica", before(**fields), "warning", (f"{OF_R} is not eligible: {text}",), remedy)
+
+
+def seen_by_sentinel(**changes: Any) -> dict[str, Any]:
+    return {"sentinels": views(replicas=(replica_entry(R, **changes), replica_entry(S)))}
+
+
+def own_reply(**changes: Any) -> dict[str, Any]:
+    return {"nodes": nodes(replica_node(R, **changes))}
+
+
+def reserved(id_: str, text: str, remedy: str, **fields: Any) -> Case:
+    """A row in which R is eligible, but has something that a person should know."""
+    return Case(id_, "replica", before(**fields), "warning", (f"{OF_R} is eligible, but: {text}",), remedy)
+
+
+CASES = [
+    Case("both are eligible", "replica", before(), "ok", BOTH_ELIGIBLE, ""),
+    ineligible(
+        "stopped",
+        "Sentinel 10.0.0.1:26379 sees it down (s_down,slave); it cannot be asked: Connection refused",
+        "Start it, or fix its network, and wait until Sentinel sees it again. Start it, or make it reachable; behind NAT or a container network set "
+        "address_map.",
+        sentinels=views(replicas=(replica_entry(R, flags=frozenset({"slave", "s_down"})), replica_entry(S))),
+        nodes=nodes(unreachable(R)),
+    ),
+    ineligible(
+        "refuses our login",
+        "it cannot be asked: it refuses the login",
+        "Set redis_username and redis_password to a user that this server accepts, or leave them out if it requires no login.",
+        nodes=nodes(unreachable(R, "auth", "it refuses the login")),
+    ),
+    ineligible(
+        "of priority 0",
+        "its replica-priority is 0: it is never to be promoted",
+        "Set its replica-priority to more than 0, or name another target.",
+        **seen_by_sentinel(priority=0),
+    ),
+    ineligible(
+        "without a link",
+        "its link to the master is down",
+        "Fix its replication: look at masterauth, the network and its log.",
+        **own_reply(link={"link_up": False}),
+    ),
+    ineligible(
+        "without a link for long",
+        "its link to the master has been down for 60000 ms",
+        "Fix its replication: look at masterauth, the network and its log.",
+        **seen_by_sentinel(link_up=False, link_down_ms=60_000),
+    ),
+    ineligible(
+        "chained",
+        "it follows 10.0.0.3:6379, not the master",
+        "Let it follow the master directly (Sentinel does so after failover-timeout), or name another target.",
+        **own_reply(link={"master": S}),
+    ),
+    ineligible(
+        "lagging",
+        "it is 20971520 bytes behind the master, 10485760 are allowed",
+        "Wait until it has caught up, or raise max_lag_bytes.",
+        nodes=nodes(master_node(link={"offset": 20_972_520}), replica_node(S, link={"applied_offset": 20_972_520})),
+    ),
+    ineligible(
+        "loading",
+        "it is loading its data",
+        "Wait until it has loaded its data.",
+        **own_reply(info={"loading": "1"}),
+    ),
+    ineligible(
+        "synchronising",
+        "it is in the middle of a full synchronisation",
+        "Wait until its synchronisation has ended.",
+        **own_reply(link={"sync_in_progress": True, "link_up": False}),
+    ),
+    ineligible(
+        "not heard of by Sentinel",
+        "Sentinel 10.0.0.1:26379 had its last INFO 31000 ms ago",
+        "Fix the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
+        **seen_by_sentinel(info_age_ms=31_000),
+    ),
+    ineligible(
+        "not heard of for longer than is asked for",
+        "a Sentinel had its last INFO 3000 ms ago",
+        "Fix the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
+        sentinels=views(replicas=(replica_entry(R), replica_entry(S, info_age_ms=1500))),
+        thresholds={"max_info_age_s": 2.0},
+    ),
+    ineligible(
+        "not hearing from the master",
+        "it has heard nothing from the master for 31 s",
+        "Look at the network between it and the master, and at the master's load.",
+        **own_reply(info={"loading": "0", "master_last_io_seconds_ago": "31"}),
+    ),
+    ineligible(
+        "paused",
+        "writes are held on it: PUBLISH of sentinel-1-cmd waits",
+        "CLIENT UNPAUSE on it, or wait until the pause ends by itself: as long as it lasts the replica applies nothing.",
+        held={R: "PUBLISH of sentinel-1-cmd waits"},
+    ),
+    ineligible(
+        "too small",
+        "its maxmemory is 1000 bytes, and the master uses 2000: it would evict keys or refuse writes; its maxmemory is 1000 bytes, the master's is not "
+        "limited",
+        "Raise its maxmemory to at least the master's. Set its maxmemory to the master's.",
+        nodes=nodes(
+            master_node(info={"used_memory": "2000"}, config=settings()),
+            replica_node(R, config=settings(maxmemory="1000")),
+        ),
+    ),
+    ineligible(
+        "a master itself",
+        "it says that it is a master itself",
+        "Look at the deployment with topology_info: two nodes say that they are masters.",
+        **own_reply(link={"role": "master", "master": None}),
+    ),
+    reserved(
+        "writable",
+        "it says replica-read-only no: it may hold what the master does not",
+        "CONFIG SET replica-read-only yes on it, and see that nobody wrote to it.",
+        **own_reply(link={"read_only": False}),
+    ),
+    reserved(
+        "incomplete",
+        "it could not run commands of its master (3 so far), and skipped them: it may lack writes",
+        "Its log has the errors. Fix the cause: a module or command that only the master has, or an older version. Then let it copy everything: stop it, "
+        "remove its data files, start it as a replica.",
+        **own_reply(info={"loading": "0", "unexpected_error_replies": "3"}),
+    ),
+    reserved(
+        "less memory",
+        "its maxmemory is 1000 bytes, the master's is 2000",
+        "Set its maxmemory to the master's.",
+        nodes=nodes(
+            master_node(info={"used_memory": "500"}, config=settings(maxmemory="2000")),
+            replica_node(R, config=settings(maxmemory="1000")),
+            replica_node(S, config=settings(maxmemory="2000")),
+        ),
+    ),
+    reserved(
+        "no eviction",
+        "its maxmemory-policy is noeviction, the master's is allkeys-lru",
+        "Give it the maxmemory-policy of the master.",
+        nodes=nodes(
+            master_node(
+                info={"used_memory": "500", "maxmemory_policy": "allkeys-lru"}, config=settings(maxmemory="2000")
+            ),
+            replica_node(R, info={"maxmemory_policy": "noeviction"}, config=settings(maxmemory="2000")),
+            replica_node(S, info={"maxmemory_policy": "allkeys-lru"}, config=settings(maxmemory="2000")),
+        ),
+    ),
+    reserved(
+        "older",
+        "it runs redis 6.2.5, the master redis 7.0.15",
+        "Upgrade it first, or promote another one: replicas are upgraded before their master.",
+        **own_reply(version=(6, 2, 5), compatible_version=(6, 2, 5)),
+    ),
+    reserved(
+        "newer",
+        "it runs valkey 9.1.2, the master redis 7.0.15",
+        "This is right during an upgrade. Upgrade the others soon: they may be unable to read a full synchronisation of a newer version.",
+        **own_reply(product="valkey", version=(9, 1, 2), compatible_version=(7, 2, 4)),
+    ),
+    reserved(
+        "hidden from applications",
+        "it says replica-announced no: applications do not see it",
+        "CONFIG SET replica-announced yes on it, or set its replica-priority to 0.",
+        **seen_by_sentinel(announced=False),
+    ),
+    reserved(
+        "without a backlog",
+        "it keeps no backlog: the others would need a full synchronisation with it",
+        "Raise repl-backlog-size on every node; a full synchronisation loses nothing, but takes time and memory.",
+        **own_reply(link={"backlog_active": False}),
+    ),
+    Case(
+        "whose backlog begins too late",
+        "replica",
+        before(
+            nodes=nodes(
+                replica_node(R, link={"backlog_first_offset": 996}),
+                replica_node(S, link={"applied_offset": 994}),
+            )
+        ),
+        "warning",
+        (
+            f"{OF_R} is eligible, but: its backlog begins at offset 996, too late for 10.0.0.3:6379: that would need a full synchronisation",
+        ),
+    ),
+    Case(
+        "whose backlog begins where the other goes on",
+        "replica",
+        before(
+            nodes=nodes(
+                replica_node(R, link={"backlog_first_offset": 1001, "backlog_bytes": 0}),
+            )
+        ),
+        "ok",
+        BOTH_ELIGIBLE,
+    ),
+    Case(
+        "whose backlog is too small for what is written",
+        "replica",
+        before(write_rate_bytes_s=1_000_000.0),
+        "warning",
+        tuple(
+            f"{replica} is eligible, but: its backlog holds 1048576 bytes, and 4000000 may be written until the last replica follows (1000000 bytes/s now)"
+            for replica in (OF_R, OF_S)
+        ),
+    ),
+    Case(
+        "of another patch level",
+        "replica",
+        before(**own_reply(version=(7, 0, 5), compatible_version=(7, 0, 5))),
+        "ok",
+        BOTH_ELIGIBLE,
+    ),
+    Case("all are eligible", "fit_replicas", before(), "ok", ("2 of 2 replicas are eligible",), ""),
+    Case(
+        "one is enough",
+        "fit_replicas",
+        before(nodes=nodes(unreachable(R))),
+        "ok",
+        ("1 of 2 replicas is eligible",),
+    ),
+    Case(
+        "two are wanted",
+        "fit_replicas",
+        before(nodes=nodes(unreachable(R)), thresholds={"min_fit_replicas": 2}),
+        "critical",
+        ("1 of 2 replicas is eligible, 2 are wanted (10.0.0.2:6379: it cannot be asked: Connection refused)",),
+        "Start it, or make it reachable; behind NAT or a container network set address_map.",
+    ),
+    Case(
+        "more are wanted than there are",
+        "fit_replicas",
+        before(thresholds={"min_fit_replicas": 3}),
+        "critical",
+        ("2 of 2 replicas are eligible, 3 are wanted",),
+        "Attach more replicas, or lower min_fit_replicas.",
+    ),
+    Case(
+        "a failover disturbs them while it goes on",
+        "fit_replicas",
+        before([replace(views()[0], master=LEADING), *views()[1:]], nodes(unreachable(R), unreachable(S))),
+        "warning",
+        (
+            "0 of 2 replicas are eligible, 1 is wanted (10.0.0.2:6379: it cannot be asked: Connection refused; 10.0.0.3:6379: it cannot be asked: Connection "
+            "refused) (a failover is in progress)",
+        ),
+    ),
+    Case(
+        "none is known",
+        "fit_replicas",
+        before(views(replicas=()), [master_node()]),
+        "critical",
+        ("no Sentinel knows a replica of mymaster: there is nothing to promote",),
+        "Attach a replica (an empty server, with replicaof in its configuration) and wait until Sentinel lists it, at most ten seconds.",
+    ),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()

@@ -1,0 +1,153 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What an interrupted run may have left on the nodes: its fence, raised priorities, a pause."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import (
+    fenced_nodes,
+    overridden_nodes,
+    plain_priority,
+)
+from unit.builders import (
+    OM,
+    R,
+    S,
+    master_node,
+    replica_node,
+    snapshot,
+)
+from unit.situations import (
+    Case,
+    after,
+    before,
+    case_after,
+    follower,
+    new_master,
+    nodes,
+    nodes_after,
+    settings,
+)
+
+CASES = [
+    Case(
+        "no fence", "no_fence", before(), "ok", ("no node refuses writes by a fence that an interrupted run left",), ""
+    ),
+    Case(
+        "a fence",
+        "no_fence",
+        before(
+            nodes=nodes(
+                master_node(config=settings(min_replicas_to_write="2000000001", min_replicas_max_lag="1000000010"))
+            )
+        ),
+        "warning",
+        ("10.0.0.1:6379 refuses writes, because an interrupted run left its fence",),
+        "The next run of redis_ha.sentinel.failover restores this. By hand: CONFIG SET min-replicas-max-lag 10 and CONFIG SET min-replicas-to-write 1, "
+        "then CONFIG REWRITE.",
+    ),
+    Case(
+        "settings may not be read",
+        "no_fence",
+        before(nodes=nodes(master_node(config={}))),
+        "ok",
+        ("not known: CONFIG GET is not permitted on 10.0.0.1:6379",),
+    ),
+    Case("no steering", "no_steering", before(), "ok", ("no node has a priority that an interrupted run left",), ""),
+    Case(
+        "steering",
+        "no_steering",
+        before(
+            nodes=nodes(
+                replica_node(S, config=settings(replica_priority="1000000090"), link={"priority": 1_000_000_090})
+            )
+        ),
+        "warning",
+        ("10.0.0.3:6379 has the raised replica-priority of an interrupted run",),
+        "The next run of redis_ha.sentinel.failover restores this. By hand: CONFIG SET replica-priority 90, then CONFIG REWRITE.",
+    ),
+    Case("no pause", "no_pause", before(), "ok", ("no node that answers holds writes",), ""),
+    Case(
+        "a pause",
+        "no_pause",
+        before(held={OM: "INFO says paused_actions write for 8123 ms more", R: "", S: ""}),
+        "warning",
+        ("a pause holds writes on 10.0.0.1:6379: INFO says paused_actions write for 8123 ms more",),
+        "Another run may be at work: wait two seconds and look again. If the pause is still there, CLIENT UNPAUSE on this node.",
+    ),
+    Case(
+        "a pause cannot be seen",
+        "no_pause",
+        before(held={OM: None, R: "", S: ""}),
+        "ok",
+        ("not known: 10.0.0.1:6379 permits neither PFCOUNT nor CLIENT LIST, and does not show a pause by itself",),
+    ),
+    case_after(
+        id="no fence",
+        name="no_fence",
+        context=after(),
+        status="ok",
+        details=("no node refuses writes by a fence that an interrupted run left",),
+    ),
+    case_after(
+        id="a fence",
+        name="no_fence",
+        context=after(
+            nodes=nodes_after(
+                new_master(config={"min-replicas-to-write": "2000000000", "min-replicas-max-lag": "1000000010"})
+            )
+        ),
+        status="critical",
+        details=("10.0.0.2:6379 refuses writes, because an interrupted run left its fence",),
+        remedy="Run redis_ha.sentinel.failover again: the run lifts the fence. By hand: CONFIG SET min-replicas-max-lag 10 and CONFIG SET "
+        "min-replicas-to-write 0, then CONFIG REWRITE.",
+    ),
+    case_after(
+        id="no steering",
+        name="no_steering",
+        context=after(),
+        status="ok",
+        details=("no node has a priority that an interrupted run left",),
+    ),
+    case_after(
+        id="steering",
+        name="no_steering",
+        context=after(nodes=nodes_after(follower(S, config={}, link={"priority": 1_000_000_100}))),
+        status="critical",
+        details=("10.0.0.3:6379 has the raised replica-priority of an interrupted run",),
+        remedy="Run redis_ha.sentinel.failover again: the run restores the priority. By hand: CONFIG SET replica-priority 100, then CONFIG REWRITE.",
+    ),
+    case_after(
+        id="no pause",
+        name="no_pause",
+        context=after(),
+        status="ok",
+        details=("no node that answers holds writes",),
+    ),
+    case_after(
+        id="a pause",
+        name="no_pause",
+        context=after(held={R: "PFCOUNT is not answered within 0.5 s, twice, while PING is"}),
+        status="critical",
+        details=("a pause holds writes on 10.0.0.2:6379: PFCOUNT is not answered within 0.5 s, twice, while PING is",),
+    ),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()
+
+
+def test_the_old_values_can_be_read_off_what_an_interrupted_run_left() -> None:
+    left = {
+        "min-replicas-to-write": "2000000002",
+        "min-replicas-max-lag": "1000000007",
+        "replica-priority": "1000000090",
+    }
+    seen = snapshot(nodes=nodes(master_node(config=left), replica_node(S, config={}, link={"priority": 1_000_000_001})))
+    assert fenced_nodes(seen) == {OM: (2, 7)}
+    assert overridden_nodes(seen) == {OM: 90, S: 1}
+    assert [plain_priority(value) for value in (0, 100, 1_000_000_000, 1_000_000_100)] == [0, 100, 0, 100]

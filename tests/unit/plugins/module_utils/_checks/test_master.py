@@ -1,0 +1,134 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether the master can be demoted, and whether there is only one."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from unit.builders import OM, R, S, master_entry, master_node
+from unit.situations import (
+    Case,
+    after,
+    before,
+    case_after,
+    follower,
+    nodes,
+    nodes_after,
+    unreachable,
+    views,
+)
+
+LEADING = master_entry(flags=frozenset({"master", "failover_in_progress"}), failover_state="wait_promotion")
+
+
+TOOK_OVER = master_node(link={"replid": "b" * 40, "replid2": "a" * 40, "second_offset": 901})
+
+
+CASES = [
+    Case("a master", "master_role", before(), "ok", ("10.0.0.1:6379 is a master",), ""),
+    Case(
+        "it does not answer",
+        "master_role",
+        before(nodes=nodes(unreachable(OM))),
+        "critical",
+        ("node 10.0.0.1:6379: Connection refused",),
+        "Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would copy what it had saved, "
+        "and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, "
+        "docs/troubleshooting.md says "
+        "what to do.",
+    ),
+    Case(
+        "it does not answer while a failover goes on",
+        "master_role",
+        before([replace(views()[0], master=LEADING), *views()[1:]], nodes(unreachable(OM))),
+        "warning",
+        ("node 10.0.0.1:6379: Connection refused (the move does without it)",),
+    ),
+    Case(
+        "two masters",
+        "master_role",
+        before(nodes=nodes(master_node(S))),
+        "critical",
+        ("the Sentinels name 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it holds no data",),
+        "It was started without replicaof, and holds no data. Sentinel makes it a replica within about 20 s: wait, and look again with topology_info.",
+    ),
+    Case(
+        "the old master came back, and wrote nothing",
+        "master_role",
+        before(nodes=nodes(TOOK_OVER, master_node(S, link={"offset": 900}))),
+        "critical",
+        (
+            "the Sentinels name 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it has the same history, and has taken no write since "
+            "10.0.0.1:6379 took over",
+        ),
+        "It came back as a master. Sentinel makes it a replica within about 20 s, and nothing is lost: wait, and look again with topology_info.",
+    ),
+    Case(
+        "the old master was cut off, and wrote",
+        "master_role",
+        before(nodes=nodes(TOOK_OVER, master_node(S, link={"offset": 950}))),
+        "critical",
+        (
+            "the Sentinels name 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it has the same history, and 50 bytes were written to it since "
+            "10.0.0.1:6379 took over",
+        ),
+        "It came back, or was cut off. Sentinel makes it a replica within about 20 s, and then the writes that only it has are lost. If they may matter, "
+        "stop it now and save its data, before anything else.",
+    ),
+    Case(
+        "a second master of the same history, with data",
+        "master_role",
+        before(nodes=nodes(master_node(S, info={"loading": "0", "db0": "keys=1"}))),
+        "critical",
+        (
+            "the Sentinels name 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it may hold writes that the other master lacks",
+        ),
+    ),
+    Case(
+        "it would stay writable",
+        "master_role",
+        before(nodes=nodes(master_node(config={"replica-read-only": "no"}))),
+        "critical",
+        ("10.0.0.1:6379 has replica-read-only no: once demoted, it would go on accepting writes, which are then lost",),
+        "CONFIG SET replica-read-only yes on it.",
+    ),
+    case_after(
+        id="one",
+        name="one_master",
+        context=after(),
+        status="ok",
+        details=("10.0.0.2:6379 is the only master among 3 nodes",),
+    ),
+    case_after(
+        id="two",
+        name="one_master",
+        context=after(nodes=nodes_after(master_node(S))),
+        status="critical",
+        details=("10.0.0.2:6379, 10.0.0.3:6379 all say that they are masters; the Sentinels name 10.0.0.2:6379",),
+        remedy="Sentinel demotes those that it does not name within about 20 s: wait and look again. What is written to them meanwhile is lost.",
+    ),
+    case_after(
+        id="none",
+        name="one_master",
+        context=after(nodes=nodes_after(follower(R))),
+        status="critical",
+        details=("no node says that it is a master; the Sentinels name 10.0.0.2:6379",),
+        remedy="Run redis_ha.sentinel.failover again: it finishes what was interrupted. Sentinel itself takes much longer.",
+    ),
+    case_after(
+        id="another one",
+        name="one_master",
+        context=after(nodes=nodes_after(follower(R), master_node(S))),
+        status="critical",
+        details=("10.0.0.3:6379 says that it is the master; the Sentinels name 10.0.0.2:6379",),
+        remedy="Wait ten seconds and look again. If they still differ, run redis_ha.sentinel.failover with expected_master.",
+    ),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()

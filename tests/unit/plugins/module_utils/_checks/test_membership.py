@@ -1,0 +1,67 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Servers that belong to another deployment, or stand under two names or addresses."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from unit.builders import R, S, master_entry, replica_entry, replica_node
+from unit.situations import (
+    GONE,
+    Case,
+    before,
+    nodes,
+    views,
+    with_view,
+)
+
+STRANGER = replica_node(
+    GONE, link={"replid": "f" * 40, "master": Address("10.0.9.9", 6379)}, info={"loading": "0", "db0": "keys=1"}
+)
+
+
+CASES = [
+    Case(
+        "another name",
+        "other_names",
+        before(with_view(1, masters=(master_entry(), master_entry(name="other", run_id="1" * 40)))),
+        "critical",
+        ("10.0.0.1:6379 is watched by Sentinel 10.0.0.2:26379 as other",),
+    ),
+    Case(
+        "a replica of somebody else",
+        "foreign_nodes",
+        before(views(replicas=(replica_entry(R), replica_entry(S), replica_entry(GONE))), nodes(STRANGER)),
+        "critical",
+        (
+            "the Sentinels list nodes under mymaster (master 10.0.0.1:6379, aaaaaaaa...) that belong to another deployment: 10.0.0.9:6379 follows "
+            "10.0.9.9:6379, with another history of writes (ffffffff...)",
+        ),
+    ),
+    Case(
+        "one server at two addresses",
+        "one_address",
+        before(
+            views(replicas=(replica_entry(R), replica_entry(S), replica_entry(GONE, run_id="3" * 40))),
+            nodes(replica_node(GONE)),
+        ),
+        "critical",
+        ("10.0.0.3:6379, 10.0.0.9:6379 are one server, and Sentinel takes it for several",),
+    ),
+    Case(
+        "one name",
+        "other_names",
+        before(),
+        "ok",
+        ("no Sentinel is seen to watch its servers under another name than mymaster",),
+    ),
+    Case("all ours", "foreign_nodes", before(), "ok", ("every node that answers belongs to this deployment",)),
+    Case("one address each", "one_address", before(), "ok", ("every server is known at one address",)),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()

@@ -1,0 +1,51 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether the Sentinels have quorum and majority, and why not."""
+
+from __future__ import annotations
+
+import pytest
+from unit.builders import master_entry
+from unit.situations import (
+    Case,
+    before,
+    with_view,
+)
+
+DOWN = frozenset({"master", "s_down"})
+
+
+CASES = [
+    Case("quorum", "quorum", before(), "ok", ("every Sentinel sees quorum and majority",), ""),
+    Case(
+        "no quorum",
+        "quorum",
+        before(with_view(0, quorum_ok=False, quorum_detail="1 usable Sentinels. Not enough available Sentinels")),
+        "critical",
+        ("Sentinel 10.0.0.1:26379: 1 usable Sentinels. Not enough available Sentinels",),
+        "Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels could not heal a failure.",
+    ),
+    Case(
+        "one alone does not get into the master",
+        "quorum",
+        before(with_view(1, quorum_ok=False, quorum_detail="NOQUORUM", master=master_entry(flags=DOWN))),
+        "critical",
+        ("Sentinel 10.0.0.2:26379: NOQUORUM (it sees the master down, but others reach it)",),
+        "Only Sentinel 10.0.0.2:26379 cannot log in to the master, or cannot reach it. So it does not meet the other Sentinels there. Look at its auth-user "
+        "and auth-pass (SENTINEL SET mymaster auth-pass), then at its network.",
+    ),
+    Case(
+        "a quorum that no number of votes reaches",
+        "quorum",
+        before(with_view(1, quorum_ok=False, quorum_detail="NOQUORUM", master=master_entry(quorum=5))),
+        "critical",
+        ("Sentinel 10.0.0.2:26379: NOQUORUM (the quorum is 5, and there are 3 Sentinels)",),
+        "No number of votes reaches that quorum: SENTINEL SET mymaster quorum 2 on every Sentinel, or add Sentinels.",
+    ),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()

@@ -1,0 +1,95 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether there are replicas, and whether the Sentinels list them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import AttachedReplica
+from unit.builders import R, S, master_node, replica_entry
+from unit.situations import (
+    GONE,
+    Case,
+    before,
+    nodes,
+    unreachable,
+    views,
+    with_view,
+)
+
+CASES = [
+    Case("the same replicas", "known_replicas", before(), "ok", ("every Sentinel lists the same 2 replicas",), ""),
+    Case(
+        "one does not list a replica",
+        "known_replicas",
+        before(with_view(2, replicas=(replica_entry(R),))),
+        "warning",
+        ("Sentinel 10.0.0.3:26379 does not know replica 10.0.0.3:6379, others do",),
+        "Wait ten seconds: Sentinel reads its replicas off the master's INFO. If that does not help, that replica is not attached to the master.",
+    ),
+    Case(
+        "a ghost among the replicas",
+        "known_replicas",
+        before(
+            views(
+                replicas=(replica_entry(R), replica_entry(S), replica_entry(GONE, flags=frozenset({"slave", "s_down"})))
+            ),
+            nodes(unreachable(GONE)),
+        ),
+        "warning",
+        ("replica 10.0.0.9:6379 is dead, and the Sentinels still list it",),
+        "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers.",
+    ),
+    Case(
+        "a replica that nobody lists",
+        "known_replicas",
+        before(
+            nodes=nodes(
+                master_node(
+                    link={"attached": (AttachedReplica(R, "online", 1000, 0), AttachedReplica(GONE, "online", 1000, 0))}
+                )
+            )
+        ),
+        "warning",
+        ("10.0.0.9:6379 is attached to the master, and no Sentinel lists it",),
+        "If it is new, wait ten seconds. Otherwise it says replica-announced no: Sentinel could promote it, but does not show it.",
+    ),
+    Case(
+        "a program that reads the stream of changes is no replica",
+        "known_replicas",
+        before(
+            nodes=nodes(master_node(link={"attached": (AttachedReplica(replace(GONE, port=0), "online", 1000, 0),)}))
+        ),
+        "ok",
+        ("every Sentinel lists the same 2 replicas",),
+    ),
+    Case(
+        "one that hides and lags",
+        "hidden_replicas",
+        before(
+            nodes=nodes(
+                master_node(link={"attached": (AttachedReplica(GONE, "online", 1000, 0),)}),
+                unreachable(GONE),
+            )
+        ),
+        "critical",
+        (
+            "10.0.0.9:6379 may lack writes, and Sentinel could promote it although it does not show it (it cannot be asked: Connection refused)",
+        ),
+    ),
+    Case(
+        "nobody hides",
+        "hidden_replicas",
+        before(),
+        "ok",
+        ("every replica that Sentinel does not show has everything, or cannot be promoted",),
+    ),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()

@@ -1,0 +1,202 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What has changed since the baseline: the master, its history of writes, the old master's role, the priorities."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from unit.builders import OM, R, S, master_entry, master_node
+from unit.situations import (
+    BASELINE,
+    Case,
+    after,
+    case_after,
+    follower,
+    new_master,
+    nodes_after,
+    unreachable,
+    views_after,
+)
+
+CASES = [
+    case_after(
+        id="all of it", name="baseline_read", context=after(), status="ok", details=("the baseline can be read",)
+    ),
+    case_after(
+        id="some of it is masked",
+        name="baseline_read",
+        context=after(baseline=replace(BASELINE, unread=("a node with port 6379",))),
+        status="warning",
+        details=(
+            "Ansible has masked text in the baseline that looks like a password, so a node with port 6379 cannot be identified",
+        ),
+    ),
+    case_after(
+        id="the master is not known",
+        name="master_moved",
+        context=after(baseline=replace(BASELINE, master=None)),
+        status="ok",
+        details=("not known: the baseline does not tell which node was the master",),
+    ),
+    case_after(
+        id="moved",
+        name="master_moved",
+        context=after(),
+        status="ok",
+        details=("from 10.0.0.1:6379 to 10.0.0.2:6379, configuration epoch from 1 to 2",),
+    ),
+    case_after(
+        id="not moved",
+        name="master_moved",
+        context=after(views_after(current=OM, master=master_entry()), nodes_after(master_node(OM), follower(R))),
+        status="warning",
+        details=("10.0.0.1:6379 was the master in the baseline, too (configuration epoch 1, now 1)",),
+        remedy="If it was to be moved: the result of redis_ha.sentinel.failover says why it was not.",
+    ),
+    case_after(
+        id="moved without Sentinel",
+        name="master_moved",
+        context=after(views_after(master=master_entry(address=R, config_epoch=1))),
+        status="critical",
+        details=(
+            "from 10.0.0.1:6379 to 10.0.0.2:6379, but the configuration epoch is 1 as before (1): Sentinel did not move it",
+        ),
+        remedy="Somebody configured the Sentinels anew by hand, or one was restored from an old file. Look at all of them with topology_info.",
+    ),
+    case_after(
+        id="kept",
+        name="history_kept",
+        context=after(),
+        status="ok",
+        details=("10.0.0.2:6379 took over at offset 1200, and 10.0.0.1:6379 was at 1000 in the baseline",),
+    ),
+    case_after(
+        id="lost",
+        name="history_kept",
+        context=after(nodes=nodes_after(new_master(link={"second_offset": 901}))),
+        status="critical",
+        details=(
+            "10.0.0.2:6379 took over at offset 900, and 10.0.0.1:6379 had been at 1000 in the baseline already: the writes between are lost",
+        ),
+        remedy="If the old master does not follow the new one yet, stop it before it is overwritten, and recover what it holds.",
+    ),
+    case_after(
+        id="another history",
+        name="history_kept",
+        context=after(nodes=nodes_after(new_master(link={"replid2": "c" * 40}))),
+        status="ok",
+        details=(
+            "not known: 10.0.0.2:6379 remembers one earlier history, and that is not the one of 10.0.0.1:6379: the master was moved again since, or "
+            "restarted",
+        ),
+    ),
+    case_after(
+        id="a replica that can be asked to save",
+        name="old_master",
+        context=after(nodes=nodes_after(follower(OM, info={"loading": "0", "config_file": "redis.conf"}))),
+        status="ok",
+        details=(
+            "10.0.0.1:6379 is a replica; no server tells whether its configuration file says so (check_config_writable writes it)",
+        ),
+    ),
+    case_after(
+        id="a replica that has saved",
+        name="old_master",
+        context=after(role_saves={OM: ""}),
+        status="ok",
+        details=("10.0.0.1:6379 is a replica, and its configuration file says so",),
+    ),
+    case_after(
+        id="a replica that cannot save",
+        name="old_master",
+        context=after(role_saves={OM: "ERR Rewriting config file: Permission denied"}),
+        status="critical",
+        details=("the old master 10.0.0.1:6379 cannot save its role: ERR Rewriting config file: Permission denied",),
+        remedy="Look for a full disk, and at the owner and the permissions of its file and of the folder. Until then, a restart makes it a master.",
+    ),
+    case_after(
+        id="a replica without a file",
+        name="old_master",
+        context=after(nodes=nodes_after(follower(OM, info={"loading": "0", "config_file": ""}))),
+        status="warning",
+        details=(
+            "the old master 10.0.0.1:6379 is a replica, but was started without a configuration file: after a restart it is a master again",
+        ),
+        remedy="Start it with a file that it can write to. Otherwise Sentinel needs about 20 s after each restart to make it a replica again.",
+    ),
+    case_after(
+        id="still a master",
+        name="old_master",
+        context=after(nodes=nodes_after(master_node(OM))),
+        status="critical",
+        details=("the old master 10.0.0.1:6379 still says that it is a master",),
+        remedy="Sentinel demotes it within about 20 s. If it does not: REPLICAOF the new master and CONFIG REWRITE on it. What is written to it meanwhile "
+        "is lost.",
+    ),
+    case_after(
+        id="down",
+        name="old_master",
+        context=after(nodes=nodes_after(unreachable(OM))),
+        status="critical",
+        details=("the old master cannot be asked: node 10.0.0.1:6379: Connection refused",),
+    ),
+    case_after(
+        id="forgotten",
+        name="old_master",
+        context=after(nodes=nodes_after()[1:]),
+        status="critical",
+        details=("the old master cannot be asked: node 10.0.0.1:6379: no Sentinel lists it",),
+    ),
+    case_after(
+        id="partial",
+        name="resynchronised",
+        context=after(),
+        status="ok",
+        details=("since the baseline 10.0.0.2:6379 served 2 partial and 0 full synchronisations",),
+    ),
+    case_after(
+        id="full",
+        name="resynchronised",
+        context=after(nodes=nodes_after(new_master(info={"sync_full": "1", "sync_partial_ok": "1"}))),
+        status="warning",
+        details=("since the baseline 10.0.0.2:6379 served 1 partial and 1 full synchronisations",),
+        remedy="Nothing is lost. If no replica was restarted meanwhile, raise repl-backlog-size on every node, so that a partial one is enough next time.",
+    ),
+    case_after(
+        id="restarted",
+        name="resynchronised",
+        context=after(nodes=nodes_after(new_master(run_id="f" * 40))),
+        status="ok",
+        details=("not known: 10.0.0.2:6379 was restarted since the baseline, or could not be asked then",),
+    ),
+    case_after(
+        id="restored",
+        name="priorities_restored",
+        context=after(),
+        status="ok",
+        details=("every node has the replica-priority of the baseline",),
+    ),
+    case_after(
+        id="changed",
+        name="priorities_restored",
+        context=after(nodes=nodes_after(follower(S, link={"priority": 1}))),
+        status="warning",
+        details=("10.0.0.3:6379 has replica-priority 1, in the baseline it had 100",),
+        remedy="If nobody meant to change it: CONFIG SET replica-priority 100, then CONFIG REWRITE on it.",
+    ),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()
+
+
+@pytest.mark.parametrize(
+    "name", ["master_moved", "history_kept", "old_master", "resynchronised", "priorities_restored"]
+)
+def test_without_a_baseline_nothing_is_compared(name: str) -> None:
+    assert Case("", name, after(baseline=None), "", (), phase="after").found() == []

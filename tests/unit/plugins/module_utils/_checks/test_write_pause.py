@@ -1,0 +1,58 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether writes can be paused safely, and for long enough."""
+
+from __future__ import annotations
+
+import pytest
+from unit.builders import master_entry, master_node
+from unit.situations import Case, before, nodes, views
+
+CASES = [
+    Case("no module", "modules", before(), "ok", ("no module that may write by itself is loaded",), ""),
+    Case(
+        "modules that write when told to",
+        "modules",
+        before(nodes=nodes(master_node(modules=("vectorset", "ReJSON", "lua")))),
+        "ok",
+        ("no module that may write by itself is loaded",),
+    ),
+    Case(
+        "a module of which nothing is known",
+        "modules",
+        before(nodes=nodes(master_node(modules=("rg", "vectorset")))),
+        "warning",
+        ("loaded modules that may write by themselves: rg on 10.0.0.1:6379",),
+        "Make sure that it writes only when a client asks it to. Most versions of the server abort if a module writes from a timer or a thread while writes "
+        "are paused.",
+    ),
+    Case(
+        "modules may not be listed",
+        "modules",
+        before(nodes=nodes(master_node(modules=None))),
+        "ok",
+        ("not known: MODULE LIST is not permitted on 10.0.0.1:6379",),
+    ),
+    Case(
+        "enough time",
+        "pause_budget",
+        before(),
+        "ok",
+        ("the write pause may last 2500 ms before Sentinel could see the master down",),
+        "",
+    ),
+    Case(
+        "little time",
+        "pause_budget",
+        before(views(master=master_entry(down_after_ms=1000))),
+        "warning",
+        ("down-after-milliseconds is 1000: the write pause may last 500 ms at most",),
+        "Raise it to 2000 or more (SENTINEL SET on every Sentinel): a replica needs that time to catch up under load.",
+    ),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()
