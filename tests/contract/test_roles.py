@@ -87,7 +87,7 @@ OWN = {
         *("give_back", "set_stats", "not_after", *WINDOW),
     },
     "rolling": {
-        *("hosts", "serial", "min_replicas", "give_back", "state_file", "postcheck", "set_stats"),
+        *("hosts", "serial", "min_replicas", "give_back", "state_file", "postcheck", "cordon", "set_stats"),
         *("maintenance_tasks", "before_tasks", "after_tasks", "failure_tasks"),
         *("services", "packages", "reboot_timeout", "resume", "not_after", *WINDOW),
     },

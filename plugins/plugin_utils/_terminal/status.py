@@ -24,6 +24,8 @@ def status_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
     if not masters:
         return ["The Sentinels watch no master."]
     lines = table(HEADER, [_row(name, row) for name, row in masters.items()], indent="")
+    if cordoned := [address for row in masters.values() for address in row["cordoned"]]:
+        lines += ["", f"Cordoned: {', '.join(cordoned)}"]
     for name, row in masters.items():
         if row["details"]:
             lines += ["", *_details(name, row["details"])]

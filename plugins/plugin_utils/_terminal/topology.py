@@ -43,7 +43,7 @@ def _node(node: Mapping[str, Any]) -> tuple[str, ...]:
         _text(replication.get("master")),
         NO_VALUE if link_up is None else "up" if link_up else _text(node["link"]),
         number(replication.get("lag_bytes")),
-        _text(replication.get("priority")),
+        "cordoned" if node.get("cordoned") else _text(replication.get("priority")),
         f"{node['product']} {node['version']}",
         number(node["used_memory_bytes"]),
     )

@@ -21,6 +21,7 @@ rolling_timeout: 3600.0
 rolling_stall_timeout: 300.0
 rolling_poll_interval: 2.0
 rolling_postcheck: true
+rolling_cordon: false
 rolling_waivers: []
 rolling_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 rolling_confirm: false

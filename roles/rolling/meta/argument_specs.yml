@@ -115,6 +115,13 @@ argument_specs:
           - Whether every master that a host has to do with is checked before the next host goes.
         type: bool
         default: true
+      rolling_cordon:
+        description:
+          - Whether each host is cordoned (M(redis_ha.sentinel.cordon)) from before its masters leave until it is done, so that Sentinel promotes a node
+            there only if no other is left. A host at which the run stops stays cordoned until a later run finishes it.
+          - A maintenance is not begun if one of its hosts is cordoned already.
+        type: bool
+        default: false
       rolling_waivers:
         description:
           - Names of checks whose failure is accepted; a text separated by commas will do.

@@ -18,6 +18,8 @@
     __rolling_batch: "{{ ansible_play_batch }}"
     __rolling_began_at: "{{ __rolling_now }}"
     __rolling_topology: {}
+    __rolling_cordon: {}
+    __rolling_uncordon: {}
     __rolling_drain: {}
     __rolling_wait: {}
     __rolling_health: {}
@@ -54,6 +56,24 @@
 
     - name: Stop where they have failed
       ansible.builtin.import_tasks: stop.yml
+
+    - name: Cordon these hosts
+      redis_ha.sentinel.cordon:
+        hosts: "{{ __rolling_flow.step.leave }}"
+        state: present
+        rewrite_config: "{{ __rolling_options.rewrite_config }}"
+      delegate_to: "{{ rolling_delegate_to }}"
+      become: false
+      run_once: true
+      vars:
+        ansible_python_interpreter: "{{ rolling_python_interpreter }}"
+      register: __rolling_cordon
+      failed_when: false
+      when: __rolling_options.cordon and __rolling_flow.step.leave | length > 0
+
+    - name: Stop where a node is not cordoned
+      ansible.builtin.import_tasks: stop.yml
+      when: __rolling_options.cordon
 
     - name: Move every master away
       redis_ha.sentinel.drain:
@@ -145,6 +165,24 @@
 
     - name: Stop where these have failed
       ansible.builtin.import_tasks: stop.yml
+
+    - name: Lift their cordon
+      redis_ha.sentinel.cordon:
+        hosts: "{{ __rolling_flow.step.leave }}"
+        state: absent
+        rewrite_config: "{{ __rolling_options.rewrite_config }}"
+      delegate_to: "{{ rolling_delegate_to }}"
+      become: false
+      run_once: true
+      vars:
+        ansible_python_interpreter: "{{ rolling_python_interpreter }}"
+      register: __rolling_uncordon
+      failed_when: false
+      when: __rolling_options.cordon and __rolling_flow.step.leave | length > 0
+
+    - name: Stop where a cordon is left
+      ansible.builtin.import_tasks: stop.yml
+      when: __rolling_options.cordon
 
     - name: Note that these hosts are done
       ansible.builtin.import_tasks: write_state.yml

@@ -38,7 +38,8 @@ def step(seen: Result) -> dict[str, Any]:
     Args:
         seen: ``batch``, ``topology`` (result of topology_info), ``hosts`` (inventory host -> its addresses), ``state`` (text of the state file),
             ``min_replicas``, ``min_sentinels``, ``waivers``, ``lost`` (the hosts that Ansible can no longer reach). As soon as they exist: the
-            results ``drain``, ``wait`` and ``health``, and in ``hurt`` the messages of failed tasks, by host and stage.
+            results ``cordon``, ``drain``, ``wait``, ``health`` and ``uncordon``,
+            and in ``hurt`` the messages of failed tasks, by host and stage.
     """
     batch = [str(host) for host in seen["batch"]]
     found: dict[str, Any] = {
@@ -85,11 +86,13 @@ STAGES = {
     "look": "before anything was done to it",
     "lost": "because a host cannot be reached any more",
     "before": "in rolling_before_tasks",
+    "cordon": "while it was cordoned",
     "drain": "while its masters were moved away",
     "maintenance": "during the maintenance itself",
     "wait": "while waiting for its servers",
     "postcheck": "in the check afterwards",
     "after": "in rolling_after_tasks",
+    "uncordon": "while its cordon was lifted",
 }
 """Stage at which the maintenance of a host can stop -> how the message names it."""
 
@@ -105,11 +108,13 @@ def stop(seen: Result) -> dict[str, str]:
         ("look", step(seen)["refusal"]),
         ("lost", ", ".join(seen.get("lost") or ())),
         ("before", _task_failures(seen, "before")),
+        ("cordon", _failure(unless_skipped(seen.get("cordon")), "nodes")),
         ("drain", _left_masters(seen.get("drain"))),
         ("maintenance", _task_failures(seen, "maintenance")),
         ("wait", _not_back(seen.get("wait"))),
         ("postcheck", "; ".join(f"{name}: {text}" for name, text in failed_checks(*_postcheck(seen)))),
         ("after", _task_failures(seen, "after")),
+        ("uncordon", _failure(unless_skipped(seen.get("uncordon")), "nodes")),
     ]
     return next(({"stage": stage, "msg": text} for stage, text in found if text), {"stage": "", "msg": ""})
 

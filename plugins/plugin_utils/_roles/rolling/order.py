@@ -25,6 +25,7 @@ class Node:
     host: str
     is_eligible: bool
     priority: int
+    is_cordoned: bool = False
 
 
 @dataclass(frozen=True)
@@ -99,8 +100,8 @@ def _node(row: Result, master: str, hosts: Mapping[str, Iterable[str]]) -> Node:
     is_eligible = bool(
         is_reachable and (row["address"] == master or (row["role"] == "replica" and replication.get("link_up")))
     )
-    priority = replication.get("priority")
-    return Node(row["address"], host_of(row["address"], hosts), is_eligible, 100 if priority is None else int(priority))
+    priority = 100 if replication.get("priority") is None else int(replication["priority"])
+    return Node(row["address"], host_of(row["address"], hosts), is_eligible, priority, bool(row.get("cordoned")))
 
 
 def named_hosts(asked: Any, groups: Mapping[str, Iterable[str]], inventory: Sequence[str]) -> list[str]:

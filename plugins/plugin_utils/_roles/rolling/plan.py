@@ -36,7 +36,7 @@ def plan(seen: Result) -> dict[str, Any]:
     Args:
         seen: ``masters``, ``hosts`` (inventory host -> its addresses), ``groups``, ``wanted``, ``serial``, ``min_replicas``, ``give_back``, ``state`` (text of
             the state file), ``now``, ``maintenance``, ``missing`` (files of tasks that do not exist), ``health`` (results of health_check),
-            ``waivers``, ``not_after``, ``resume``, ``has_state_file``.
+            ``waivers``, ``not_after``, ``resume``, ``has_state_file``, ``cordon``.
     """
     inventory = list(seen["hosts"])
     nothing: dict[str, Any] = {"refusal": "", "batches": [], "order": [], "serial": [1], "lines": [], "state": {}}
@@ -59,6 +59,8 @@ def plan(seen: Result) -> dict[str, Any]:
         said = _about_the_file(seen, record, is_resumed=record is stored)
         _refuse_late(seen, str(seen["now"]))
         _refuse_unhealthy(seen)
+        if seen.get("cordon") and record is not stored:
+            _refuse_earlier_cordons(groups, wanted)
         left = [host for host in wanted if host not in record.done]
         order = batches(groups, left, max(1, int(seen["serial"])), int(seen["min_replicas"]))
     except RefusalError as refusal:
@@ -72,6 +74,15 @@ def plan(seen: Result) -> dict[str, Any]:
         "state": record.as_result(),
         "sentinels": sorted({sentinel.address for group in groups for sentinel in group.sentinels}),
     }
+
+
+def _refuse_earlier_cordons(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> None:
+    """Refuse to begin a maintenance that would lift a cordon which it has not set."""
+    if cordoned := sorted({node.host for group in groups for node in group.on(hosts) if node.is_cordoned}):
+        raise RefusalError(
+            f"rolling_cordon would lift the cordon that is on {', '.join(cordoned)} already. "
+            "Leave such hosts out of rolling_hosts, or lift their cordon with the module cordon."
+        )
 
 
 def _about_the_file(seen: Result, record: Record, is_resumed: bool) -> list[str]:

@@ -240,6 +240,14 @@ def test_a_second_run_goes_on_where_the_first_one_stopped_and_remembers_where_th
     ]
 
 
+def test_no_maintenance_begins_that_would_lift_the_cordon_of_somebody_else() -> None:
+    masters = {**MIXED, "shop": master(6379, (1, 2, 3), cordoned=True)}
+    assert "would lift the cordon that is on redis-3 already" in plan(asked(masters, cordon=True))["refusal"]
+    assert plan(asked(masters))["refusal"] == ""
+    assert plan(asked(masters, cordon=True, wanted=["redis-4"]))["refusal"] == ""
+    assert plan(asked(masters, cordon=True, state=state(["redis-4"])))["refusal"] == "", "a stopped run has set it"
+
+
 def test_a_maintenance_that_ended_is_begun_anew() -> None:
     found = plan(asked(MIXED, state=state(list(HOSTS), ended_at=NOW), now=LATER))
     assert len(found["order"]) == 5
@@ -394,6 +402,8 @@ STOPPED: dict[str, tuple[dict[str, Any], str, str]] = {
         "postcheck",
         "shop: replica: gone",
     ),
+    "the cordon": ({"cordon": {"nodes": [], "error": "cordon_incomplete", "msg": "Left: a"}}, "cordon", "Left: a"),
+    "lifting the cordon": ({"uncordon": {"rc": 1, "msg": "MODULE FAILURE"}}, "uncordon", "MODULE FAILURE"),
     "own tasks after": ({"hurt": {"redis-3": {"after": "no ticket"}}}, "after", "redis-3: no ticket"),
 }
 
