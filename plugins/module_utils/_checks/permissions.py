@@ -23,7 +23,7 @@ from .commands import (
     out_of_memory,
 )
 from .context import CheckContext
-from .result import CRITICAL, WARNING, Check, finding, joined, not_known, ok, refusal
+from .result import CRITICAL, WARNING, Check, critical, finding, joined, not_known, ok, refusal
 from .spec import CheckSpec
 
 FOR_COORDINATED = ", which strategy coordinated needs"
@@ -35,36 +35,24 @@ FOR_COORDINATED = ", which strategy coordinated needs"
     before=100,
 )
 def check_sentinel_permissions(context: CheckContext) -> list[Check]:
-    views = context.snapshot.informed_sentinels
-    refused = [view for view in views if view.failover_refused]
-    if not refused:
-        return [ok("SENTINEL FAILOVER is permitted")]
-    return [
-        finding(
-            CRITICAL if len(refused) == len(views) else WARNING,
-            "; ".join(
-                f"Sentinel {view.address} refuses SENTINEL FAILOVER: {view.failover_refused}" for view in refused
-            ),
-            "Give the collection's user +sentinel|failover on the Sentinels (docs/permissions.md).",
-        )
-    ]
+    return [_failover_permission(context.snapshot.informed_sentinels)]
 
 
 def check_failover_permitted(snapshot: Snapshot, leaders: Iterable[SentinelView]) -> list[Check]:
-    """The collection's user may send SENTINEL FAILOVER to at least one Sentinel that could lead."""
-    views = list(leaders)
+    """The failed check if the collection's user may send SENTINEL FAILOVER to no Sentinel that could lead."""
+    return critical([_failover_permission(list(leaders))])
+
+
+def _failover_permission(views: Sequence[SentinelView]) -> Check:
     refused = [view for view in views if view.failover_refused]
-    if views and len(refused) == len(views):
-        return [
-            refusal(
-                "sentinel_not_permitted",
-                "; ".join(
-                    f"Sentinel {view.address} refuses SENTINEL FAILOVER: {view.failover_refused}" for view in refused
-                ),
-                "Give the collection's user +sentinel|failover on the Sentinels (docs/permissions.md).",
-            )
-        ]
-    return [ok("SENTINEL FAILOVER is permitted")]
+    if not refused:
+        return ok("SENTINEL FAILOVER is permitted")
+    check = refusal(
+        "sentinel_not_permitted",
+        "; ".join(f"Sentinel {view.address} refuses SENTINEL FAILOVER: {view.failover_refused}" for view in refused),
+        "Give the collection's user +sentinel|failover on the Sentinels (docs/permissions.md).",
+    )
+    return check if len(refused) == len(views) else replace(check, status=WARNING)
 
 
 @CheckSpec(

@@ -39,7 +39,7 @@ class CheckSpec:
     Attributes:
         name: Its name in results and waivers, whatever its status.
         text: What it checks, and its limits, in Markdown.
-        before: Its place among the checks before a move, the lowest first; 0 if it does not run then.
+        before: Its place among the checks before a move, the lowest first; 0 if it does not run then. ``move_possible`` must stay the last.
         after: The same after a move.
         statuses: What it can be besides ``ok``.
         codes: The error codes that refuse a move for what this check finds. ``move_possible`` does not repeat them.

@@ -56,7 +56,8 @@ ASPECTS = {
     ),
     REPLICATION: Aspect(
         compare_replication,
-        "The master could follow each replica: `tls-replication` fits its port, and before Redis 7.0 neither has `replica-serve-stale-data no`.",
+        "The master could follow each replica: `tls-replication` fits its port, and before Redis 7.0 neither has `replica-serve-stale-data no`"
+        " (on 6.0 a warning).",
         "the master could follow each replica",
     ),
     MODULES: Aspect(
