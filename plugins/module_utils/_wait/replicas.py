@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .._checks.access import DEAD_MASTER, RESET
+from .._checks.access import DEAD_MASTER, FORGET
 from .._checks.result import CRITICAL, Check
 from .._model.address import Address
 from .._model.identity import own_nodes
@@ -41,7 +41,7 @@ _WAITS_FOR_SNAPSHOT = {"wait_bgsave"}
 """The states that a master shows for a replica while it is still saving the data for it."""
 
 _REMEDIES = {
-    UNREACHABLE: f"Start it, or mend the way to it; it then follows by itself. If it is gone for good, let Sentinel forget it ({RESET}).",
+    UNREACHABLE: f"Start it, or mend the way to it; it then follows by itself. If it is gone for good, let Sentinel forget it ({FORGET}).",
     IS_MASTER: "Sentinel makes it a replica within half a minute, and then the writes that only it has are lost: save them first if they may matter. "
     "If Sentinel does not: "
     "REPLICAOF {master} and CONFIG REWRITE on this node.",
