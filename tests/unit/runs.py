@@ -37,10 +37,19 @@ def attempt(world: World, check_mode: bool = False, **request: Any) -> dict[str,
     clock = FakeClock(world)
     pool = FakePool(world)
     try:
-        return fail_over(Run(pool, wanted, clock, Timeline(clock)), check_mode)
+        result = fail_over(Run(pool, wanted, clock, Timeline(clock)), check_mode)
     finally:
         world.listeners.clear()
         pool.close()
+    assert_plain(result)
+    return result
+
+
+def assert_plain(value: Any) -> None:
+    """Check that a result has only the types of JSON. ansible-core 2.19 and later refuses others, for example the member of an enum."""
+    assert type(value) in (dict, list, str, int, float, bool, type(None)), repr(value)
+    for part in (*value, *value.values()) if isinstance(value, dict) else value if isinstance(value, list) else ():
+        assert_plain(part)
 
 
 def killed(world: World, **request: Any) -> None:

@@ -31,7 +31,8 @@ from .._model.replies import Event
 from .._model.snapshot import Snapshot
 from .._move.context import Run, Shared
 from .._move.main import fail_over
-from .._move.result import Record, tried_again
+from .._move.record import Record
+from .._move.result import tried_again
 from .._move.stranded import Stranded
 from .placement import DrainPlan, DrainRequest, Row, pace, plan_drain
 from .result import Ended

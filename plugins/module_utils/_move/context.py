@@ -8,12 +8,14 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field
 from typing import Callable
 
 from .._client.clock import Clock
+from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
 from .._client.timeline import Timeline
 from .._model.address import Address
@@ -23,7 +25,7 @@ from .._model.replies import Event
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._model.steps import Step
-from .result import Record
+from .record import Record
 from .stranded import Stranded
 
 TELL_EVERY_S = 2.0
@@ -92,22 +94,36 @@ class Run:
     def step(self, step: Step) -> Iterator[None]:
         """Run the ``with`` block as part of a step, and add its time to that step."""
         began_s = self.clock.now_s()
-        self.record.step = step.name
+        self.record.enter_step(step.name)
         self.timeline.begin(step.name, at_s=began_s)
         try:
             yield
         finally:
-            spent_ms = (self.clock.now_s() - began_s) * 1000
-            self.record.steps_ms[step.name] = round(self.record.steps_ms.get(step.name, 0.0) + spent_ms, 1)
+            self.record.add_step_time(step.name, (self.clock.now_s() - began_s) * 1000)
+
+    def polling_loop(
+        self,
+        interval_s: float | Callable[[float], float],
+        timeout_s: float = math.inf,
+        *,
+        deadline_s: float = math.inf,
+        strict: bool = False,
+    ) -> Iterator[Wait]:
+        """The loop of ``_client/polling.py`` on the clock of this run. It reports what the caller puts into ``Wait.pending``."""
+        wait = Wait(self)
+        for _ in polling_loop(
+            self.clock, interval_s, timeout_s, deadline_s=deadline_s, strict=strict, before_sleep=wait.report
+        ):
+            yield wait
+            wait.is_retry = True
 
     def note(self, text: str) -> None:
         """Add a note: something that the caller should know. A note that is there already is not repeated."""
-        if text not in self.record.notes:
-            self.record.notes.append(text)
+        self.record.note(text)
 
     def left(self, text: str) -> None:
         """Add something that is left to do."""
-        self.record.left.append(text)
+        self.record.leave(text)
 
     def left_or_noted(self, text: str) -> None:
         """Add something that is left to do. If the master was not moved, it is only a note."""
@@ -143,32 +159,38 @@ class Run:
 class Wait:
     """Reports every two seconds what a run still waits for. The wait begins when the object is made.
 
-    Every report is shown while the run goes on. The result keeps fewer and fewer of them, so that a wait of a day does not fill it.
+    Every report is shown live. The result keeps fewer and fewer of them, so that a wait of a day does not fill it.
+
+    Attributes:
+        pending: What is waited for, or why it has not come. Nothing is reported while this is empty.
+        is_retry: Whether the first attempt is over.
     """
 
-    def __init__(self, run: Run) -> None:
+    def __init__(self, run: Run, pending: str = "") -> None:
+        self.pending = pending
+        self.is_retry = False
         self._run = run
         self._began_s = run.clock.now_s()
-        self._tell_s = self._began_s + TELL_EVERY_S
+        self._report_at_s = self._began_s + TELL_EVERY_S
         self._keep_after_s = TELL_EVERY_S
 
-    def tell(self, what: Callable[[], str]) -> None:
-        """Report what is waited for, if two seconds have passed since the last report.
+    @property
+    def waited_s(self) -> float:
+        return self._run.clock.now_s() - self._began_s
 
-        Args:
-            what: Returns the text: what is waited for, or why it has not come. It is called only when a report is due.
-        """
+    def report(self) -> None:
+        """Report what is waited for, if two seconds have passed since the last report."""
         now_s = self._run.clock.now_s()
-        if now_s < self._tell_s:
+        if not self.pending or now_s < self._report_at_s:
             return
-        self._tell_s = now_s + TELL_EVERY_S
+        self._report_at_s = now_s + TELL_EVERY_S
         waited_s = now_s - self._began_s
         kept = waited_s >= self._keep_after_s
         if kept:
             self._keep_after_s = 2 * waited_s
-        self._run.timeline.add(EntryKind.WAITING, detail=what(), kept=kept)
+        self._run.timeline.add(EntryKind.WAITING, detail=self.pending, kept=kept)
 
 
-def each(states: Mapping[Address, str], kind: str = "") -> str:
+def each(states: Mapping[Address, object], kind: str = "") -> str:
     """The state of each of several servers, as one text for a person. ``kind`` stands before each address."""
     return "; ".join(f"{kind}{address}: {text}" for address, text in states.items())

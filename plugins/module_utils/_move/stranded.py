@@ -14,6 +14,7 @@ from typing import Callable
 
 from .._client.clock import Clock
 from .._client.connection import Client
+from .._client.polling import polling_loop
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.refusals import (
@@ -122,11 +123,15 @@ class Stranded:
 
     def wait(self, client: Client, stop_requested: Callable[[], bool], meanwhile: Callable[[], None]) -> str:
         """Poll until nobody is refused any more, or the time is over. Return a note for the caller, or an empty text if nobody came back."""
-        while self.is_pending and not stop_requested():
-            meanwhile()
-            self._clock.sleep(max(0.001, self._poll_at_s - self._clock.now_s()))
-            self.poll_if_due(client)
+        for sleeps, _ in enumerate(polling_loop(self._clock, self._until_next_poll_s, before_sleep=meanwhile)):
+            if sleeps:
+                self.poll_if_due(client)
+            if not self.is_pending or stop_requested():
+                break
         return self._note()
+
+    def _until_next_poll_s(self, _waited_s: float) -> float:
+        return max(0.001, self._poll_at_s - self._clock.now_s())
 
     def _poll(self, client: Client) -> None:
         now, is_master = read_refusals(client)

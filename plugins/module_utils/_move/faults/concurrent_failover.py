@@ -13,11 +13,13 @@ from __future__ import annotations
 from ..._checks.commands import is_asked
 from ..._model.address import Address
 from ..._model.errors import FailoverError, ReplyError, ServerError, failure
-from ..config_files import rewrite
-from ..context import Run, Wait
-from ..disconnect import close_connections
-from ..queries import Look, has_restarted, is_named, look, rivals, role, sentinels_in_words
-from .crash import has_sentinel_ended
+from ..commands.close_connections import close_connections
+from ..commands.config_files import rewrite
+from ..context import Run
+from ..queries.crashes import has_restarted, has_sentinel_ended
+from ..queries.nodes import role
+from ..queries.sentinels import is_named, look, rivals, sentinels_in_words
+from ..values import Look
 
 DECISION_WAIT_S = 12.0
 """A Sentinel gives up an election after 10 s (``SENTINEL_ELECTION_TIMEOUT``). One that has won sees its promotion within about a second."""
@@ -31,17 +33,15 @@ def decided_look(run: Run, master: Address) -> Look:
 
     A Sentinel that falls silent in the middle of its failover is waited for, too, unless its process has ended.
     """
-    deadline_s = run.clock.now_s() + DECISION_WAIT_S
-    wait = Wait(run)
     leaders: list[Address] = []
-    while True:
+    for wait in run.polling_loop(DECISION_POLL_S, DECISION_WAIT_S):
         seen = look(run)
         silent = [leader for leader in leaders if leader in seen.silent and not has_sentinel_ended(run, leader)]
         leaders = [*seen.undecided(), *silent]
-        if not leaders or successor(run, master, seen) is not None or run.clock.now_s() >= deadline_s:
-            return seen
-        wait.tell(lambda: f"a Sentinel has begun a failover of {master}, and has promoted no replica yet")
-        run.clock.sleep(DECISION_POLL_S)
+        if not leaders or successor(run, master, seen) is not None:
+            break
+        wait.pending = f"a Sentinel has begun a failover of {master}, and has promoted no replica yet"
+    return seen
 
 
 def successor(run: Run, master: Address, seen: Look) -> Address | None:
@@ -86,12 +86,14 @@ def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
 
 def _keep_trying_to_demote(run: Run, master: Address, seen: Look) -> None:
     """As :func:`demote_if_replaced`, and again for some seconds if a node does not answer. What a replaced master takes meanwhile is lost."""
-    deadline_s = run.clock.now_s() + HELLO_WAIT_S
-    while successor(run, master, seen) is not None and not demote_if_replaced(run, master, seen):
-        if role(run, master) == "replica" or run.clock.now_s() >= deadline_s:
+    for wait in run.polling_loop(DECISION_POLL_S, HELLO_WAIT_S):
+        seen = look(run) if wait.is_retry else seen
+        if (
+            successor(run, master, seen) is None
+            or demote_if_replaced(run, master, seen)
+            or role(run, master) == "replica"
+        ):
             return
-        run.clock.sleep(DECISION_POLL_S)
-        seen = look(run)
 
 
 def _retire(run: Run, demoted: Address) -> None:
@@ -109,11 +111,10 @@ def _retire(run: Run, demoted: Address) -> None:
 
 def _wait_until_not_named(run: Run, demoted: Address) -> None:
     """Wait until no Sentinel names a demoted master, or the time is over. A client that is sent away earlier asks a Sentinel that leads it back."""
-    deadline_s = run.clock.now_s() + HELLO_WAIT_S
-    wait = Wait(run)
-    while run.clock.now_s() < deadline_s and is_named(run, look(run), demoted):
-        wait.tell(lambda: f"a Sentinel still names {demoted}, so its clients are not sent away yet")
-        run.clock.sleep(DECISION_POLL_S)
+    for wait in run.polling_loop(DECISION_POLL_S, HELLO_WAIT_S, strict=True):
+        if not is_named(run, look(run), demoted):
+            return
+        wait.pending = f"a Sentinel still names {demoted}, so its clients are not sent away yet"
 
 
 def give_way(run: Run, master: Address) -> None:
@@ -124,7 +125,7 @@ def give_way(run: Run, master: Address) -> None:
     """
     seen = decided_look(run, master)
     if found := rivals(run, seen, master):
-        run.record.loss = (
+        run.record.may_have_lost(
             f"{master} took writes again, but {sentinels_in_words(found)}; the last writes to {master} may be lost"
         )
         _keep_trying_to_demote(run, master, seen)
@@ -144,8 +145,10 @@ def give_way_to_rival(run: Run, master: Address, begun: str) -> FailoverError:
     if other is None:
         return failure("rival_failover", begun)
     _keep_trying_to_demote(run, master, seen)
-    run.record.new_master = other
-    run.record.loss = f"another failover has replaced {master} without a fence: the last writes to it may be lost"
+    run.record.master_is(other)
+    run.record.may_have_lost(
+        f"another failover has replaced {master} without a fence: the last writes to it may be lost"
+    )
     return failure(
         "rival_won", f"{begun}; that failover has promoted {other}, and the last writes to {master} may be lost"
     )

@@ -11,33 +11,22 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ..._checks.commands import is_asked
-from ..._client.connection import Client
-from ..._client.error_translation import is_refused
 from ..._model.address import Address
-from ..._model.errors import LinkError, RefusedError, ReplyError, ServerError, failure
+from ..._model.errors import RefusedError, ServerError, failure
 from ..._model.replies import Position, Replication
 from ..._plan.plan import Plan
 from ..._plan.recovery import GIVES_UP_MS
-from ..context import Run, Wait
-from ..queries import FAST_ANSWER_S, applied, has_restarted, look, replicas_shown, replication, role
-from .failover_timeout import lowered_failover_timeout
+from ..commands.failover_timeout import lowered_failover_timeout
+from ..context import Run
+from ..queries.crashes import has_ended, has_restarted, refuses_connection, why_data_are_in_doubt
+from ..queries.nodes import FAST_ANSWER_S, applied, replication, role
+from ..queries.sentinels import look, replicas_shown
 
 NOTICED_S = 2.0
 """How long a Sentinel may take to show what its timers have noticed. Its ticks and pings take a second."""
 LOOK_S = 0.25
 FOLLOW_POLL_S = 0.02
 KEEP_ATTEMPTS = 2
-
-
-def has_ended(run: Run, replica: Address) -> bool:
-    """Whether the process of a replica has ended since the run began. Another one may have started since, perhaps without the data."""
-    return refuses_connection(run.pool.node(replica)) or has_restarted(run, replica) is True
-
-
-def has_sentinel_ended(run: Run, sentinel: Address) -> bool:
-    """Whether the process of a Sentinel has ended. A failover that it led has ended with it, and does not go on after a restart."""
-    return refuses_connection(run.pool.sentinel(sentinel))
 
 
 def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address, usual_ms: int) -> bool:
@@ -61,13 +50,14 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
         with lowered_failover_timeout(run, leader, usual_ms, GIVES_UP_MS):
             return _wait_until_given_up(run, plan, replica, leader)
     except RefusedError as error:
-        run.note(f"{replica} has ended while Sentinel {leader} promoted it, and {leader} goes on: {error.message}")
+        run.record.note_failed_promotion(
+            f"{replica} has ended while Sentinel {leader} promoted it, and {leader} goes on: {error.message}"
+        )
     return False
 
 
 def _wait_until_given_up(run: Run, plan: Plan, replica: Address, leader: Address) -> bool:
-    deadline_s = run.clock.now_s() + GIVES_UP_MS / 1000 + NOTICED_S
-    while run.clock.now_s() < deadline_s:
+    for _ in run.polling_loop(FOLLOW_POLL_S, GIVES_UP_MS / 1000 + NOTICED_S, strict=True):
         if role(run, replica) == "master":
             if _is_promoted_with_everything(run, plan, replica):
                 return False
@@ -76,9 +66,10 @@ def _wait_until_given_up(run: Run, plan: Plan, replica: Address, leader: Address
         if leader in seen.said and leader not in seen.in_progress():
             if not run.same_now(seen.said[leader].named, plan.old_master):
                 return False  # It has seen the replica as a master before that was told to follow the old one.
-            run.note(f"{replica} has ended while Sentinel {leader} promoted it; this run made {leader} give up")
+            run.record.note_failed_promotion(
+                f"{replica} has ended while Sentinel {leader} promoted it; this run made {leader} give up"
+            )
             return True
-        run.clock.sleep(FOLLOW_POLL_S)
     return False
 
 
@@ -118,29 +109,6 @@ def _keep_data(run: Run, old_master: Address) -> None:
     run.note(f"{old_master} could not be kept from copying an older state: {why}")
 
 
-def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
-    """Why the new master may have lost its data in a restart. Empty if nothing points to that, or if it is a replica again: nobody copies it then."""
-    new = applied(run, (master,), FAST_ANSWER_S)[master]
-    if isinstance(new, Replication) and not new.is_master:
-        return ""
-    if has_restarted(run, master):
-        return f"the new master {master} has restarted during this run, perhaps without its data"
-    old = run.snapshot.node(plan.old_master)
-    if not isinstance(new, Replication) or old is None or old.replication is None:
-        return ""
-    if plan.epoch is not None and new.replid == old.replication.replid:
-        # Only a Sentinel had missed this move. It may be so long ago that the master has forgotten the history before it.
-        return ""
-    if new.has_broken_with(old.replication):
-        return (
-            f"the new master {master} does not go on with the writes of {plan.old_master}:"
-            " it has restarted, perhaps without its data, or it has copied a node that has"
-        )
-    if not is_asked(run.snapshot, master) and new.began_behind(old.replication):
-        return f"the new master {master} was away when this run began, and lacks earlier writes: it may have restarted with old data"
-    return ""
-
-
 def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> None:
     """End the run before the old master is told to follow a new master that has restarted, unless the old master has copied that already.
 
@@ -175,7 +143,7 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
 def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None:
     """If a replica comes back as a master, let it follow the old master. Otherwise a leader, or a proxy, would take it for promoted."""
     if role(run, replica) == "master" and has_restarted(run, replica):
-        run.record.loss = f"{replica} has restarted and was a master for a moment: what it took then is lost"
+        run.record.may_have_lost(f"{replica} has restarted and was a master for a moment: what it took then is lost")
         try:
             run.pool.node(replica).execute_once("REPLICAOF", old_master.host, old_master.port)
         except ServerError as error:
@@ -196,9 +164,10 @@ def is_gone(run: Run, plan: Plan) -> bool:
     if not keep_data_if_ended(run, plan):
         return False
     deadline_s = run.clock.now_s() + plan.down_after_ms / 1000 + NOTICED_S
-    wait = Wait(run)
     may_ask_again = True
-    while refuses_connection(run.pool.node(candidate)):
+    for wait in run.polling_loop(LOOK_S):
+        if not refuses_connection(run.pool.node(candidate)):
+            break
         shown = replicas_shown(run, run.sentinels)
         down = [any(it.down and run.same_now(it.address, candidate) for it in rows) for rows in shown.values()]
         one_is_silent = len(down) < len(run.sentinels)
@@ -208,17 +177,5 @@ def is_gone(run: Run, plan: Plan) -> bool:
             may_ask_again = False
         elif one_is_silent or run.clock.now_s() >= deadline_s:
             return False
-        wait.tell(lambda: f"{candidate} does not answer, and not every Sentinel sees it down")
-        run.clock.sleep(LOOK_S)
+        wait.pending = f"{candidate} does not answer, and not every Sentinel sees it down"
     return has_restarted(run, candidate) is True
-
-
-def refuses_connection(client: Client) -> bool:
-    """Whether the host of a server answers that no process listens at its address."""
-    try:
-        client.query("ROLE", timeout_s=FAST_ANSWER_S)
-    except LinkError as error:
-        return is_refused(error)
-    except ReplyError:
-        pass
-    return False

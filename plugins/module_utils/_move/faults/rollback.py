@@ -12,18 +12,12 @@ from ..._model.entry_kinds import EntryKind
 from ..._model.errors import FailoverError, LinkError, ServerError, failure
 from ..._model.replies import Position, Replication
 from ..._plan.plan import Plan
-from ..config_files import save_role
+from ..commands.config_files import save_role
 from ..context import Run
-from ..queries import (
-    FAST_ANSWER_S,
-    Look,
-    applied,
-    has_restarted,
-    is_young,
-    replication,
-    rivals,
-    sentinels_in_words,
-)
+from ..queries.crashes import has_restarted
+from ..queries.nodes import FAST_ANSWER_S, applied, replication
+from ..queries.sentinels import is_young, rivals, sentinels_in_words
+from ..values import Look
 from .concurrent_failover import decided_look, give_way, successor
 
 
@@ -83,17 +77,19 @@ def _order(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> Look:
 
 def writes_lost(run: Run, plan: Plan, why: str) -> FailoverError:
     """Record that the old master is the master again and may have lost writes. Return the error that says so."""
-    run.record.new_master = plan.old_master
-    run.record.loss = f"{plan.old_master} is the master again, but {why}"
+    run.record.master_is(plan.old_master)
+    run.record.may_have_lost(f"{plan.old_master} is the master again, but {why}")
     return failure("writes_lost", run.record.loss)
 
 
 def _failed(run: Run, plan: Plan, error: ServerError, at_risk: Position | None) -> FailoverError:
     message = f"{plan.old_master} could not be made a master again: {error.message}"
     if "is loading" in error.message:
-        message = run.record.loss = f"{message}; its data are being replaced, and writes that only it had are lost"
+        message = run.record.may_have_lost(
+            f"{message}; its data are being replaced, and writes that only it had are lost"
+        )
     elif at_risk is not None:
-        message = run.record.loss = f"{message}; if it copies a replica, writes that only it has are lost"
+        message = run.record.may_have_lost(f"{message}; if it copies a replica, writes that only it has are lost")
     return failure("roll_back_failed", message, if_left_alone=plan.if_left_alone)
 
 
@@ -118,7 +114,7 @@ def _require_no_rival(run: Run, plan: Plan, seen: Look, at_risk: Position | None
         answers = applied(run, chosen, FAST_ANSWER_S)
         lacking = [str(node) for node, it in answers.items() if not (isinstance(it, Replication) and it.holds(at_risk))]
         if lacking:
-            message = run.record.loss = f"{message}, and its last writes may be missing on {', '.join(lacking)}"
+            message = run.record.may_have_lost(f"{message}, and its last writes may be missing on {', '.join(lacking)}")
     raise failure("promotion_in_doubt", message)
 
 

@@ -1,148 +1,109 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reserves an epoch on the Sentinels, and publishes the hello that names the new master.
+"""The step ``announce``: publishes the hello that names the new master, if nothing speaks against it.
 
 This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass
-from typing import Any
+from dataclasses import dataclass, replace
 
 from ..._client.pool import Message
 from ..._model.address import Address
-from ..._model.entry_kinds import EntryKind
-from ..._model.hello import POLL_FRESH_MS, NoRoute, Route, Routes, routes
-from ..._model.steps import ANNOUNCE, RESERVE_EPOCH
+from ..._model.errors import ServerError
+from ..._model.hello import FIRST_ORDER_MS, Routes, epoch_of, routes
+from ..._model.replies import parse_info
+from ..._model.steps import ANNOUNCE
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
+from ..commands.hello import other_sentinels, poll_objections, reserve_epoch, tell_all
 from ..context import Run
-from ..queries import (
-    SENTINEL_ANSWER_S,
-    Look,
-    SentinelSaid,
-    is_young,
-    look,
-    look_and_ask,
-    look_questions,
-    parse_said,
-    rivals,
-    role,
-)
-from .demote import Demotion
-from .trigger import TRIGGER_ANSWER_S, require_replica
+from ..queries.nodes import FAST_ANSWER_S, role
+from ..queries.old_master import require_replica
+from ..queries.sentinels import look, look_and_ask, polls
+from ..values import Demotion, LedFailover, Look, Promotion, Taught
 
-MOST_LOOKING_S = 1.0
-"""How long the module tries to get a recent look."""
+LATEST_PROMOTION_MS = FIRST_ORDER_MS - 4.0
+"""A leader that has accepted the hello within this time of the trigger has ordered no promotion."""
+EPOCH_WAIT_S = 0.05
 
 
-@dataclass(frozen=True)
-class Taught:
-    """Every Sentinel but the leader knows that an epoch is taken. A failover that one of them begins from now on gets a higher epoch.
+@dataclass
+class Precheck:
+    """What was asked in the round trip of the trigger.
 
     Attributes:
-        leader: The Sentinel that was not told.
-        epoch: The epoch that is taken.
+        seen: The poll of all Sentinels but the leader.
+        unfit: Why the replica must not be promoted. Empty if it answers, and is still the process that has caught up.
     """
 
-    leader: Address
-    epoch: int
+    seen: Look
+    unfit: str = ""
 
 
-@dataclass(frozen=True)
-class Promotion:
-    """There is a new master.
-
-    Attributes:
-        master: Its address.
-        by: Who promoted it.
-        leader: The Sentinel that led the failover. ``None`` if no Sentinel did.
-        epoch: The configuration epoch of the news that the program carried.
-        named_by: The Sentinels that were seen to name the new master.
-        beside: A replica that was a master already when the run began, if a Sentinel then chose another one.
-        for_leader: Whether the leader did not manage to promote its choice, and the program did it instead.
-    """
-
-    master: Address
-    by: PromotedBy
-    leader: Address | None
-    epoch: int | None = None
-    named_by: tuple[Address, ...] = ()
-    beside: Address | None = None
-    for_leader: bool = False
+def precheck(run: Run, plan: Plan, leader: Address, checks: Precheck) -> None:
+    """Poll the other Sentinels, and ask the replica which process it is."""
+    replica = plan.replica_to_promote
+    question = Message(
+        run.pool.node(replica), [("INFO", "server")], lambda it: parse_info(it[0]).get("run_id"), FAST_ANSWER_S
+    )
+    others = [address for address in run.sentinels if address != leader]
+    checks.seen, answers = look_and_ask(run, polls(run, others), {replica: question})
+    run_id = answers[replica]
+    if isinstance(run_id, ServerError):
+        checks.unfit = f"{replica} could not be asked before its promotion"
+    else:
+        checks.unfit = f"{replica} has restarted" if run_id != run.run_id_of(replica) else ""
 
 
-def teach_ahead(run: Run, plan: Plan, leader: Address, seen: Look) -> Taught | None:
-    """Tell every Sentinel but the leader that the next epoch is taken. This happens before writes stop, because each Sentinel writes its file for it.
-
-    The next epoch is a guess, and nothing depends on it. The leader draws its own epoch. If that is higher, the others are told it later.
-
-    Args:
-        run: The run.
-        plan: What to do.
-        leader: The Sentinel that will lead.
-        seen: A recent look at all Sentinels.
-
-    Returns:
-        What the Sentinels know now. ``None`` if one of them has not read it.
-    """
-    epoch = 1 + max(said.entry.config_epoch for said in seen.said.values())
-    ways = other_sentinels(routes(run.snapshot, plan.replica_to_promote, leader), leader)
-    with run.step(RESERVE_EPOCH):
-        return Taught(leader, epoch) if teach_all(run, ways, epoch) else None
-
-
-def teach_all(run: Run, ways: Routes, epoch: int) -> bool:
-    """Tell Sentinels, side by side, that an epoch is taken. Return whether every one has read it."""
-    return not reserve_epoch(run, ways, epoch).silent
+def announce_to_leader(
+    run: Run, plan: Plan, led: LedFailover, ways: Routes, checks: Precheck, taught: Taught | None
+) -> tuple[LedFailover, str]:
+    """Publish the hello to the leader. Return the failover, and why the replica must not be promoted now; an empty text if it may."""
+    with run.step(ANNOUNCE):
+        if not led.ours:
+            return led, f"Sentinel {led.leader} leads a failover that may not be of this run"
+        epoch = _epoch(run, led)
+        if epoch is None:
+            return led, f"Sentinel {led.leader} did not say its epoch within {EPOCH_WAIT_S * 1000:g} ms"
+        is_reserved = taught is not None and taught.leader == led.leader and epoch <= taught.epoch
+        seen = checks.seen if is_reserved else reserve_epoch(run, other_sentinels(ways, led.leader), epoch)
+        if obstacle := poll_objections(run, plan, led.leader, epoch, seen) or checks.unfit or _too_late(run, led):
+            return led, obstacle
+        led = replace(led, hello_epoch=epoch)
+        if not tell_all(run, {led.leader: ways[led.leader]}, epoch, plan.replica_to_promote):
+            return led, f"Sentinel {led.leader} did not take the news over"
+        # A leader accepts a hello even after it has ordered the promotion of another replica.
+        return replace(led, accepted=True), _too_late(run, led)
 
 
-def reserve_epoch(run: Run, ways: Routes, epoch: int) -> Look:
-    """Tell Sentinels that an epoch is taken, and poll them in the same write. A Sentinel that may not have read it counts as silent.
-
-    The poll shows every failover that began before. One that begins later gets a higher epoch.
-    """
-    messages = {
-        address: _hello(run, address, way.epoch_hello(run.request.master_name, epoch), SENTINEL_ANSWER_S)
-        for address, way in ways.items()
-        if isinstance(way, Route)
-    }
-    seen, _nodes = look_and_ask(run, messages, {})
-    silent = {**{address: way.message for address, way in ways.items() if isinstance(way, NoRoute)}, **seen.silent}
-    for address, why in silent.items():
-        run.timeline.add(EntryKind.ANNOUNCE_FAILED, address, why)
-    return Look(seen.sent_at_s, seen.said, silent)
+def _too_late(run: Run, led: LedFailover) -> str:
+    late = (run.clock.now_s() - led.sent_at_s) * 1000 > LATEST_PROMOTION_MS
+    return f"this host did not promote within {LATEST_PROMOTION_MS:g} ms of the trigger" if late else ""
 
 
-def _hello(run: Run, sentinel: Address, publish: tuple[object, ...], timeout_s: float) -> Message[SentinelSaid]:
-    """A hello, and a poll that shows its effect. The reply to PUBLISH says only that the message was read."""
-    commands = [publish, *look_questions(run)]
-    return Message(run.pool.sentinel(sentinel), commands, lambda it: parse_said(it[1:]), timeout_s, once=True)
+def _epoch(run: Run, led: LedFailover) -> int | None:
+    """The epoch that the leader has just drawn, read off its events. ``None`` if the events do not come in time."""
+    deadline_s = led.sent_at_s + EPOCH_WAIT_S
+    run.pool.read_events(led.leader, 0)
+    while True:
+        epoch = epoch_of(run.timeline.events_of(led.leader, led.sent_at_s), run.request.master_name)
+        left_s = deadline_s - run.clock.now_s()
+        if epoch is not None or left_s <= 0:
+            return epoch
+        if not run.pool.read_events(led.leader, left_s):
+            run.timeline.wait_for_news(left_s)
 
 
-def by_news(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
-    """Tell every Sentinel of a candidate that is a master already. No Sentinel leads a failover, so none can promote another replica.
-
-    First every Sentinel is told that the next epoch is taken. Then comes a look at all Sentinels. It shows every failover that began before.
-    A failover that begins later gets a higher epoch, and wins. A silent Sentinel may lead a failover of the same epoch, so every one must answer.
-
-    Returns:
-        ``None`` if something speaks against telling them, or if no Sentinel names the new master afterwards.
+def announce_master(run: Run, plan: Plan, demotion: Demotion, ways: Routes, epoch: int) -> Promotion | None:
+    """Announce a candidate that is a master already, with a reserved epoch. ``None`` if something speaks against it, or no Sentinel accepts it.
 
     Raises:
         UnknownOutcomeError: Somebody has made the old master a master again, or it does not say what it is.
     """
     candidate = plan.replica_to_promote
-    ways = routes(run.snapshot, candidate)
-    if len(ways) < len(run.snapshot.present_sentinels):
-        return None
-    with run.step(RESERVE_EPOCH):
-        epoch = 1 + max((said.entry.config_epoch for said in look(run).said.values()), default=0)
-        if not teach_all(run, ways, epoch):
-            return None
     with run.step(ANNOUNCE):
         require_replica(run, plan, demotion)
         if role(run, candidate) != "master" or poll_objections(run, plan, None, epoch, look(run)):
@@ -151,87 +112,20 @@ def by_news(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
         return Promotion(candidate, PromotedBy.MODULE, None, epoch, told) if told else None
 
 
-def other_sentinels(ways: Routes, leader: Address) -> Routes:
-    """The routes to all Sentinels but the leader."""
-    return {address: way for address, way in ways.items() if address != leader}
+def announce_to_the_rest(run: Run, plan: Plan, epoch: int) -> Promotion:
+    """Some Sentinels name the candidate already: tell the others now, with the same epoch. By themselves they hear it within two seconds."""
+    with run.step(ANNOUNCE):
+        aware = plan.leaders[0]
+        ways = {
+            address: way
+            for address, way in routes(run.snapshot, plan.replica_to_promote, aware).items()
+            if not run.same_now(_current(run, address), plan.new_master)
+        }
+        told = tell_all(run, ways, epoch, plan.replica_to_promote)
+        named = tuple(address for address in run.sentinels if address not in ways)
+        return Promotion(plan.replica_to_promote, PromotedBy.MODULE, aware, epoch, (*named, *told))
 
 
-def look_around(run: Run, found: Callable[[Look], str], since_s: float) -> str:
-    """Look at every Sentinel before an action. Return what speaks against the action, or an empty text.
-
-    On a busy host a look may take longer than it stays valid. Then the look is repeated, for a second at most.
-
-    Args:
-        run: The run.
-        found: Returns what in a look speaks against the action, or an empty text.
-        since_s: When that second began, in monotonic seconds.
-    """
-    while True:
-        seen = look(run)
-        if words := found(seen):
-            return words
-        if is_young(run, seen):
-            return ""
-        if run.clock.now_s() - since_s > MOST_LOOKING_S:
-            return f"each look at all Sentinels took longer than {POLL_FRESH_MS:g} ms"
-
-
-def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, seen: Look) -> str:
-    """What in a look forbids telling any Sentinel of the new master. Empty if nothing does."""
-    found = rivals(run, seen, plan.old_master, leader)
-    for address, text in found.items():
-        run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, address, text)
-    words = [f"Sentinel {address} {text}" for address, text in found.items()]
-    words += [f"Sentinel {address} does not answer" for address in seen.silent]
-    if epoch <= max((said.entry.config_epoch for said in seen.said.values()), default=0):
-        words.append(f"a Sentinel has an epoch that is not lower than {epoch}")
-    return "; ".join(words)
-
-
-def tell_all(run: Run, ways: Routes, epoch: int, master: Address) -> tuple[Address, ...]:
-    """Tell Sentinels, side by side, that a node is the master since an epoch. Return the Sentinels that name it now.
-
-    The other Sentinels hear it from these within two seconds.
-    """
-    return accepted_by(run, ways, run.pool.exchange(hellos(run, ways, epoch)), epoch, master)
-
-
-def hellos(run: Run, ways: Routes, epoch: int) -> dict[Address, Message[SentinelSaid]]:
-    """The messages that tell Sentinels of a new master."""
-    return {
-        address: _hello(run, address, way.new_master_hello(run.request.master_name, epoch), TRIGGER_ANSWER_S)
-        for address, way in ways.items()
-        if isinstance(way, Route)
-    }
-
-
-def accepted_by(
-    run: Run, ways: Routes, answers: Mapping[Address, Any], epoch: int, master: Address
-) -> tuple[Address, ...]:
-    """Record the answers to :func:`hellos`. Return the Sentinels that name the new master and lead no failover."""
-    accepted = []
-    for sentinel, way in ways.items():
-        said = answers.get(sentinel, way)
-        if not isinstance(said, SentinelSaid):
-            run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, said.message)
-        elif run.same_now(said.named, master) and not said.entry.failover_in_progress:
-            run.timeline.add(
-                EntryKind.ANNOUNCED, sentinel, f"Sentinel {sentinel} names {said.named} since epoch {epoch}"
-            )
-            accepted.append(sentinel)
-        else:
-            run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, f"it read the hello and names {said.named}")
-    return tuple(accepted)
-
-
-def announce_anew(run: Run, master: Address, after_epoch: int) -> tuple[int, tuple[Address, ...]]:
-    """Correct a hello: tell every Sentinel that another node is the master, with the next epoch. None is told while a later failover is seen.
-
-    Returns:
-        The epoch, and the Sentinels that name that node now.
-    """
-    epoch, ways = after_epoch + 1, routes(run.snapshot, master)
-    seen = reserve_epoch(run, ways, epoch)
-    if seen.undecided() or any(said.entry.config_epoch >= epoch for said in seen.said.values()):
-        return epoch, ()
-    return epoch, tell_all(run, {address: ways[address] for address in seen.said}, epoch, master)
+def _current(run: Run, sentinel: Address) -> Address | None:
+    """The master that a Sentinel named when the run began."""
+    return next(view.current for view in run.snapshot.informed_sentinels if view.address == sentinel)

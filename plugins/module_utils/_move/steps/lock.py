@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keeps two runs from moving one master at the same time.
+"""The step ``lock``: keeps two runs from moving one master at the same time.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -12,15 +12,15 @@ from collections.abc import Sequence
 
 from ..._checks.commands import is_asked
 from ..._checks.markers import is_cordon, is_cordoned
-from ..._client.connection import Client
-from ..._client.lock import LOCK_NAME, earlier_holder
+from ..._client.lock import LOCK_NAME
 from ..._model.address import Address
 from ..._model.errors import ServerError, failure
-from ..._model.replies import ClientRow, Replication, parse_client_list
+from ..._model.replies import ClientRow, Replication
 from ..._model.steps import LOCK
 from ..._plan.plan import Action, Plan
 from ..context import Run
-from ..queries import FAST_ANSWER_S, applied
+from ..queries.nodes import FAST_ANSWER_S, applied
+from ..queries.other_runs import check_lock
 
 
 def lock(run: Run, plan: Plan) -> None:
@@ -61,20 +61,6 @@ def _note_pause(run: Run, master: Address, rows: Sequence[ClientRow]) -> None:
     told = node.info.get("paused_actions", "none") if node is not None else "none"
     if told != "none" or any("b" in row.flags and row.command == "publish" for row in rows):
         run.note(f"a pause that this run did not ask for holds writes on {master}; the move ends it")
-
-
-def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
-    # The id is asked each time: after a lost connection the new one has the same name and another id.
-    own = int(client.query("CLIENT", "ID"))
-    rows = parse_client_list(client.query("CLIENT", "LIST"))
-    if other := earlier_holder(rows, own):
-        raise failure(
-            "another_run",
-            f"another run of this program is moving {run.request.master_name}: its connection to {client.address}"
-            f" comes from {other.address} and is {other.age_s} s old",
-            connection=other.id,
-        )
-    return rows
 
 
 def lock_new_master(run: Run, master: Address) -> None:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds out, before writes stop, whether the candidate keeps up with the master.
+"""The step ``probe``: finds out, before writes stop, whether the candidate keeps up with the master.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -19,8 +19,8 @@ from ..._model.strategy import PromotedBy
 from ..._plan.decide import decide
 from ..._plan.plan import Plan, PriorityOverride
 from ..context import Run
-from ..queries import replication, wait_applied
-from .discover import check_logins, record_plan
+from ..queries.logins import check_logins
+from ..queries.nodes import replication, wait_applied
 
 
 def probe(run: Run, plan: Plan) -> Plan:
@@ -62,7 +62,7 @@ def _plan_with_another(run: Run, plan: Plan, refused: RefusedError) -> Plan | No
         return None
     run.snapshot, run.request = snapshot, request
     run.note(f"{other.new_master} is promoted in place of {plan.new_master}: {refused.message}")
-    record_plan(run, other)
+    run.record.planned(other)
     return other
 
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The last look at Sentinels and candidates before writes stop.
+"""The step ``recheck``: the last poll of Sentinels and candidates before writes stop.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -15,9 +15,11 @@ from ..._model.replies import parse_role
 from ..._model.steps import RECHECK
 from ..._plan.plan import Plan
 from ..context import Run
-from ..queries import FAST_ANSWER_S, Look, applied, has_restarted, look, sentinels_missing
-from .lock import check_lock
-from .trigger import note_connection_ids
+from ..queries.crashes import has_restarted
+from ..queries.nodes import FAST_ANSWER_S, applied
+from ..queries.other_runs import check_lock
+from ..queries.sentinels import look, note_connection_ids, sentinels_missing
+from ..values import Look
 
 
 def recheck(run: Run, plan: Plan, leader: Address) -> Look:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Restores the settings that an interrupted run has left.
+"""The step ``repair``: restores the settings that an interrupted run has left.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -17,9 +17,9 @@ from ..._model.identity import own_nodes
 from ..._model.replies import parse_info, parse_role
 from ..._model.steps import REPAIR
 from ..._plan.plan import Repair
-from ..config_files import rewrite, save_other_roles
+from ..commands.close_connections import watch_old_master
+from ..commands.config_files import rewrite, save_other_roles
 from ..context import Run
-from ..disconnect import watch_old_master
 
 ROLE_COMMANDS = ("cmdstat_replicaof", "cmdstat_failover")
 """Sentinel sends SLAVEOF instead. In the same transaction it rewrites the file and closes the connections."""
@@ -45,7 +45,7 @@ def repair(run: Run, repairs: Sequence[Repair]) -> None:
                     client.execute_once("REPLICAOF", it.follow.host, it.follow.port)
                 else:
                     client.transact(*(("CONFIG", "SET", name, value) for name, value in it.settings))
-                run.record.repaired.append(str(it))
+                run.record.add_repair(str(it))
                 run.timeline.add(EntryKind.REPAIRED, it.address, str(it))
                 rewrite(run, client)
             except ServerError as error:
@@ -80,7 +80,7 @@ def _send_stranded_away(run: Run, replica: Address) -> None:
     if note := stranded.wait(run.pool.node(replica), run.stop_requested, lambda: None):
         run.note(note)
     if stranded.closed:
-        run.record.repaired.append(f"{replica}: the connections of clients whose writes it refused were closed")
+        run.record.add_repair(f"{replica}: the connections of clients whose writes it refused were closed")
 
 
 def _repair_sentinel(run: Run, repair: Repair) -> None:
@@ -91,7 +91,7 @@ def _repair_sentinel(run: Run, repair: Repair) -> None:
     except ServerError as error:
         run.note(f"{repair}: {error.message}")
         return
-    run.record.repaired.append(str(repair))
+    run.record.add_repair(str(repair))
     run.timeline.add(EntryKind.REPAIRED, repair.address, str(repair))
 
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Makes one Sentinel the leader of a failover, with ``SENTINEL FAILOVER``.
+"""The step ``trigger``: makes one Sentinel the leader of a failover, with ``SENTINEL FAILOVER``.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -9,59 +9,28 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 from typing import Callable
 
 from ..._client.connection import raise_first_error
-from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
-from ..._model.errors import FailoverError, LinkError, ReplyError, ServerError, failure
-from ..._model.replies import Replication
+from ..._model.errors import LinkError, ReplyError, ServerError
 from ..._model.steps import TRIGGER
 from ..._model.strategy import Strategy
 from ..._plan.plan import Plan
 from ..context import Run
-from ..queries import FAST_ANSWER_S, SENTINEL_ANSWER_S, Look, applied, is_young, look, replication, rivals, role
-from .demote import Demotion
-
-TRIGGER_ANSWER_S = 2.0
-LOOK_AROUND_S = 0.25
-LEADER_SILENCE_S = 3.0
-"""A leader that is alive orders the promotion within 0.3 s. After ten times as long without an action it will not act any more."""
-STANDS_S = 3.0
-"""How long after the demotion an old master that does not answer is taken for a replica. The lock keeps other runs away from it, and no person is
-as quick. Waiting for its answer would leave writes stopped until Sentinel promotes by itself, half a minute later."""
-
-
-@dataclass(frozen=True)
-class LedFailover:
-    """A Sentinel leads a failover.
-
-    Attributes:
-        leader: The Sentinel.
-        sent_at_s: When the order to fail over was sent to it, in monotonic seconds.
-        ours: Whether it is certain that this order began the failover. If not, somebody else may have begun it.
-        hello_epoch: The epoch of the hello that this run has sent to it. ``None`` if it has sent none.
-        accepted: Whether it has answered that it has accepted this hello.
-    """
-
-    leader: Address
-    sent_at_s: float
-    ours: bool = True
-    hello_epoch: int | None = None
-    accepted: bool = False
-
-
-def note_connection_ids(run: Run, leaders: Sequence[Address]) -> None:
-    """Ask Sentinels for the ids of this run's connections, so that an order that is held up can be revoked. A Sentinel need not permit that."""
-    clients = {address: run.pool.sentinel(address) for address in leaders}
-    questions = {
-        address: Message(client, [("CLIENT", "ID")], lambda replies: int(replies[0]), SENTINEL_ANSWER_S)
-        for address, client in clients.items()
-    }
-    for address, answer in run.pool.exchange(questions).items():
-        clients[address].connection_id = answer if isinstance(answer, int) else None
+from ..queries.nodes import role
+from ..queries.old_master import require_no_own_writes, require_replica
+from ..queries.sentinels import (
+    LEADER_SILENCE_S,
+    LOOK_AROUND_S,
+    SENTINEL_ANSWER_S,
+    TRIGGER_ANSWER_S,
+    is_young,
+    look,
+    rivals,
+)
+from ..values import Demotion, LedFailover, Look
 
 
 def _recent_look(run: Run, plan: Plan, seen: Look | None, demotion: Demotion | None) -> Look:
@@ -78,53 +47,8 @@ def _recent_look(run: Run, plan: Plan, seen: Look | None, demotion: Demotion | N
     seen = look(run)
     # If the candidate is a master already, its writes move the offset of the old master, too.
     if old_master is not None and not demotion.candidate_is_master:
-        _require_no_own_writes(run, plan, demotion, old_master, seen)
+        require_no_own_writes(run, plan, demotion, old_master, seen)
     return seen
-
-
-def require_replica(run: Run, plan: Plan, demotion: Demotion) -> Replication | None:
-    """See that the old master is still a replica. If it takes writes, a failover to another node would lose them.
-
-    Returns:
-        What it says. ``None`` if it does not answer, and the demotion is at most ``STANDS_S`` ago.
-
-    Raises:
-        UnknownOutcomeError: Somebody has made it a master since, or it does not answer and the demotion is longer ago.
-    """
-    old_master = plan.old_master
-    surely_stands = run.clock.now_s() - demotion.seen.sent_at_s <= STANDS_S
-    try:
-        now = replication(run, old_master, FAST_ANSWER_S if surely_stands else None)
-    except ServerError as error:
-        if surely_stands:
-            return None
-        raise _nobody_told(f"{old_master} does not say whether it is still a replica ({error.message})") from error
-    if now.is_master:
-        raise _nobody_told(f"somebody has made {old_master} a master again")
-    return now
-
-
-def _require_no_own_writes(run: Run, plan: Plan, demotion: Demotion, old_master: Replication, seen: Look) -> None:
-    """See that the old master has got nothing since its demotion, except from the new master of a failover that the look shows.
-
-    A node draws a new replication id each time that it is promoted. So a master that has the present id of the old master has begun that history.
-    If the history before it is the one that ended with the demotion, the old master has begun none of its own.
-
-    Raises:
-        UnknownOutcomeError: Its offset has gone on for another reason.
-    """
-    if old_master.offset <= demotion.final.offset:
-        return
-    answers = applied(run, demotion.holders, FAST_ANSWER_S).values()
-    of_masters = [it.replid for it in answers if isinstance(it, Replication) and it.is_master]
-    only_followed = old_master.replid in of_masters and old_master.continues(demotion.final)
-    if not (only_followed and rivals(run, seen, plan.old_master)):
-        why = "has been a master again since it was demoted, or somebody has promoted another node"
-        raise _nobody_told(f"{plan.old_master} {why}: it went on to {old_master.position}")
-
-
-def _nobody_told(why: str) -> FailoverError:
-    return failure("promotion_in_doubt", f"{why}; no Sentinel was told to fail over after that")
 
 
 def trigger_failover(
@@ -141,7 +65,7 @@ def trigger_failover(
     """
     led = _tell_to_fail_over(run, plan, leaders, seen, demotion, meanwhile)
     if led is not None:
-        run.record.leader = led.leader
+        run.record.move_begun(led.leader)
     return led
 
 
@@ -169,7 +93,9 @@ def _tell_to_fail_over(
                 run.timeline.add(EntryKind.TRIGGER_REFUSED, leader, f"{error.prefix} {error.message}")
                 if error.prefix == "INPROG":
                     return LedFailover(leader, sent_at_s, ours=False)
-                run.note(f"Sentinel {leader} refused the failover: {error.prefix} {error.message}")
+                run.record.note_failed_promotion(
+                    f"Sentinel {leader} refused the failover: {error.prefix} {error.message}"
+                )
                 continue
             except LinkError as error:
                 run.timeline.add(
@@ -179,7 +105,7 @@ def _tell_to_fail_over(
                     return LedFailover(leader, sent_at_s, ours=False)
                 seen = None
                 continue
-            run.record.leader = leader
+            run.record.move_begun(leader)
             run.timeline.add(EntryKind.TRIGGERED, leader, f"Sentinel {leader} leads the failover", at_s=sent_at_s)
             return LedFailover(leader, sent_at_s)
     return None
@@ -210,15 +136,14 @@ def _certainly_not_taken(run: Run, plan: Plan, leader: Address, connection_id: i
 
     If it cannot be revoked, the Sentinel must answer and do nothing for 3 s. One that does not answer may still receive the order.
     """
-    deadline_s = run.clock.now_s() + LEADER_SILENCE_S
     revoked = False
-    while True:
+    for _ in run.polling_loop(LOOK_AROUND_S, LEADER_SILENCE_S):
         revoked = revoked or _is_revoked(run, leader, connection_id)
         seen = look(run)
         said = seen.said.get(leader)
         begun = said is not None and said.entry.failover_in_progress
         if begun or rivals(run, seen, plan.old_master) or role(run, plan.replica_to_promote) == "master":
             return False
-        if run.clock.now_s() >= deadline_s or (revoked and said is not None):
-            return said is not None
-        run.clock.sleep(LOOK_AROUND_S)
+        if revoked and said is not None:
+            break
+    return said is not None

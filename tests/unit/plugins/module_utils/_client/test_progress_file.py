@@ -10,7 +10,6 @@ import json
 import os
 import stat
 import time
-from functools import partial
 from pathlib import Path
 
 import pytest
@@ -107,9 +106,9 @@ def waiting_run(clock: Clock | None = None) -> tuple[Run, list[TimelineEntry]]:
 
 def test_a_short_wait_says_nothing() -> None:
     run_, told = waiting_run()
-    wait = Wait(run_)
+    wait = Wait(run_, "it is late")
     run_.clock.sleep(TELL_EVERY_S - 0.01)
-    wait.tell(lambda: pytest.fail("it is asked"))
+    wait.report()
     assert not told
 
 
@@ -118,7 +117,8 @@ def test_a_long_wait_says_every_two_seconds_what_it_waits_for() -> None:
     wait = Wait(run_)
     for moment in range(100):
         run_.clock.sleep(0.1)
-        wait.tell(partial("look {}".format, moment))
+        wait.pending = f"poll {moment}"
+        wait.report()
     assert [entry.kind for entry in told] == [EntryKind.WAITING] * len(told)
     assert len(told) in (4, 5)
     assert all(1900 <= later.at_ms - entry.at_ms <= 2300 for entry, later in itertools.pairwise(told))
@@ -127,10 +127,10 @@ def test_a_long_wait_says_every_two_seconds_what_it_waits_for() -> None:
 def test_the_result_of_a_day_of_waiting_is_short() -> None:
     clock = Hand()
     run_, told = waiting_run(clock)
-    wait = Wait(run_)
-    for _look in range(86_400 // 2):
+    wait = Wait(run_, "it is late")
+    for _poll in range(86_400 // 2):
         clock.sleep(2.0)
-        wait.tell(lambda: "it is late")
+        wait.report()
     assert len(told) == 86_400 // 2
     assert 10 <= len(run_.timeline.as_result()) <= 20
 

@@ -20,10 +20,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import UnknownOutcomeError, failure
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.commands.replica_priority import raised_priorities
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.resume import _has_everything
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.priorities import raised_priorities
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.find_demotion import _has_everything
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import PriorityOverride
 from unit.builders import L0, L1, L2, NAME, OM, S2, R, S, replication
 from unit.fake_connection import FakeClock, FakePool
@@ -1110,7 +1110,7 @@ def test_priorities_are_put_back_where_a_run_ends_in_doubt_after_the_move() -> N
         with raised_priorities(moved) as raised:
             raised.raise_all((PriorityOverride(S, 100),))
             world.nodes[S].rewritten["replica-priority"] = "1000000100"
-            moved.record.moved = True
+            moved.record.moved_to(R)
             raise failure("promotion_in_doubt", "nobody knows")
 
     with pytest.raises(UnknownOutcomeError):
@@ -1870,7 +1870,11 @@ def fault(*_: object) -> None:
 
 @pytest.mark.parametrize(
     ("where", "outcome"),
-    [("main.move", "refused"), ("strategies.agree", "unknown"), ("strategies.settle", "unknown")],
+    [
+        ("single_move.move", "refused"),
+        ("strategies.completion.agree", "unknown"),
+        ("strategies.completion.settle", "unknown"),
+    ],
 )
 def test_a_fault_of_the_program_hides_nothing_and_the_next_run_puts_it_right(
     where: str, outcome: str, monkeypatch: pytest.MonkeyPatch
@@ -1893,7 +1897,7 @@ def test_a_fault_of_the_program_hides_nothing_and_the_next_run_puts_it_right(
 def test_a_fault_after_a_plain_failover_was_begun_does_not_say_that_nothing_was_tried(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(f"{MODULES}.steps.promote_by_sentinel._wait_for_promotion", fault)
+    monkeypatch.setattr(f"{MODULES}.strategies.promotion.wait_for_promotion", fault)
     result = attempt(World(0), strategy="plain", accept_loss=True)
     assert (result["outcome"], result["error"], result["changed"]) == ("unknown", "program_failed", True)
 

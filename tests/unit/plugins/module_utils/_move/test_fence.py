@@ -11,7 +11,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors im
     ServerError,
     UnknownOutcomeError,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.fence import Fence, fence_of
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.commands.fence import Fence, fence_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.fence import FenceKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Action, Plan
 from unit.builders import OM, R

@@ -13,9 +13,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move import main as _failover
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move import move_to_target
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import GO_ON_WAIT_S, fail_over
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.move_to_target import GO_ON_WAIT_S
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Plan
 from unit.builders import L0, L1, NAME, OM, S2, R, S
@@ -160,7 +161,7 @@ def test_it_is_moved_on_behind_a_fence_or_not_at_all(monkeypatch: pytest.MonkeyP
         asked.append(request)
         return decide(snapshot, request, deaf)
 
-    monkeypatch.setattr(_failover, "decide", decided)
+    monkeypatch.setattr(move_to_target, "decide", decided)
     world = World(1)
     late(world)
     run(world, target=R, avoid=(OM.host,), accept_loss=True)
@@ -285,7 +286,7 @@ def test_a_fault_of_the_program_in_the_move_on_is_to_be_reported(monkeypatch: py
     def fault(*_: object) -> None:
         raise KeyError("a fault")
 
-    monkeypatch.setattr(_failover, "_objection", fault)
+    monkeypatch.setattr(move_to_target, "_objection", fault)
     world = World(1)
     late(world)
     result = attempt(world, target=R)

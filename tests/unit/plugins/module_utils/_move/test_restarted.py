@@ -12,8 +12,8 @@ from typing import Any, cast
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.queries import Look, SentinelSaid
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.settle import Waiting, _notice_silence
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.queries.settling import NodeStates, notice_silence
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.values import Look, SentinelSaid
 from unit.builders import L0, L2, NAME, OM, R, S, master_entry
 from unit.faults import Fault
 from unit.runs import assert_never_split, killed, masters, prefer, run
@@ -539,8 +539,8 @@ def test_a_new_master_that_does_not_answer_counts_only_if_a_sentinel_has_heard_i
     run_of = SimpleNamespace(clock=SimpleNamespace(now_s=lambda: 11.0), same_now=lambda one, other: one == other)
     entry = master_entry(**{"address": R, **row})
     seen = Look(11.0, {L0: SentinelSaid(entry, R)}, {})
-    waiting = Waiting((), (R,), (), silent_since_s=10.0)
-    _notice_silence(cast(Run, run_of), R, waiting, seen)
+    waiting = NodeStates((), (R,), (), silent_since_s=10.0)
+    notice_silence(cast(Run, run_of), R, waiting, seen)
     assert (R in waiting.unsettled(R)) is not heard
 
 

@@ -11,8 +11,8 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps import promote_by_sentinel
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.discover import prepare
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.faults.nobody_promotes import roll_back_if_safe
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.strategies.preparation import prepare
 from unit.builders import L1, NAME, OM, S
 from unit.fake_connection import FakeClock, FakePool
 from unit.faults import text
@@ -50,6 +50,6 @@ def test_the_old_master_is_given_back_only_where_nobody_else_can_be_the_master(
     plan = prepare(run, listen=False)
     meanwhile(world)
     before = len(world.exchanges)
-    assert promote_by_sentinel._rolled_back(run, plan, (), candidate_was_master, dead=False).code == error
+    assert roll_back_if_safe(run, plan, (), candidate_was_master, dead=False).code == error
     sent = [text(command) for _at_s, to, commands in world.exchanges[before:] for command in commands if to == OM]
     assert ("REPLICAOF NO ONE" in sent) == (error == "trigger_refused")

@@ -16,16 +16,17 @@ from dataclasses import dataclass
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ReplyError, ServerError, failure
-from ..._model.hello import NoRoute, epoch_of, routes
+from ..._model.hello import routes
 from ..._model.replies import Replication
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
-from ..context import Run, Wait
-from ..faults.crash import has_ended, has_sentinel_ended, keep_data_if_ended
-from ..queries import FAST_ANSWER_S, SENTINEL_ANSWER_S, Look, applied, has_restarted, look
-from .announce import Promotion, announce_anew, other_sentinels, poll_objections, reserve_epoch, tell_all
-from .demote import Demotion
-from .trigger import LedFailover
+from ..commands.hello import announce_anew, tell_all
+from ..context import Run
+from ..queries.crashes import has_ended, has_restarted, has_sentinel_ended
+from ..queries.nodes import FAST_ANSWER_S, applied
+from ..queries.sentinels import SENTINEL_ANSWER_S, look
+from ..values import Demotion, LedFailover, Look, Promotion
+from .crash import keep_data_if_ended
 
 POLL_S = 0.02
 EVENTS_WAIT_S = 1.0
@@ -55,7 +56,7 @@ def after_late_hello(run: Run, plan: Plan, demotion: Demotion, led: LedFailover,
     """
     ordered = _ordered_by(run, led)
     if ordered is None:
-        run.record.promotion_reason = f"Sentinel {led.leader} was slow to accept the hello, and had promoted no replica"
+        run.record.explain_promotion(f"Sentinel {led.leader} was slow to accept the hello, and had promoted no replica")
     return promote_announced(run, plan, demotion, led.leader, epoch, ordered)
 
 
@@ -65,21 +66,6 @@ def has_ended_by_hello(run: Run, plan: Plan, led: LedFailover, seen: Look) -> bo
     if led.accepted or any(run.same_now(said.named, plan.replica_to_promote) for said in at_rest):
         return True
     return led.leader in seen.silent and has_sentinel_ended(run, led.leader)
-
-
-def end_failover_in_tilt(run: Run, plan: Plan, led: LedFailover, seen: Look) -> int | None:
-    """Send the hello to a leader that is in TILT. It would do nothing for 30 s, but it reads hellos. Return the epoch, or ``None`` if none was sent."""
-    if led.leader not in seen.undecided() or not seen.said[led.leader].tilt:
-        return None
-    epoch = epoch_of(run.timeline.events_of(led.leader, led.sent_at_s), run.request.master_name)
-    ways = routes(run.snapshot, plan.replica_to_promote, led.leader)
-    if epoch is None or any(isinstance(way, NoRoute) for way in ways.values()):
-        return None
-    if poll_objections(run, plan, led.leader, epoch, reserve_epoch(run, other_sentinels(ways, led.leader), epoch)):
-        return None
-    run.note(f"Sentinel {led.leader} went into TILT while it led the failover; this run went on in its place")
-    tell_all(run, {led.leader: ways[led.leader]}, epoch, plan.replica_to_promote)
-    return epoch
 
 
 def _ordered_by(run: Run, led: LedFailover) -> Address | None:
@@ -125,9 +111,7 @@ def promote_announced(
     """
     run.pool.release_events()
     attempts = _Attempts(_as_planned(run, plan, ordered), may_have_arrived=tried or ordered is not None)
-    deadline_s = run.clock.now_s() + run.request.timeout_s
-    wait = Wait(run)
-    while run.clock.now_s() < deadline_s:
+    for wait in run.polling_loop(POLL_S, run.request.timeout_s, strict=True):
         gone = has_ended(run, attempts.node) and not _is_followed(run, plan, demotion, attempts.node)
         if gone or attempts.refusals >= MOST_REFUSALS:
             _withdraw(run, plan, attempts, epoch, gone)
@@ -141,8 +125,7 @@ def promote_announced(
                 run.named_in_vain = plan.replica_to_promote
             by = PromotedBy.MODULE if ordered is None and master == plan.replica_to_promote else PromotedBy.SENTINEL
             return Promotion(master, by, leader, *_name_everywhere(run, plan, master, epoch, seen), for_leader=True)
-        wait.tell(lambda: f"a Sentinel names {plan.replica_to_promote}, and no node is seen to be a master")
-        run.clock.sleep(POLL_S)
+        wait.pending = f"a Sentinel names {plan.replica_to_promote}, and no node is seen to be a master"
     raise failure(
         "promotion_timeout",
         f"a Sentinel names {plan.replica_to_promote}, and {attempts.node} was not seen as a master within {run.request.timeout_s:g} s",
@@ -238,6 +221,6 @@ def _withdraw(run: Run, plan: Plan, attempts: _Attempts, epoch: int, gone: bool)
     why = f"{node} has ended as it was promoted" if gone else f"{node} refuses to be promoted"
     if not announce_anew(run, plan.old_master, epoch)[1]:
         raise failure("promotion_in_doubt", f"{why}, and a Sentinel names {plan.replica_to_promote}")
-    run.note(f"{why}, so the Sentinels were told of {plan.old_master} again")
+    run.record.note_failed_promotion(f"{why}, so the Sentinels were told of {plan.old_master} again")
     if gone and attempts.may_have_arrived:
-        run.record.loss = f"{why}: if it took writes in that moment, they may be lost"
+        run.record.may_have_lost(f"{why}: if it took writes in that moment, they may be lost")

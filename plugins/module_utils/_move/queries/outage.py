@@ -8,13 +8,14 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._checks.min_replicas import wanted_replicas
-from .._checks.stuck_leader import stuck_leader, stuck_leader_in
-from .._model.address import Address
-from .._model.replies import Replication
-from .context import Run
-from .queries import FAST_ANSWER_S, Look, applied
-from .result import Outage
+from ..._checks.min_replicas import wanted_replicas
+from ..._checks.stuck_leader import stuck_leader, stuck_leader_in
+from ..._model.address import Address
+from ..._model.replies import Replication
+from ..context import Run
+from ..record import Outage
+from ..values import Look
+from .nodes import FAST_ANSWER_S, applied
 
 
 def notice_refusal(run: Run, master: Address, answer: Replication) -> None:
@@ -24,14 +25,15 @@ def notice_refusal(run: Run, master: Address, answer: Replication) -> None:
     if not answer.is_master:
         return
     if answer.good_replicas is not None and answer.good_replicas < wanted:
-        record.refusal = Outage(
+        outage = Outage(
             f"The new master {master} refuses every write: {answer.good_replicas} of the {wanted} replicas that its min-replicas-to-write demands"
             " are in sync",
             f"Writes go on when enough replicas follow: look in their logs why they do not. To take writes without them, send CONFIG SET"
             f" min-replicas-to-write {answer.good_replicas} to {master}, and set it back afterwards.",
         )
-    elif record.refusal is not None:
-        record.refusal, record.writable_at_s = None, run.clock.now_s()
+        record.writes_refused(outage)
+    else:
+        record.writes_accepted(run.clock.now_s())
 
 
 def ask_if_writable(run: Run, master: Address) -> None:
@@ -47,5 +49,10 @@ def notice_stuck_leader(run: Run, poll: Look | None = None) -> bool:
     """Record and return whether a Sentinel waits for a new master that has died. Without a poll, the snapshot counts."""
     replies = {address: (it.entry, it.named) for address, it in poll.said.items()} if poll else None
     check = stuck_leader_in(run.snapshot) if replies is None else stuck_leader(run.snapshot, replies)
-    run.record.stuck = Outage(check.detail, check.remedy) if check else None
+    run.record.leader_stuck(Outage(check.detail, check.remedy) if check else None)
     return check is not None
+
+
+def ask_again_if_refusing(run: Run, master: Address) -> None:
+    if run.record.refusal is not None:
+        ask_if_writable(run, master)

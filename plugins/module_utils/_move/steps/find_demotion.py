@@ -1,85 +1,29 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Goes on where an interrupted run stopped.
+"""The step ``finish``: finds out whether the candidate of an interrupted run has every acknowledged write, and rolls back if not.
 
 This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-import functools
-from dataclasses import replace
-
-from .._checks.eligibility import assess_replicas
-from .._model.address import Address
-from .._model.errors import FailoverError, ServerError, failure
-from .._model.hello import routes
-from .._model.identity import has_copied
-from .._model.replies import Position, Replication, parse_info
-from .._model.steps import ANNOUNCE, PROMOTE
-from .._model.steps import FINISH as FINISH_STEP
-from .._model.strategy import PromotedBy
-from .._plan.plan import Plan
-from .context import Run, Wait, each
-from .faults.rollback import roll_back
-from .queries import FAST_ANSWER_S, Look, applied, look, replication, rivals, sentinels_in_words, wait_applied
-from .steps.announce import Promotion, by_news, tell_all
-from .steps.demote import LATE_BYTES_WAIT_S, Demotion
-from .steps.promote_announced import promote_announced
-from .steps.promote_by_sentinel import without_a_leader
-from .steps.repair import repair
-from .steps.trigger import LEADER_SILENCE_S, LOOK_AROUND_S, note_connection_ids
-from .strategies import complete, establish, promote
+from ..._checks.eligibility import assess_replicas
+from ..._model.address import Address
+from ..._model.errors import FailoverError, ServerError, failure
+from ..._model.identity import has_copied
+from ..._model.replies import Position, Replication, parse_info
+from ..._model.steps import FINISH
+from ..._model.strategy import PromotedBy
+from ..._plan.plan import Plan
+from ..context import Run, each
+from ..faults.rollback import roll_back
+from ..queries.nodes import FAST_ANSWER_S, LATE_BYTES_WAIT_S, applied, replication, wait_applied
+from ..queries.sentinels import LEADER_SILENCE_S, LOOK_AROUND_S, look, note_connection_ids, rivals, sentinels_in_words
+from ..values import Demotion, Look
 
 
-def finish(run: Run, plan: Plan) -> None:
-    """Go on where an interrupted run stopped: the old master is a replica of the candidate, and the move is not over."""
-    with run.step(FINISH_STEP):
-        note_connection_ids(run, plan.leaders)
-        demotion = _demotion_found(run, plan)
-    promotion = establish(run, _finished(run, plan, demotion), demotion)
-    complete(run, plan, promotion, demotion)
-    repair(run, plan.repairs)
-
-
-def _finished(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
-    if plan.epoch is not None and not plan.promoted:
-        with run.step(PROMOTE):
-            promotion = promote_announced(run, plan, demotion, plan.leaders[0], plan.epoch)
-        return promotion or without_a_leader(run, plan, plan.leaders[:1], demotion)
-    if plan.epoch is not None:
-        return _spread(run, plan, plan.epoch)
-    if demotion.candidate_is_master and plan.promotion == PromotedBy.MODULE:
-        told = by_news(run, plan, demotion)
-        if told is not None:
-            return told
-        # A new look is needed: somebody may have begun a failover meanwhile, and a trigger at the same time could get the same epoch.
-        demotion = replace(demotion, seen=look(run))
-    # The priorities that the interrupted run has raised stay raised until the end of this run.
-    return promote(run, plan, plan.leaders, demotion)
-
-
-def _spread(run: Run, plan: Plan, epoch: int) -> Promotion:
-    """Some Sentinels name the candidate already: tell the others now, with the same epoch. By themselves they hear it within two seconds."""
-    with run.step(ANNOUNCE):
-        aware = plan.leaders[0]
-        ways = {
-            address: way
-            for address, way in routes(run.snapshot, plan.replica_to_promote, aware).items()
-            if not run.same_now(_current(run, address), plan.new_master)
-        }
-        told = tell_all(run, ways, epoch, plan.replica_to_promote)
-        named = tuple(address for address in run.sentinels if address not in ways)
-        return Promotion(plan.replica_to_promote, PromotedBy.MODULE, aware, epoch, (*named, *told))
-
-
-def _current(run: Run, sentinel: Address) -> Address | None:
-    """The master that a Sentinel named when the run began."""
-    return next(view.current for view in run.snapshot.informed_sentinels if view.address == sentinel)
-
-
-def _demotion_found(run: Run, plan: Plan) -> Demotion:
+def find_demotion(run: Run, plan: Plan) -> Demotion:
     """The demotion that an earlier run has made, after a check that the candidate has every acknowledged write.
 
     Raises:
@@ -87,6 +31,12 @@ def _demotion_found(run: Run, plan: Plan) -> Demotion:
         UnknownOutcomeError: The candidate lacks writes, and a Sentinel may be about to promote it.
         RefusedError: A node cannot be asked.
     """
+    with run.step(FINISH):
+        note_connection_ids(run, plan.leaders)
+        return _demotion(run, plan)
+
+
+def _demotion(run: Run, plan: Plan) -> Demotion:
     candidate = plan.replica_to_promote
     seen = look(run)
     try:
@@ -195,24 +145,20 @@ def _returned_to_old_master(run: Run, plan: Plan, lacking: Address, final: Posit
     """
     missing = f"{lacking} lacks writes that {plan.old_master} had acknowledged before an interrupted run demoted {plan.old_master}"
     everyone = [view.address for view in run.snapshot.present_sentinels]
-    deadline_s = run.clock.now_s() + LEADER_SILENCE_S
-    wait = Wait(run)
-    while True:
+    for wait in run.polling_loop(LOOK_AROUND_S, LEADER_SILENCE_S):
         seen = look(run, of=everyone)
         if found := rivals(run, seen, plan.old_master):
-            run.record.loss = f"{missing}, and {sentinels_in_words(found)}"
+            run.record.may_have_lost(f"{missing}, and {sentinels_in_words(found)}")
             return failure("promotion_in_doubt", run.record.loss)
         if not seen.silent:
             roll_back(run, plan, seen, final)
-            run.record.new_master = plan.old_master
-            run.record.repaired.append(f"{plan.old_master} made the master again")
+            run.record.master_is(plan.old_master)
+            run.record.add_repair(f"{plan.old_master} made the master again")
             return failure("late_writes", f"{missing}; {plan.old_master} is the master again")
-        if run.clock.now_s() >= deadline_s:
-            return failure(
-                "writes_missing",
-                f"{missing}, and it is not known whether a Sentinel promotes {lacking}: {each(seen.silent, 'Sentinel ')}",
-                old_master=plan.old_master,
-                if_left_alone=plan.if_left_alone,
-            )
-        wait.tell(functools.partial(each, seen.silent, "Sentinel "))
-        run.clock.sleep(LOOK_AROUND_S)
+        wait.pending = each(seen.silent, "Sentinel ")
+    return failure(
+        "writes_missing",
+        f"{missing}, and it is not known whether a Sentinel promotes {lacking}: {each(seen.silent, 'Sentinel ')}",
+        old_master=plan.old_master,
+        if_left_alone=plan.if_left_alone,
+    )

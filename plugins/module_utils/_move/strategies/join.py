@@ -10,22 +10,17 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from .._model.address import Address
-from .._model.errors import RefusedError, failure
-from .._model.steps import JOIN
-from .._plan.plan import Action, Plan
-from .._plan.recovery import is_fence
-from .context import Run, Wait
-from .faults.crash import spare_last_copy
-from .outage import notice_stuck_leader
-from .queries import look, role
+from ..._model.errors import RefusedError, failure
+from ..._plan.plan import Action, Plan
+from ..context import Run
+from ..faults.crash import spare_last_copy
+from ..queries.nodes import role
+from ..steps.lock import lock, lock_new_master
+from ..steps.repair import repair
+from ..steps.settle import settle
+from ..steps.wait_for_failover import wait_for_failover
+from .preparation import prepare
 from .resume import finish
-from .steps.discover import prepare
-from .steps.lock import lock, lock_new_master
-from .steps.repair import repair
-from .steps.settle import settle
-
-JOIN_POLL_S = 0.05
 
 
 def join(run: Run, plan: Plan) -> None:
@@ -35,16 +30,13 @@ def join(run: Run, plan: Plan) -> None:
         AbortedError: The failover ended without moving the master.
         UnknownOutcomeError: The failover has not ended in time, or there is no master and the move cannot be finished.
     """
-    run.record.leader = plan.leaders[0]
-    run.record.lossless_reason = (
-        f"a failover that this run did not begin (Sentinel {plan.leaders[0]} led it) was joined"
-    )
-    with run.step(JOIN):
-        new_master = _joined_master(run, plan)
+    run.record.move_begun(plan.leaders[0])
+    run.record.deny_lossless(f"a failover that this run did not begin (Sentinel {plan.leaders[0]} led it) was joined")
+    new_master = wait_for_failover(run, plan)
     if new_master is None or run.same_now(new_master, plan.old_master):
         _finish_failed_failover(run, plan)
         return
-    run.record.new_master, run.record.moved = new_master, True
+    run.record.moved_to(new_master)
     old = run.snapshot.node(plan.old_master)
     if old is not None and old.replication is not None and not old.is_master:
         # An interrupted run has demoted it, and may have kept it from copying a replica that has restarted.
@@ -52,26 +44,6 @@ def join(run: Run, plan: Plan) -> None:
     lock_new_master(run, new_master)
     settle(run, replace(plan, new_master=new_master))
     repair(run, plan.repairs)
-
-
-def _joined_master(run: Run, plan: Plan) -> Address | None:
-    deadline_s = run.clock.now_s() + run.request.timeout_s
-    wait = Wait(run)
-    while run.clock.now_s() < deadline_s:
-        seen = look(run)
-        # An identity is an address as this host reaches it. It only serves to compare: no server and no result may get it.
-        names = {run.snapshot.identity(it.named) if it.named else None: it.named for it in seen.said.values()}
-        if not seen.silent and not seen.in_progress() and len(names) == 1:
-            (named,) = names.values()
-            return next((it for it in (*plan.others, plan.old_master) if run.snapshot.same(it, named)), named)
-        if notice_stuck_leader(run, seen):
-            raise failure("joined_failover_unfinished", f"the failover led by Sentinel {plan.leaders[0]} cannot end")
-        wait.tell(lambda: f"the failover led by Sentinel {plan.leaders[0]} goes on")
-        run.clock.sleep(JOIN_POLL_S)
-    fences = [it.address for it in plan.repairs if is_fence(it)]
-    fenced = [f"{address} refuses writes until what an interrupted run left is put back" for address in fences]
-    late = f"the failover led by Sentinel {plan.leaders[0]} has not ended within {run.request.timeout_s:g} s"
-    raise failure("joined_failover_unfinished", "; ".join([late, *fenced]))
 
 
 def _finish_failed_failover(run: Run, plan: Plan) -> None:
@@ -86,7 +58,7 @@ def _finish_failed_failover(run: Run, plan: Plan) -> None:
     ended = f"the failover that was in progress ended without moving {plan.old_master}"
     now = role(run, plan.old_master)
     if now == "master":
-        run.record.new_master = plan.old_master
+        run.record.master_is(plan.old_master)
         # An interrupted run may have left a fence on the old master. Without it the old master takes writes again.
         repair(run, plan.repairs)
         raise failure("joined_failover_failed", ended)
@@ -97,7 +69,7 @@ def _finish_failed_failover(run: Run, plan: Plan) -> None:
     except RefusedError as refused:
         raise failure("promotion_in_doubt", f"{no_master}; it cannot be finished: {refused.message}") from refused
     if left.action != Action.FINISH:
-        run.record.new_master = None
+        run.record.master_is(None)
         raise failure("promotion_in_doubt", no_master)
     lock(run, left)
     finish(run, left)

@@ -45,7 +45,7 @@ def _put_back(run: Run, sentinel: Address, milliseconds: int) -> None:
     try:
         run.pool.sentinel(sentinel).query(*_setting(run, milliseconds))
     except ServerError as error:
-        run.record.altered = True
+        run.record.setting_not_restored()
         run.left(f"set failover-timeout {milliseconds} on Sentinel {sentinel}: {error}")
 
 

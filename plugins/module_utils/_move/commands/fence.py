@@ -15,11 +15,14 @@ from typing import Callable
 from ..._checks.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from ..._client.clock import Clock
 from ..._client.connection import Client, Reply, raise_first_error
+from ..._client.polling import polling_loop
 from ..._model.address import Address
+from ..._model.entry_kinds import EntryKind
 from ..._model.errors import LinkError, ReplyError, ServerError, failure
 from ..._model.replies import Position, Replication, parse_info, parse_replication
 from ..._plan.fence import SURE_PART_OF_LEASE, FenceKind, longest_pause_ms
 from ..._plan.plan import Plan
+from ..context import Run
 
 FENCE_SETTINGS = ("min-replicas-to-write", "min-replicas-max-lag")
 CHANGES = ("rdb_changes_since_last_save", "rdb_last_save_time")
@@ -327,14 +330,12 @@ class SettingsFence(Fence):
 
     def _not_lifted(self, error: ServerError) -> float:
         """Try again for some seconds: these settings do not end by themselves. To put them back twice does no harm."""
-        deadline_s = self._clock.now_s() + LIFT_AGAIN_FOR_S
-        while self._clock.now_s() < deadline_s:
+        for _ in polling_loop(self._clock, LIFT_POLL_S, LIFT_AGAIN_FOR_S, strict=True):
             try:
                 self.lift()
                 return self._clock.now_s()
             except ServerError as again:
                 error = again
-            self._clock.sleep(LIFT_POLL_S)
         # The error says that writes are refused. If a later call lifted the fence, the result would be wrong.
         self._up = False
         settings = ", ".join(f"{name} {value}" for name, value in self._settings)
@@ -365,3 +366,12 @@ def _master_position(address: Address, info: str) -> Position:
     if not replication.is_master:
         raise ReplyError(str(address), "READONLY", "it stopped being a master before the fence was up")
     return replication.position
+
+
+def lift_fence(run: Run, fence: Fence) -> int:
+    """Let writes go on. Return for how many milliseconds they stood still."""
+    goes_on_at_s = fence.lift_if_up()
+    stood_ms = round((goes_on_at_s - fence.raised_at_s) * 1000)
+    text = f"{fence.address} takes writes again after {stood_ms} ms"
+    run.timeline.add(EntryKind.FENCE_LIFTED, fence.address, text, at_s=goes_on_at_s)
+    return stood_ms

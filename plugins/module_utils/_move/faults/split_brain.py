@@ -11,25 +11,26 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass
 
-from ..._checks.commands import is_asked
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
-from ..._model.errors import FailoverError, ServerError, failure
+from ..._model.errors import FailoverError, failure
 from ..._model.hello import routes
-from ..config_files import save_role
+from ..commands.config_files import save_role
+from ..commands.hello import teach_all, tell_all
 from ..context import Run
-from ..queries import FAST_ANSWER_S, Look, has_restarted, names_everywhere, replication, role
-from .announce import look_around, teach_all, tell_all
+from ..queries.nodes import role, roles_of_all
+from ..queries.sentinels import look_around, names_a_third, names_everywhere
+from ..values import Look
+from .no_master import make_master_again
 
 HEAL_FOR_S = 5.0
 """How long the program tries to make the Sentinels agree. A failover of somebody else is usually over by then."""
 SPREAD_S = 2.5
 """A Sentinel that was not told hears the news from the others, which publish it every two seconds (``SENTINEL_PUBLISH_PERIOD``)."""
 SPREAD_POLL_S = 0.1
-NO_MASTER = "no node was a master"
 
 
 @dataclass(frozen=True)
@@ -64,11 +65,6 @@ class Healed:
     master: Address | None
     why_not: str = ""
     should_be: Address | None = None
-
-
-def names_a_third(run: Run, named: Address | None, master: Address) -> bool:
-    """Whether a Sentinel names neither the new master nor the old one. A Sentinel that is late still names the old one."""
-    return named is not None and not any(run.same_now(named, known) for known in (master, run.record.old_master))
 
 
 def find_split(run: Run, seen: Look, master: Address, epoch: int) -> Split | None:
@@ -146,19 +142,6 @@ def _is_named(run: Run, split: Split, address: Address) -> bool:
     return any(run.same_now(address, named) for named in (split.master, *split.others.values()))
 
 
-def roles_of_all(run: Run, master: Address, others: Sequence[Address] = ()) -> dict[Address, str | None]:
-    """The role that each node of the plan reports, the new master first. ``None`` for a node that does not answer."""
-    plan = run.record.plan
-    known = (*plan.others, plan.replica_to_promote, plan.old_master) if plan else ()
-    nodes: list[Address] = []
-    for address in (master, *others, *known):
-        # A Sentinel may spell the address of a node in another way.
-        if not any(run.same_now(address, node) for node in nodes):
-            nodes.append(address)
-    roles = run.pool.gather(nodes, lambda address: role(run, address))
-    return {address: it if isinstance(it, str) else None for address, it in roles.items()}
-
-
 def _disturbance(split: Split, seen: Look) -> str:
     """Why the Sentinels may not be told now: one is silent, may be about to promote a replica, or has a later epoch. Empty if they may.
 
@@ -191,80 +174,15 @@ def _tell(run: Run, split: Split, kept: Address, epoch: int) -> Healed:
     if deaf:
         who = ", ".join(map(str, deaf))
         return Healed(None, f"this run told them of epoch {epoch}, but Sentinel {who} does not name {kept}", kept)
-    run.record.healed = True
+    run.record.split_resolved()
     run.note(f"{split}; this run told them of epoch {epoch}, and now all of them name {kept}")
     return Healed(kept)
 
 
-def make_master_again(run: Run, address: Address, why: str = NO_MASTER) -> str:
-    """Make a node a master again.
-
-    Args:
-        run: The run.
-        address: The node.
-        why: What has happened to the node, for the timeline.
-
-    Returns:
-        Why it could not be made a master. Empty if it is one.
-    """
-    try:
-        run.pool.node(address).execute_once("REPLICAOF", "NO", "ONE")
-    except ServerError as error:
-        return f"{why}, and {address} could not be made a master again ({error.message})"
-    run.timeline.add(EntryKind.PROMOTED, address, f"{why}; {address} is a master again")
-    return ""
-
-
-def restore_named_master(run: Run, seen: Look, named: Address, why: str = NO_MASTER) -> bool:
-    """If every Sentinel names a node that is a replica, and certainly no node is a master, make it a master again.
-
-    Otherwise no node would take writes for half a minute. A node that has restarted stays a replica: the others would copy its data, which may be old.
-
-    Args:
-        run: The run.
-        seen: The last look at all Sentinels.
-        named: The node.
-        why: What has happened to the node, for the timeline.
-
-    Returns:
-        Whether the node was made a master. If the order has failed, a note says why.
-    """
-    agreed = all(run.same_now(said.named, named) for said in seen.said.values())
-    at_rest = agreed and not seen.silent and not seen.undecided()
-    if not (run.record.demoted_first and at_rest and _no_node_is_master(run, named)):
-        return False
-    if has_restarted(run, named) is not False:
-        return False
-    if why_not := make_master_again(run, named, why):
-        run.note(why_not)
-        return False
-    run.record.agreed_at_s = run.clock.now_s()
-    save_role(run, named)
-    return True
-
-
-def _no_node_is_master(run: Run, named: Address) -> bool:
-    """Whether the named node is a replica, and certainly no node is a master.
-
-    A node that does not answer may be a master. Only one that did not answer when the run began either is taken for none, unless ``named`` follows it.
-    """
-    try:
-        followed = replication(run, named, FAST_ANSWER_S).master
-    except ServerError:
-        return False
-    if followed is None:
-        return False
-    roles = roles_of_all(run, named, [followed])
-    silent = [address for address, it in roles.items() if it is None]
-    may_be_one = any(is_asked(run.snapshot, address) or run.same_now(address, followed) for address in silent)
-    return "master" not in roles.values() and not may_be_one
-
-
 def _wait_for_the_others(run: Run, master: Address, sentinels: list[Address]) -> list[Address]:
     """Wait until these Sentinels hear the news from the others. Return those that still do not name ``master``."""
-    deadline_s = run.clock.now_s() + SPREAD_S
-    while sentinels := list(names_everywhere(run, master, sentinels)):
-        if run.clock.now_s() > deadline_s:
+    for _ in run.polling_loop(SPREAD_POLL_S, SPREAD_S):
+        sentinels = list(names_everywhere(run, master, sentinels))
+        if not sentinels:
             break
-        run.clock.sleep(SPREAD_POLL_S)
     return sentinels

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from .._checks.commands import may
-from .._client.connection import Client
-from .._model.address import Address
-from .._model.errors import LinkError, ReplyError
-from .context import Run
+from ..._checks.commands import may
+from ..._client.connection import Client
+from ..._model.address import Address
+from ..._model.errors import LinkError, ReplyError
+from ..context import Run
 
 NOT_REWRITTEN = "rewrite_config is false, so this run has rewritten no node's configuration file: a node that restarts takes the role that its file has"
 

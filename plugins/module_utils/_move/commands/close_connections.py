@@ -9,19 +9,18 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import contextlib
-import functools
 from collections.abc import Sequence
 
-from .._checks.commands import may
-from .._client.connection import Client
-from .._client.lock import LOCK_NAME
-from .._model.address import Address
-from .._model.errors import ServerError
-from .._model.refusals import parse_refusals
-from .._model.replies import ClientRow, parse_client_list
-from .context import Run, Wait
-from .queries import FAST_ANSWER_S
-from .stranded import ANSWER_S, Stranded, read_refusals, time_to_wait_s
+from ..._checks.commands import may
+from ..._client.connection import Client
+from ..._client.lock import LOCK_NAME
+from ..._model.address import Address
+from ..._model.errors import ServerError
+from ..._model.refusals import parse_refusals
+from ..._model.replies import ClientRow, parse_client_list
+from ..context import Run, Wait
+from ..queries.nodes import FAST_ANSWER_S
+from ..stranded import ANSWER_S, Stranded, read_refusals, time_to_wait_s
 
 DISCONNECT_POLL_S = 0.003
 MOST_DISCONNECT_WAIT_S = 0.06
@@ -83,7 +82,7 @@ def wait_until_clients_left(run: Run) -> bool:
         run.stranded = None
         run.shared.take_over(stranded)
         return False
-    report = functools.partial(Wait(run).tell, lambda: f"clients come back to {stranded.address}, and are sent away")
+    report = Wait(run, f"clients come back to {stranded.address}, and are sent away").report
     if note := stranded.wait(run.pool.node(stranded.address), run.stop_requested, report):
         run.note(note)
     run.stranded = None
@@ -99,13 +98,14 @@ def _let_the_new_ones_go(run: Run, client: Client) -> list[ClientRow]:
         The connections that are left.
     """
     deadline_s = run.clock.now_s() + MOST_DISCONNECT_WAIT_S
-    looks_without = 0
-    while True:
+    quiet_polls = 0
+    for wait in run.polling_loop(DISCONNECT_POLL_S):
+        # The last poll is followed by a sleep, too.
+        if wait.is_retry and (quiet_polls >= 2 or run.clock.now_s() >= deadline_s):
+            break
         own, rows = _others(client, FAST_ANSWER_S)
-        looks_without = 0 if any(_came_lately(row, own) for row in rows) else looks_without + 1
-        run.clock.sleep(DISCONNECT_POLL_S)
-        if looks_without >= 2 or run.clock.now_s() >= deadline_s:
-            return rows
+        quiet_polls = 0 if any(_came_lately(row, own) for row in rows) else quiet_polls + 1
+    return rows
 
 
 def _others(client: Client, timeout_s: float) -> tuple[int, list[ClientRow]]:

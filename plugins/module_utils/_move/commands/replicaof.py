@@ -1,0 +1,143 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Makes one node follow the new master, unless it may be a stranger or have the last copy of the data.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from ..._checks.commands import is_asked
+from ..._model.address import Address
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import ServerError
+from ..._model.identity import NO_REPLID, own_nodes
+from ..._model.replies import Replication, parse_info, parse_replication
+from ..._plan.plan import Plan
+from ..context import Run
+from ..queries.crashes import why_data_are_in_doubt
+from ..queries.nodes import FAST_ANSWER_S, applied, replication, role
+from ..queries.sentinels import look
+from ..record import second_master
+from .config_files import save_role
+
+OWN_TRANSACTION_BYTES = (15, 38)
+"""The bytes that Redis 6.0 adds to its replication stream for INFO inside a transaction: MULTI, with or without a SELECT before it (seen on 6.0.16).
+
+They are no write of a client. A write is longer, or brings a SELECT of its own.
+"""
+
+
+def let_follow_anew(run: Run, plan: Plan, address: Address, master: Address) -> bool:
+    """Ask a node what it is now, and make it follow ``master``. Return whether it was told to."""
+    try:
+        now = replication(run, address, timeout_s=FAST_ANSWER_S)
+    except ServerError as error:
+        run.note(f"{address} could not be told to follow {master} ({error.message}); Sentinel does it")
+        return False
+    if left_alone := not_to_follow(run, plan, master, {address: now}):
+        run.note(f"{address} was not told to follow {master}: {left_alone[address]}")
+        return False
+    let_follow(run, address, now, master)
+    return True
+
+
+def let_follow(run: Run, address: Address, before: Replication, master: Address) -> None:
+    if not before.is_master and run.same_now(before.master, master):
+        run.timeline.add(EntryKind.FOLLOWING, address, f"{address} follows {master} already")
+        return
+    client = run.pool.node(address)
+    try:
+        if before.is_master:
+            _demote_stray(run, address, master)
+        else:
+            client.execute_once("REPLICAOF", master.host, master.port)
+    except ServerError as error:
+        run.note(f"{address} could not be told to follow {master} ({error.message}); Sentinel does it")
+        return
+    save_role(run, address)
+    run.timeline.add(EntryKind.FOLLOWING, address, f"{address} was told to follow {master}")
+
+
+def _demote_stray(run: Run, address: Address, master: Address) -> None:
+    """Make a second master, which no Sentinel names, a replica. A proxy that looks at roles may have sent writes to it: then they are lost."""
+    node = run.snapshot.node(address)
+    old = node is not None and node.compatible_version < (6, 2, 0)
+    before = replication(run, address) if old else None
+    info, _ok = run.pool.node(address).transact(("INFO", "replication"), ("REPLICAOF", master.host, master.port))
+    own = parse_replication(parse_info(info))
+    if before is not None and own.offset - before.offset in OWN_TRANSACTION_BYTES:
+        own = before
+    written_bytes = own.offset - own.second_offset + 1
+    if run.same_now(address, run.record.beside):
+        run.record.second_master_demoted()
+    run.timeline.add(
+        EntryKind.STRAY_DEMOTED, address, f"{address} was a master too, and had gone on for {written_bytes} bytes"
+    )
+    run.note(f"{address} was a master for a moment, too, and may resynchronise in full")
+    if run.same_now(address, run.record.old_master) and (written_bytes <= 0 or own.second_offset < 0):
+        # A master without replicas does not count its writes, so its offset proves nothing after a restart.
+        run.record.deny_lossless(second_master(address))
+    elif written_bytes > 0:
+        run.record.deny_lossless(
+            f"{address} was a master for a moment, too, and its history went on for {written_bytes} bytes: writes among them are lost"
+        )
+
+
+def not_to_follow(run: Run, plan: Plan, master: Address, known: Mapping[Address, Replication]) -> dict[Address, str]:
+    """Nodes that must not be told to follow, each with the reason: another server may have the address now, or a Sentinel names the node."""
+    found = {
+        address: _why_not_ours(run, plan, master, it) for address, it in known.items() if _has_changed(run, address, it)
+    }
+    old = known.get(plan.old_master)
+    if old is not None and old.is_master and run.record.demoted_first:
+        # It was ours a moment ago. After a restart without its data it has another history.
+        found[plan.old_master] = _why_it_may_have_the_last_copy(run, plan, master)
+    if any(it.is_master for it in known.values()):
+        named = [said.named for said in look(run).said.values()]
+        found.update(
+            {
+                address: "a Sentinel names it by now"
+                for address in known
+                if any(run.same_now(address, it) for it in named)
+            }
+        )
+    return {address: text for address, text in found.items() if text}
+
+
+def _why_it_may_have_the_last_copy(run: Run, plan: Plan, master: Address) -> str:
+    """Why an old master that is a master again must keep its data. Empty if the new master is seen to have gone on from them."""
+    if role(run, master) != "master":
+        return f"{master} does not say that it is a master"
+    return why_data_are_in_doubt(run, plan, master)
+
+
+def _has_changed(run: Run, address: Address, now: Replication) -> bool:
+    """Whether a node did not answer when the run began, or is a master now. Then another server may have its address."""
+    return now.is_master or not is_asked(run.snapshot, address)
+
+
+def _why_not_ours(run: Run, plan: Plan, master: Address, now: Replication) -> str:
+    """Why a node does not seem to belong to this deployment. Empty if it follows a node of it, or shares its replication history."""
+    ours = own_nodes(run.snapshot)
+    histories = {
+        replid for node in ours if node.replication for replid in (node.replication.replid, node.replication.replid2)
+    }
+    # The demoted master passes the new master's history on. A replica that is promoted after that remembers no older one.
+    new = applied(run, (master,), FAST_ANSWER_S)[master]
+    if isinstance(new, Replication):
+        histories |= {new.replid, new.replid2}
+    if not histories.isdisjoint({now.replid, now.replid2} - {NO_REPLID, ""}):
+        return ""
+    if any(
+        run.same_now(now.master, address) for address in (master, plan.old_master, *(node.address for node in ours))
+    ):
+        return ""
+    return (
+        "it did not answer when the run began, and has another history of writes now"
+        if now.master
+        else "it is a master of another history of writes"
+    )

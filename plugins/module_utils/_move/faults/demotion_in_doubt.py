@@ -1,0 +1,93 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Finds out what became of a demotion that got no answer.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import contextlib
+
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import FailoverError, LinkError, ServerError, failure
+from ..._model.identity import has_copied
+from ..._model.replies import Position, Replication
+from ..._plan.plan import Plan
+from ..commands.fence import Fence, LapsedError
+from ..context import Run
+from ..queries.crashes import has_restarted
+from ..queries.nodes import replication
+from ..values import Look
+from .rollback import roll_back, writes_lost
+
+DOUBT_WAIT_S = 3.0
+"""How long the old master is asked whether it is still a master, if the connection was lost during the demotion."""
+DOUBT_POLL_S = 0.05
+
+
+def position_after_doubt(run: Run, plan: Plan, fence: Fence, seen: Look, doubt: LinkError) -> Position:
+    """Find out what became of a demotion that got no answer. Return the last position of the old master, if it was demoted.
+
+    Raises:
+        LapsedError: The demotion was held up for as long as the lease lasted, and is revoked.
+        AbortedError: It was lost, and can no longer arrive.
+        UnknownOutcomeError: It is not known what became of it.
+    """
+    run.timeline.add(EntryKind.DEMOTION_IN_DOUBT, plan.old_master, str(doubt))
+    held_up = not fence.stands
+    found = _look_after_doubt(run, plan, fence, doubt)
+    if found.is_master:
+        restarted = has_restarted(run, plan.old_master)
+        if held_up and restarted is False:
+            raise LapsedError from doubt
+        if restarted:
+            run.record.may_have_lost(f"{plan.old_master} has restarted, perhaps without its last writes")
+        why = f"; {run.record.loss}" if restarted else ""
+        raise failure("demotion_lost", f"{doubt}{why}") from doubt
+    if not run.same_now(found.master, plan.replica_to_promote):
+        raise demotion_in_doubt(
+            plan,
+            f"the connection to {plan.old_master} was lost during its demotion, and {plan.old_master} now follows {found.master}",
+        ) from doubt
+    fence.forget()
+    _require_no_copy(run, plan, found, seen)
+    return found.position
+
+
+def demotion_in_doubt(plan: Plan, message: str) -> FailoverError:
+    return failure("demotion_in_doubt", message, if_left_alone=plan.if_left_alone)
+
+
+def _look_after_doubt(run: Run, plan: Plan, fence: Fence, doubt: LinkError) -> Replication:
+    """Revoke the demotion, and then ask the old master what it is. Without that, the answer of a master would hold only for the moment."""
+    for wait in run.polling_loop(DOUBT_POLL_S, DOUBT_WAIT_S):
+        with contextlib.suppress(ServerError):
+            fence.revoke()
+            return replication(run, plan.old_master, timeout_s=0.5)
+        wait.pending = f"{plan.old_master} does not say whether it is still a master"
+    raise demotion_in_doubt(
+        plan,
+        f"the connection to {plan.old_master} was lost during its demotion ({doubt.message}); it is not known whether {plan.old_master} is "
+        "still a master, or will stay one",
+    ) from doubt
+
+
+def _require_no_copy(run: Run, plan: Plan, now: Replication, seen: Look) -> None:
+    """After a demotion without an answer, see that the offset of the old master is still its own. Otherwise roll back.
+
+    Raises:
+        IncompleteError: It has copied the replica.
+    """
+    before = run.snapshot.node(plan.old_master)
+    if (
+        before is not None
+        and before.replication is not None
+        and has_copied(now, before.replication.backlog_first_offset)
+    ):
+        copied = f"has copied {plan.replica_to_promote}, and may have lost writes after offset {now.position}"
+        # That is so even if the roll-back fails.
+        run.record.may_have_lost(f"{plan.old_master} {copied}")
+        roll_back(run, plan, seen)
+        raise writes_lost(run, plan, f"it {copied}")

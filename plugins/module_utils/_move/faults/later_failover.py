@@ -1,0 +1,111 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Notices that Sentinel has moved the master on after this move, and sees that one master is left.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._model.address import Address
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import FailoverError, failure
+from ..._model.replies import MasterEntry
+from ..context import Run
+from ..queries.crashes import has_ended
+from ..queries.nodes import role
+from ..queries.sentinels import LOOK_AROUND_S, look
+from ..values import Look
+from .concurrent_failover import HELLO_WAIT_S, demote_if_replaced
+from .no_master import restore_named_master
+
+
+def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -> FailoverError:
+    """Record that Sentinel has moved the master on after this move, and see that one master is left. Return the error to raise."""
+    wrong = ""
+    if run.record.demoted_first:
+        now_master, epoch = _leave_one_master(run, master, now_master, epoch)
+        wrong = _wrong_roles(run, master, now_master)
+    run.record.deny_lossless(
+        f"after the move to {master}, Sentinel has failed over to {now_master} (epoch {epoch}): the last writes that {master} "
+        "acknowledged may be lost"
+    )
+    run.left(wrong or f"the master is {now_master} by now")
+    run.record.master_is(now_master)
+    run.timeline.add(EntryKind.MOVED_ON, now_master, f"Sentinel has failed over to {now_master} (epoch {epoch})")
+    moved = f"the master was moved to {master}, and Sentinel has failed over from there to {now_master} (epoch {epoch})"
+    return failure("moved_on", f"{moved}; {wrong}" if wrong else moved, master=master)
+
+
+def _leave_one_master(run: Run, replaced: Address, named: Address, epoch: int) -> tuple[Address, int]:
+    """Make the node that a later failover has promoted the only master. Return that node and its epoch, or those of a still later failover.
+
+    Two things can be wrong: the replaced master still takes writes, or the leader of this move has made the promoted node a replica again.
+    The program can mend them only if the servers answer and the Sentinels agree. So it looks again for some seconds.
+    """
+    for wait in run.polling_loop(LOOK_AROUND_S):
+        seen = look(run)
+        for said in seen.said.values():
+            if said.named is not None and said.entry.config_epoch > epoch:
+                named, epoch = said.named, said.entry.config_epoch
+        tried = restore_named_master(run, seen, named) or demote_if_replaced(run, replaced, seen)
+        agreed = all(run.same_now(said.named, named) for said in seen.said.values())
+        if tried or wait.waited_s >= HELLO_WAIT_S or (agreed and not _wrong_roles(run, replaced, named)):
+            break
+    return named, epoch
+
+
+def _wrong_roles(run: Run, replaced: Address, named: Address) -> str:
+    """Why the node that the Sentinels name is not known to be the only master. Empty if it is."""
+    of_named = role(run, named)
+    if of_named is None:
+        return f"{named} does not say whether it is a master"
+    if of_named == "replica":
+        return f"{named} is a replica, so clients that a Sentinel sends there cannot write"
+    of_replaced = role(run, replaced)
+    if run.same_now(replaced, named) or of_replaced == "replica":
+        return ""
+    if of_replaced is None:
+        return "" if has_ended(run, replaced) else f"{replaced} does not answer, and may still be a master"
+    return f"{replaced} is still a master, too, and what is written there will be lost"
+
+
+def epoch_of_move(run: Run, seen: Look, master: Address, epoch: int) -> int:
+    """The highest epoch that is not later than this move."""
+    before = [view.master.config_epoch for view in run.snapshot.informed_sentinels if view.master]
+    ours = [it.config_epoch for it in _entries_at_rest(seen) if run.same_now(it.address, master)]
+    return max(epoch, *before, *ours, 0)
+
+
+def _entries_at_rest(seen: Look) -> list[MasterEntry]:
+    """The rows of the Sentinels that lead no failover. The row of a leader shows the old master with the new epoch until its failover is over."""
+    return [said.entry for said in seen.said.values() if not said.entry.failover_in_progress]
+
+
+def later_failover(run: Run, seen: Look, master: Address, epoch: int) -> tuple[Address, int] | None:
+    """The master of a failover that came after this move, and its epoch. ``None`` if there was none.
+
+    A Sentinel that is late also names another master, but with an epoch before this move.
+    """
+    later = [
+        (it.config_epoch, it.address)
+        for it in _entries_at_rest(seen)
+        if not run.same_now(it.address, master) and it.config_epoch > epoch
+    ]
+    if not later:
+        return None
+    later_epoch, address = max(later, key=lambda found: found[0])
+    return address, later_epoch
+
+
+def moved_on_since(run: Run, master: Address) -> FailoverError | None:
+    """Look once whether somebody has moved the master on after the move to ``master``. If so, record it, and return the error to raise."""
+    said = look(run).said.values()
+    before = [view.master.config_epoch for view in run.snapshot.informed_sentinels if view.master]
+    ours = max([*before, *(it.entry.config_epoch for it in said if run.same_now(it.named, master))])
+    later = [(it.entry.config_epoch, it.named) for it in said if it.named and it.entry.config_epoch > ours]
+    if not later:
+        return None
+    epoch, now_master = max(later, key=lambda found: found[0])
+    return moved_on_error(run, master, now_master, epoch)

@@ -1,0 +1,85 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Promotes the reported master again if two failovers have left no master at all.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._checks.commands import is_asked
+from ..._model.address import Address
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import ServerError
+from ..commands.config_files import save_role
+from ..context import Run
+from ..queries.crashes import has_restarted
+from ..queries.nodes import FAST_ANSWER_S, replication, roles_of_all
+from ..values import Look
+
+NO_MASTER = "no node was a master"
+
+
+def restore_named_master(run: Run, seen: Look, named: Address, why: str = NO_MASTER) -> bool:
+    """If every Sentinel names a node that is a replica, and certainly no node is a master, make it a master again.
+
+    Otherwise no node would take writes for half a minute. A node that has restarted stays a replica: the others would copy its data, which may be old.
+
+    Args:
+        run: The run.
+        seen: The last look at all Sentinels.
+        named: The node.
+        why: What has happened to the node, for the timeline.
+
+    Returns:
+        Whether the node was made a master. If the order has failed, a note says why.
+    """
+    agreed = all(run.same_now(said.named, named) for said in seen.said.values())
+    at_rest = agreed and not seen.silent and not seen.undecided()
+    if not (run.record.demoted_first and at_rest and _no_node_is_master(run, named)):
+        return False
+    if has_restarted(run, named) is not False:
+        return False
+    if why_not := make_master_again(run, named, why):
+        run.note(why_not)
+        return False
+    run.record.agreed(run.clock.now_s())
+    save_role(run, named)
+    return True
+
+
+def make_master_again(run: Run, address: Address, why: str = NO_MASTER) -> str:
+    """Make a node a master again.
+
+    Args:
+        run: The run.
+        address: The node.
+        why: What has happened to the node, for the timeline.
+
+    Returns:
+        Why it could not be made a master. Empty if it is one.
+    """
+    try:
+        run.pool.node(address).execute_once("REPLICAOF", "NO", "ONE")
+    except ServerError as error:
+        return f"{why}, and {address} could not be made a master again ({error.message})"
+    run.timeline.add(EntryKind.PROMOTED, address, f"{why}; {address} is a master again")
+    return ""
+
+
+def _no_node_is_master(run: Run, named: Address) -> bool:
+    """Whether the named node is a replica, and certainly no node is a master.
+
+    A node that does not answer may be a master. Only one that did not answer when the run began either is taken for none, unless ``named`` follows it.
+    """
+    try:
+        followed = replication(run, named, FAST_ANSWER_S).master
+    except ServerError:
+        return False
+    if followed is None:
+        return False
+    roles = roles_of_all(run, named, [followed])
+    silent = [address for address, it in roles.items() if it is None]
+    may_be_one = any(is_asked(run.snapshot, address) or run.same_now(address, followed) for address in silent)
+    return "master" not in roles.values() and not may_be_one

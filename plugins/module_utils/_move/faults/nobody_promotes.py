@@ -1,0 +1,77 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decides what becomes of the demoted master if no Sentinel promotes a replica.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ..._model.address import Address
+from ..._model.errors import FailoverError, failure
+from ..._model.replies import Replication
+from ..._model.strategy import Strategy
+from ..._plan.plan import Plan
+from ..context import Run
+from ..queries.crashes import has_restarted, has_sentinel_ended
+from ..queries.nodes import FAST_ANSWER_S, applied, replica_roles, role
+from ..queries.sentinels import look, rivals
+from ..values import Demotion
+from .crash import demote_if_restarted
+from .rollback import roll_back
+
+
+def roll_back_if_safe(
+    run: Run, plan: Plan, told: Sequence[Address], candidate_was_master: bool, dead: bool
+) -> FailoverError:
+    """No Sentinel promotes: make the old master a master again, if that is provably safe. Return the error that says what became of it.
+
+    If the candidate was ever a master, the old master stays a replica, even if somebody has made the candidate a replica since. The old master
+    also stays a replica if a Sentinel names another master, or leads a failover. A candidate that has died since this run began (``dead``) does not
+    count, even if it has come back as a master: no Sentinel has led a client to it.
+    """
+    seen = look(run)
+    may_act = rivals(run, seen, plan.old_master)
+    # A silent Sentinel that this run has not told does not count: if it leads somebody else's failover, that loses no more than without this run.
+    # If the old master stayed a replica because of it, no node would take writes for half a minute.
+    silent = [address for address in told if address in seen.silent and not has_sentinel_ended(run, address)]
+    may_act.update(dict.fromkeys(silent, "does not answer"))
+    promoted = _promoted_ones(run, plan, bool(told) or candidate_was_master, dead)
+    if candidate_was_master and not promoted:
+        promoted = [f"{plan.replica_to_promote} was a master"]
+    if may_act or promoted:
+        said = [f"Sentinel {address} {text}" for address, text in may_act.items()]
+        replica = plan.strategy == Strategy.FENCED and role(run, plan.old_master) == "replica"
+        stays = f"; {plan.old_master} stays a replica" if replica else ""
+        return failure("promotion_in_doubt", "; ".join([*said, *promoted]) + stays)
+    detail = "; ".join(run.record.promotion_failures) or "no Sentinel could be reached"
+    if plan.strategy != Strategy.FENCED:
+        return failure("trigger_refused", detail)
+    roll_back(run, plan, seen)
+    if dead:
+        demote_if_restarted(run, plan.replica_to_promote, plan.old_master)
+    return failure("trigger_refused", f"{detail}; {plan.old_master} is the master again")
+
+
+def _promoted_ones(run: Run, plan: Plan, may_be_silent: bool, dead: bool) -> list[str]:
+    """The replicas that are masters by now, each as a text.
+
+    The replica to promote counts also if it does not answer, where it may be a master. It never counts if it is ``dead``.
+    """
+    roles = replica_roles(run, plan)
+    if dead:
+        del roles[plan.replica_to_promote]
+    found = [f"{address} is a master" for address, it in roles.items() if it == "master"]
+    if may_be_silent and not dead and roles[plan.replica_to_promote] is None:
+        found.append(f"{plan.replica_to_promote} does not answer and may be one")
+    return found
+
+
+def has_lost_data(run: Run, plan: Plan, demotion: Demotion) -> bool:
+    """Whether the old master has copied what a replica had after a restart. Then it must not become the master again."""
+    said = applied(run, (plan.old_master,), FAST_ANSWER_S)[plan.old_master]
+    replaced = isinstance(said, Replication) and not said.is_master and not said.holds(demotion.final)
+    return replaced and any(has_restarted(run, holder) for holder in demotion.holders)

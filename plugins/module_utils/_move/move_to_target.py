@@ -1,0 +1,137 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The second move of a run, if Sentinel has promoted another replica than the target.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from .._model.entry_kinds import EntryKind
+from .._model.errors import FailoverError, RefusedError, failure
+from .._model.identity import other_names
+from .._model.snapshot import Snapshot
+from .._model.steps import DISCOVER
+from .._model.strategy import PromotedBy, Strategy
+from .._plan.decide import decide
+from .._plan.plan import Action, Plan
+from .._plan.recovery import begun_by_a_run
+from .context import Run
+from .faults.concurrent_failover import decided_look
+from .faults.later_failover import moved_on_since
+from .record import Record
+from .result import result_of_both_moves
+from .single_move import result_of_error, result_of_move, revert_command, target_is_avoided
+from .steps.discover import ask_everybody
+from .strategies.preparation import prepare
+
+GO_ON_WAIT_S = 15.0
+"""Sentinel looks at a replica every ten seconds. If the link of the replica was down, Sentinel sees it up only at the next look."""
+GO_ON_POLL_S = 0.5
+
+MOVED_SINCE = ("master_changed", "expected_master_mismatch", "failover_started")
+"""Errors of a second move right after the first. They may mean that somebody else has moved the master in between."""
+
+
+def needs_second_move(run: Run, ended: Mapping[str, Any]) -> bool:
+    """Whether a move of this program has ended well, but at another node than was asked for.
+
+    If somebody else began the failover and this run joined it, the master stays where that failover led it.
+    """
+    record = run.record
+    if ended["error"] != "master_elsewhere" or record.left or record.plan is None:
+        return False
+    if target_is_avoided(run) or other_names(run.snapshot):
+        return False
+    if record.plan.action == Action.JOIN:
+        return begun_by_a_run(run.snapshot)
+    return record.plan.action in (Action.MOVE, Action.FINISH) and record.plan.strategy == Strategy.FENCED
+
+
+def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
+    """Move the master on to where the caller wants it. Return one result for both moves."""
+    here, request = run.record.new_master, run.request
+    run.timeline.add(
+        EntryKind.GOES_ON, here, f"{here} became the master, but another node was asked for: the master is moved on"
+    )
+    further = replace(
+        run,
+        request=replace(
+            request,
+            expected_master=here,
+            # With a target, ``avoid`` is dropped: otherwise a master that is on none of these hosts would stay where it is.
+            avoid=() if request.target else request.avoid,
+            # If the master dies now, Sentinel fails over by itself. This run must not do it in a way that may lose writes.
+            strategy=Strategy.FENCED,
+            promotion=PromotedBy.SENTINEL if _was_too_slow(run.record) else request.promotion,
+        ),
+        snapshot=Snapshot("", (), ()),
+        record=Record(asked=run.record.asked),
+        stranded=None,
+        shared=replace(run.shared, snapshot=None),
+        run_ids={},
+        named_in_vain=None,
+    )
+    second = result_of_move(further, lambda: _decided_anew(further))
+    if _was_too_slow(run.record):
+        # The plan of the second move would say that the caller had asked for that.
+        second["promotion_reason"] = "Sentinel was faster than this host in the first move, so it made the second one"
+    moved_since = None
+    if here is not None and second["error"] in MOVED_SINCE:
+        # A failover without a fence leaves two masters, unless this run demotes the one that it replaces.
+        decided_look(run, here)
+        moved_since = moved_on_since(run, here)
+    both = result_of_both_moves(ended if moved_since is None else result_of_error(run, moved_since), second)
+    if further.record.moved:
+        both["way_back"] = revert_command(run, further.record.new_master)
+    return both
+
+
+def _was_too_slow(record: Record) -> bool:
+    """Whether the program was to promote, and Sentinel did.
+
+    This host would probably be too slow for the next move, too. Sentinel is slower, but it promotes the target for certain: the priorities of all
+    other replicas are raised first.
+    """
+    return (
+        record.plan is not None
+        and record.plan.promotion == PromotedBy.MODULE
+        and record.promotion == PromotedBy.SENTINEL
+    )
+
+
+def _decided_anew(run: Run) -> Plan:
+    """The plan of a second move right after the first. The Sentinels may not know the replicas of the new master yet, so they are waited for.
+
+    Raises:
+        RefusedError: Something still speaks against the move after ``GO_ON_WAIT_S``.
+    """
+    with run.step(DISCOVER):
+        for wait in run.polling_loop(GO_ON_POLL_S, GO_ON_WAIT_S):
+            if (refused := _objection(run)) is None:
+                break
+            run.stop_if_requested()
+            if refused.code in MOVED_SINCE:
+                break
+            wait.pending = str(refused)
+    if refused is not None:
+        raise refused
+    return prepare(run, listen=True)
+
+
+def _objection(run: Run) -> FailoverError | None:
+    """What speaks against a move now. If nothing does, return ``None``, and keep the snapshot for the plan."""
+    snapshot = ask_everybody(run)
+    try:
+        plan = decide(snapshot, run.request, run.deaf or ())
+    except RefusedError as refused:
+        return refused
+    if plan.action != Action.MOVE:
+        return failure("master_changed", f"{snapshot.master_address} is not to be moved ({plan.action})")
+    run.shared = replace(run.shared, snapshot=snapshot)
+    return None

@@ -1,0 +1,76 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Finds out whether a server has crashed or restarted since the run began, and whether that may have cost data.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._checks.commands import is_asked
+from ..._client.connection import Client
+from ..._client.error_translation import is_refused
+from ..._model.address import Address
+from ..._model.errors import LinkError, ReplyError, ServerError
+from ..._model.replies import (
+    Replication,
+    parse_info,
+)
+from ..._plan.plan import Plan
+from ..context import Run
+from .nodes import FAST_ANSWER_S, applied
+
+
+def has_restarted(run: Run, address: Address) -> bool | None:
+    """Whether a node is another process than when it caught up, or than when the run began. Such a node may have lost data. ``None`` if that is not known."""
+    known = run.run_id_of(address)
+    try:
+        info = parse_info(run.pool.node(address).query("INFO", "server", timeout_s=FAST_ANSWER_S))
+    except ServerError:
+        return None
+    return info.get("run_id") != known if known else None
+
+
+def has_ended(run: Run, replica: Address) -> bool:
+    """Whether the process of a replica has ended since the run began. Another one may have started since, perhaps without the data."""
+    return refuses_connection(run.pool.node(replica)) or has_restarted(run, replica) is True
+
+
+def has_sentinel_ended(run: Run, sentinel: Address) -> bool:
+    """Whether the process of a Sentinel has ended. A failover that it led has ended with it, and does not go on after a restart."""
+    return refuses_connection(run.pool.sentinel(sentinel))
+
+
+def refuses_connection(client: Client) -> bool:
+    """Whether the host of a server answers that no process listens at its address."""
+    try:
+        client.query("ROLE", timeout_s=FAST_ANSWER_S)
+    except LinkError as error:
+        return is_refused(error)
+    except ReplyError:
+        pass
+    return False
+
+
+def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
+    """Why the new master may have lost its data in a restart. Empty if nothing points to that, or if it is a replica again: nobody copies it then."""
+    new = applied(run, (master,), FAST_ANSWER_S)[master]
+    if isinstance(new, Replication) and not new.is_master:
+        return ""
+    if has_restarted(run, master):
+        return f"the new master {master} has restarted during this run, perhaps without its data"
+    old = run.snapshot.node(plan.old_master)
+    if not isinstance(new, Replication) or old is None or old.replication is None:
+        return ""
+    if plan.epoch is not None and new.replid == old.replication.replid:
+        # Only a Sentinel had missed this move. It may be so long ago that the master has forgotten the history before it.
+        return ""
+    if new.has_broken_with(old.replication):
+        return (
+            f"the new master {master} does not go on with the writes of {plan.old_master}:"
+            " it has restarted, perhaps without its data, or it has copied a node that has"
+        )
+    if not is_asked(run.snapshot, master) and new.began_behind(old.replication):
+        return f"the new master {master} was away when this run began, and lacks earlier writes: it may have restarted with old data"
+    return ""

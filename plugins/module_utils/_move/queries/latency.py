@@ -1,0 +1,82 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Measures round trips, to find out whether this host is near enough to promote and to fence.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._model.errors import failure
+from ..._model.hello import POLL_FRESH_MS
+from ..._model.replies import Replication
+from ..._plan.fence import SURE_PART_OF_LEASE
+from ..._plan.plan import Plan
+from ..context import Run
+from .nodes import FAST_ANSWER_S, applied
+from .sentinels import SENTINEL_ANSWER_S, look
+
+HAS_MS = 120.0
+"""How long the promotion by this program may take (see :func:`is_near`). About then the leader orders the promotion of another replica."""
+LOOKS_AT_DISTANCE = 5
+
+
+def is_near(run: Run, plan: Plan) -> bool:
+    """Whether this program can promote before the leader orders the promotion of another replica.
+
+    The trigger, a reserved epoch and the hello to the leader must fit into that time, so as many questions are timed here. One slow answer may be due to a busy
+    host, so a few tries are made.
+    """
+    for _attempt in range(LOOKS_AT_DISTANCE):
+        began_s = run.clock.now_s()
+        look(run, of=plan.leaders[:1])
+        leader_s = run.clock.now_s() - began_s
+        applied(run, (plan.replica_to_promote,), FAST_ANSWER_S)
+        asked_s = run.clock.now_s()
+        look(run)
+        ended_s = run.clock.now_s()
+        needed_ms = 1000 * (ended_s - began_s + leader_s / 2)
+        if 1000 * (ended_s - asked_s) < POLL_FRESH_MS and needed_ms <= HAS_MS:
+            return True
+    return False
+
+
+def refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
+    """See that the pause lasts for up to four round trips from the fence to the demotion. Otherwise writes would stop three times for nothing.
+
+    One slow answer may be due to a busy host, so the quickest of a few counts. If the whole plan was made in less time, nothing is measured.
+
+    Raises:
+        RefusedError: The pause is too short.
+    """
+    has_s = SURE_PART_OF_LEASE * plan.lease_ms / 1000
+    if planned_in_s < has_s:
+        return
+    tries = []
+    for _attempt in range(LOOKS_AT_DISTANCE):
+        if (trips_s := _round_trips_s(run, plan)) is None:
+            return  # A later step names the server that is silent.
+        tries.append(trips_s)
+        master_s, replicas_s, sentinels_s = map(min, zip(*tries))
+        needed_s = 2 * master_s + replicas_s + sentinels_s
+        if needed_s < has_s:
+            return
+    raise failure(
+        "too_far",
+        f"this host needs {1000 * needed_s:.0f} ms from the fence to the demotion, and the pause of writes leaves it {1000 * has_s:.0f} ms"
+        f" (round trips: master {1000 * master_s:.0f} ms, replicas {1000 * replicas_s:.0f} ms, Sentinels {1000 * sentinels_s:.0f} ms;"
+        f" down-after-milliseconds is {plan.down_after_ms})",
+    )
+
+
+def _round_trips_s(run: Run, plan: Plan) -> list[float] | None:
+    """How long the master, the candidates and the Sentinels need to answer. ``None`` if one of them does not."""
+    trips_s = []
+    for nodes in ((plan.old_master,), (plan.replica_to_promote, *plan.other_candidates)):
+        began_s = run.clock.now_s()
+        if not all(isinstance(it, Replication) for it in applied(run, nodes, SENTINEL_ANSWER_S).values()):
+            return None
+        trips_s.append(run.clock.now_s() - began_s)
+    seen = look(run)
+    return None if seen.silent else [*trips_s, run.clock.now_s() - seen.sent_at_s]

@@ -1,0 +1,54 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decides after a promotion whether the new master is proved to have every acknowledged write.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._checks.eligibility import skipped_writes
+from ..._model.address import Address
+from ..._model.replies import Replication
+from ..._model.snapshot import runs_older_version
+from ..._model.strategy import PromotedBy
+from ..context import Run
+from ..values import Demotion, Promotion
+from .crashes import has_restarted
+from .nodes import FAST_ANSWER_S, applied
+
+
+def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) -> None:
+    """Record which node is the master now, and whether it has every acknowledged write."""
+    record = run.record
+    if not run.same_now(promotion.master, record.new_master):
+        run.note(f"Sentinel promoted {promotion.master} instead of {record.new_master}")
+    record.promoted(promotion, demoted_first=demotion is not None)
+    if demotion is None:
+        return
+    if runs_older_version(run.snapshot, promotion.master, record.old_master):
+        record.deny_lossless(
+            f"{promotion.master} runs an older version than {record.old_master}: a replica skips commands that it does not know, and nobody is told"
+        )
+    elif skipped := skipped_writes(run.snapshot.node(promotion.master)):
+        record.deny_lossless(f"{promotion.master} may lack writes: as a replica {skipped}")
+    elif promotion.by == PromotedBy.SENTINEL and (source := _restarted_source(run, promotion.master, demotion)):
+        record.deny_lossless(f"{promotion.master} may have copied what {source} had after a restart")
+    elif any(run.same_now(promotion.master, holder) for holder in demotion.holders):
+        record.prove_lossless(demotion.proof)
+    else:
+        chosen = (
+            f"Sentinel chose {promotion.master}, which"
+            if promotion.by == PromotedBy.SENTINEL
+            else str(promotion.master)
+        )
+        record.deny_lossless(f"{chosen} was not seen to have everything that the old master acknowledged")
+
+
+def _restarted_source(run: Run, master: Address, demotion: Demotion) -> Address | None:
+    """A restarted node whose data the new master may have copied before its promotion. The old master passes on what it gets from that node."""
+    said = applied(run, (master,), FAST_ANSWER_S)[master]
+    if isinstance(said, Replication) and said.continues(demotion.final):
+        return None
+    return next((it for it in demotion.holders if not run.same_now(it, master) and has_restarted(run, it)), None)

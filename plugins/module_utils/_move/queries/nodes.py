@@ -1,0 +1,143 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Asks nodes for their roles and offsets, and waits until they have caught up.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from ..._client.pool import Message
+from ..._model.address import Address
+from ..._model.errors import LinkError, ServerError
+from ..._model.replies import (
+    Position,
+    Replication,
+    parse_info,
+    parse_replication,
+    parse_role,
+)
+from ..._plan.plan import Plan
+from ..context import Run, each
+
+FAST_POLL_S = 0.001
+FAST_ANSWER_S = 0.25
+"""How long an answer may take while writes wait."""
+NOT_ASKED = "not asked"
+
+LATE_BYTES_WAIT_S = 0.05
+
+
+def replication(run: Run, address: Address, timeout_s: float | None = None) -> Replication:
+    """``INFO replication`` of a node.
+
+    Raises:
+        ServerError: The node cannot be asked.
+    """
+    return parse_replication(parse_info(run.pool.node(address).query("INFO", "replication", timeout_s=timeout_s)))
+
+
+def role(run: Run, address: Address, default: str | None = None) -> str | None:
+    """The role that a node reports: ``master`` or ``replica``. ``default`` if the node cannot be asked."""
+    try:
+        return parse_role(run.pool.node(address).query("ROLE", timeout_s=FAST_ANSWER_S)).role
+    except ServerError:
+        return default
+
+
+def applied(run: Run, addresses: Sequence[Address], timeout_s: float) -> dict[Address, Replication | ServerError]:
+    """``INFO replication`` of several nodes, which are asked side by side."""
+
+    def parse(replies: Sequence[Any]) -> Replication:
+        return parse_replication(parse_info(replies[0]))
+
+    question: list[tuple[object, ...]] = [("INFO", "replication")]
+    return run.pool.exchange({it: Message(run.pool.node(it), question, parse, timeout_s) for it in addresses})
+
+
+def wait_applied(
+    run: Run,
+    addresses: Sequence[Address],
+    wanted: Position,
+    deadline_s: float,
+    meanwhile: Callable[[], None] = lambda: None,
+) -> dict[Address, str]:
+    """Wait until every node has applied a position.
+
+    Args:
+        run: The run.
+        addresses: The nodes.
+        wanted: The position.
+        deadline_s: When to give up, in monotonic seconds.
+        meanwhile: Called before each look.
+
+    Returns:
+        The nodes that had not applied it by the deadline, each with the reason.
+    """
+    behind = dict.fromkeys(addresses, NOT_ASKED)
+    if not behind:
+        return behind
+    for wait in run.polling_loop(FAST_POLL_S, deadline_s=deadline_s, strict=True):
+        left_s = deadline_s - run.clock.now_s()
+        meanwhile()
+        answers = applied(run, tuple(behind), min(left_s, FAST_ANSWER_S))
+        # In the last round a node may not have enough time to answer. Then its earlier reason stays.
+        cut_short = left_s < FAST_ANSWER_S
+        behind = {
+            address: behind[address]
+            if cut_short and isinstance(it, LinkError) and behind[address] != NOT_ASKED
+            else text
+            for address, it in answers.items()
+            if (text := why_behind(it, wanted))
+        }
+        if not behind:
+            break
+        wait.pending = each(behind)
+    return behind
+
+
+def why_behind(answer: Replication | ServerError, wanted: Position) -> str:
+    """Why a node has not applied a position. Empty if it has."""
+    if isinstance(answer, ServerError):
+        return answer.message
+    if answer.has_applied(wanted):
+        return ""
+    if answer.replid != wanted.replid:
+        return "it follows another history of writes: its master has restarted, or is another one"
+    return f"applied {answer.applied_offset} of {wanted}, link {'up' if answer.link_up else 'down'}"
+
+
+def why_not_following(run: Run, answer: Replication, master: Address) -> str:
+    """Why a node does not follow the new master. Empty if it does."""
+    if answer.is_master:
+        return "it still says that it is a master"
+    if not run.same_now(answer.master, master):
+        return f"it follows {answer.master}"
+    if answer.sync_in_progress:
+        left = f", {answer.sync_left_bytes} bytes left" if answer.sync_left_bytes >= 0 else ""
+        return f"it is in the middle of a full synchronisation{left}"
+    return "" if answer.link_up else "its link to the new master is down"
+
+
+def roles_of_all(run: Run, master: Address, others: Sequence[Address] = ()) -> dict[Address, str | None]:
+    """The role that each node of the plan reports, the new master first. ``None`` for a node that does not answer."""
+    plan = run.record.plan
+    known = (*plan.others, plan.replica_to_promote, plan.old_master) if plan else ()
+    nodes: list[Address] = []
+    for address in (master, *others, *known):
+        # A Sentinel may spell the address of a node in another way.
+        if not any(run.same_now(address, node) for node in nodes):
+            nodes.append(address)
+    roles = run.pool.gather(nodes, lambda address: role(run, address))
+    return {address: it if isinstance(it, str) else None for address, it in roles.items()}
+
+
+def replica_roles(run: Run, plan: Plan) -> dict[Address, str | None]:
+    """What the replica to promote and the other replicas are by now. ``None`` for one that does not answer."""
+    others = [address for address in plan.others if not run.same_now(address, plan.old_master)]
+    roles = run.pool.gather([plan.replica_to_promote, *others], lambda address: role(run, address))
+    return {address: it if isinstance(it, str) else None for address, it in roles.items()}

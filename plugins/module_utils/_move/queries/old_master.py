@@ -1,0 +1,66 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Checks that the demoted master has stayed a replica, before a run goes on to promote.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._model.errors import FailoverError, ServerError, failure
+from ..._model.replies import Replication
+from ..._plan.plan import Plan
+from ..context import Run
+from ..values import Demotion, Look
+from .nodes import FAST_ANSWER_S, applied, replication
+from .sentinels import rivals
+
+STANDS_S = 3.0
+"""How long after the demotion an old master that does not answer is taken for a replica. The lock keeps other runs away from it, and no person is
+as quick. Waiting for its answer would leave writes stopped until Sentinel promotes by itself, half a minute later."""
+
+
+def require_replica(run: Run, plan: Plan, demotion: Demotion) -> Replication | None:
+    """See that the old master is still a replica. If it takes writes, a failover to another node would lose them.
+
+    Returns:
+        What it says. ``None`` if it does not answer, and the demotion is at most ``STANDS_S`` ago.
+
+    Raises:
+        UnknownOutcomeError: Somebody has made it a master since, or it does not answer and the demotion is longer ago.
+    """
+    old_master = plan.old_master
+    surely_stands = run.clock.now_s() - demotion.seen.sent_at_s <= STANDS_S
+    try:
+        now = replication(run, old_master, FAST_ANSWER_S if surely_stands else None)
+    except ServerError as error:
+        if surely_stands:
+            return None
+        raise not_triggered(f"{old_master} does not say whether it is still a replica ({error.message})") from error
+    if now.is_master:
+        raise not_triggered(f"somebody has made {old_master} a master again")
+    return now
+
+
+def require_no_own_writes(run: Run, plan: Plan, demotion: Demotion, old_master: Replication, seen: Look) -> None:
+    """See that the old master has got nothing since its demotion, except from the new master of a failover that the look shows.
+
+    A node draws a new replication id each time that it is promoted. So a master that has the present id of the old master has begun that history.
+    If the history before it is the one that ended with the demotion, the old master has begun none of its own.
+
+    Raises:
+        UnknownOutcomeError: Its offset has gone on for another reason.
+    """
+    if old_master.offset <= demotion.final.offset:
+        return
+    answers = applied(run, demotion.holders, FAST_ANSWER_S).values()
+    of_masters = [it.replid for it in answers if isinstance(it, Replication) and it.is_master]
+    only_followed = old_master.replid in of_masters and old_master.continues(demotion.final)
+    if not (only_followed and rivals(run, seen, plan.old_master)):
+        why = "has been a master again since it was demoted, or somebody has promoted another node"
+        raise not_triggered(f"{plan.old_master} {why}: it went on to {old_master.position}")
+
+
+def not_triggered(why: str) -> FailoverError:
+    return failure("promotion_in_doubt", f"{why}; no Sentinel was told to fail over after that")

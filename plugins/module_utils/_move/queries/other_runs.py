@@ -1,0 +1,35 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Finds out whether an earlier run holds the lock.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._client.connection import Client
+from ..._client.lock import earlier_holder
+from ..._model.errors import failure
+from ..._model.replies import ClientRow, parse_client_list
+from ..context import Run
+
+
+def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
+    """Return the connections of the node that holds the lock.
+
+    Raises:
+        RefusedError: An earlier run holds the lock.
+        ServerError: The node cannot be asked.
+    """
+    # The id is asked each time: after a lost connection the new one has the same name and another id.
+    own = int(client.query("CLIENT", "ID"))
+    rows = parse_client_list(client.query("CLIENT", "LIST"))
+    if other := earlier_holder(rows, own):
+        raise failure(
+            "another_run",
+            f"another run of this program is moving {run.request.master_name}: its connection to {client.address}"
+            f" comes from {other.address} and is {other.age_s} s old",
+            connection=other.id,
+        )
+    return rows

@@ -1,0 +1,218 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Polls the Sentinels: which master they report, and whether one of them leads a failover.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ..._client.connection import Value
+from ..._client.pool import Message
+from ..._model.address import Address
+from ..._model.errors import FailoverError, ServerError, failure
+from ..._model.hello import POLL_FRESH_MS
+from ..._model.replies import (
+    MasterEntry,
+    ReplicaEntry,
+    parse_info,
+    parse_master_entry,
+    parse_replica_entries,
+)
+from ..context import Run
+from ..values import LedFailover, Look, SentinelSaid
+
+SENTINEL_ANSWER_S = 0.5
+LOOK_AROUND_S = 0.25
+LEADER_SILENCE_S = 3.0
+"""A leader that is alive orders the promotion within 0.3 s. After ten times as long without an action it will not act any more."""
+
+TRIGGER_ANSWER_S = 2.0
+
+MOST_LOOKING_S = 1.0
+"""How long the module tries to get a recent look."""
+DEAD_SERVER_WAIT_S = 5.0
+"""How long to wait if only servers that no longer answer are missing. Others are waited for longer."""
+STAYS_WAIT_S = 0.5
+"""How long to wait if a Sentinel knows the epoch of this move and names another master. It keeps that master for ever."""
+
+PROMOTION_POLL_S = 0.004
+
+
+def replicas_shown(run: Run, sentinels: Collection[Address]) -> dict[Address, tuple[ReplicaEntry, ...]]:
+    """The replicas that each of these Sentinels shows. A Sentinel that does not answer is left out."""
+    answers = run.pool.gather(
+        sentinels,
+        lambda address: parse_replica_entries(
+            run.pool.sentinel(address).query("SENTINEL", "REPLICAS", run.request.master_name)
+        ),
+    )
+    return {address: entries for address, entries in answers.items() if isinstance(entries, tuple)}
+
+
+def named_master(run: Run, sentinel: Address) -> Address | None:
+    """The master that a Sentinel names to clients.
+
+    Raises:
+        ServerError: The Sentinel cannot be asked.
+    """
+    return parse_named(run.pool.sentinel(sentinel).query(*_named_question(run), timeout_s=SENTINEL_ANSWER_S))
+
+
+def _named_question(run: Run) -> tuple[str, str, str]:
+    return ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", run.request.master_name)
+
+
+def parse_named(reply: Any) -> Address | None:
+    """The address in a reply of ``SENTINEL GET-MASTER-ADDR-BY-NAME``."""
+    return Address(str(reply[0]), int(reply[1])) if reply else None
+
+
+def parse_said(replies: Sequence[Any]) -> SentinelSaid:
+    """Read the replies to the questions of a look, in the order of the questions."""
+    entry, named, *info = replies
+    tilt = bool(info) and parse_info(info[0]).get("sentinel_tilt", "0") != "0"
+    return SentinelSaid(parse_master_entry(entry), parse_named(named), tilt)
+
+
+def look_questions(run: Run) -> list[tuple[object, ...]]:
+    """The questions that a look sends to each Sentinel."""
+    return [("SENTINEL", "MASTER", run.request.master_name), _named_question(run)]
+
+
+def is_named(run: Run, seen: Look, node: Address) -> bool:
+    """Whether at least one Sentinel names this node as the master in a look."""
+    return any(run.same_now(said.named, node) for said in seen.said.values())
+
+
+def look(run: Run, tilt: bool = False, of: Iterable[Address] | None = None) -> Look:
+    """Ask every Sentinel, side by side, what it holds for the master and whether it leads a failover.
+
+    Args:
+        run: The run.
+        tilt: Also ask whether each Sentinel is in TILT.
+        of: Ask only these Sentinels.
+    """
+    return look_and_ask(run, polls(run, run.sentinels if of is None else of, tilt), {})[0]
+
+
+def polls(run: Run, sentinels: Iterable[Address], tilt: bool = False) -> dict[Address, Message[SentinelSaid]]:
+    """The messages of a look at these Sentinels."""
+    questions = look_questions(run) + ([("INFO", "sentinel")] if tilt else [])
+    return {it: Message(run.pool.sentinel(it), questions, parse_said, SENTINEL_ANSWER_S) for it in sentinels}
+
+
+def look_and_ask(
+    run: Run, to_sentinels: Mapping[Address, Message[SentinelSaid]], to_nodes: Mapping[Address, Message[Value]]
+) -> tuple[Look, dict[Address, Value | ServerError]]:
+    """Look at Sentinels, and ask nodes in the same round trip. The nodes are asked last, so that a replica has the most time to catch up."""
+    sent_at_s = run.clock.now_s()
+    messages: dict[Address, Message[Any]] = {**to_sentinels, **to_nodes}
+    answers = run.pool.exchange(messages)
+    said = {address: it for address in to_sentinels if isinstance(it := answers[address], SentinelSaid)}
+    silent = {address: answers[address].message for address in to_sentinels if address not in said}
+    return Look(sent_at_s, said, silent), {address: answers[address] for address in to_nodes}
+
+
+def is_young(run: Run, seen: Look) -> bool:
+    """Whether a look is recent enough to act on: no failover that began after it has promoted a replica yet."""
+    return (run.clock.now_s() - seen.sent_at_s) * 1000 <= POLL_FRESH_MS
+
+
+def rivals(run: Run, seen: Look, old_master: Address, leader: Address | None = None) -> dict[Address, str]:
+    """Sentinels that name another master than the old one, or lead a failover and are not ``leader``. Each with a text that says what it does."""
+    found = {}
+    for address, said in seen.said.items():
+        if said.named is not None and not run.same_now(said.named, old_master):
+            found[address] = f"names {said.named}"
+        elif said.entry.failover_in_progress and address != leader:
+            found[address] = f"has begun a failover of its own ({said.entry.failover_state})"
+    return found
+
+
+def sentinels_in_words(found: Mapping[Address, str]) -> str:
+    """What :func:`rivals` has found, as one text."""
+    return "; ".join(f"Sentinel {address} {text}" for address, text in found.items())
+
+
+def sentinels_missing(seen: Look) -> FailoverError:
+    """The error that names the Sentinels that have stopped answering."""
+    silent = "; ".join(f"Sentinel {address} has stopped answering: {text}" for address, text in seen.silent.items())
+    return failure("sentinels_missing", silent)
+
+
+@dataclass(frozen=True)
+class Dissent:
+    """A Sentinel does not report the expected master: it reports another one, or it gives no answer."""
+
+    answers: bool
+    text: str
+
+    def __str__(self) -> str:
+        return self.text
+
+
+def names_everywhere(run: Run, master: Address, sentinels: Sequence[Address]) -> dict[Address, Dissent]:
+    """The Sentinels, of those given, that do not report ``master``."""
+    answers = run.pool.gather(sentinels, lambda address: named_master(run, address))
+    found = {}
+    for address, answer in answers.items():
+        if isinstance(answer, ServerError):
+            found[address] = Dissent(False, answer.message)
+        elif not run.same_now(answer, master):
+            found[address] = Dissent(True, f"it names {answer}")
+    return found
+
+
+def note_connection_ids(run: Run, leaders: Sequence[Address]) -> None:
+    """Ask Sentinels for the ids of this run's connections, so that an order that is held up can be revoked. A Sentinel need not permit that."""
+    clients = {address: run.pool.sentinel(address) for address in leaders}
+    questions = {
+        address: Message(client, [("CLIENT", "ID")], lambda replies: int(replies[0]), SENTINEL_ANSWER_S)
+        for address, client in clients.items()
+    }
+    for address, answer in run.pool.exchange(questions).items():
+        clients[address].connection_id = answer if isinstance(answer, int) else None
+
+
+def look_around(run: Run, found: Callable[[Look], str], since_s: float) -> str:
+    """Look at every Sentinel before an action. Return what speaks against the action, or an empty text.
+
+    On a busy host a look may take longer than it stays valid. Then the look is repeated, for a second at most.
+
+    Args:
+        run: The run.
+        found: Returns what in a look speaks against the action, or an empty text.
+        since_s: When that second began, in monotonic seconds.
+    """
+    while True:
+        seen = look(run)
+        if words := found(seen):
+            return words
+        if is_young(run, seen):
+            return ""
+        if run.clock.now_s() - since_s > MOST_LOOKING_S:
+            return f"each look at all Sentinels took longer than {POLL_FRESH_MS:g} ms"
+
+
+def names_a_third(run: Run, named: Address | None, master: Address) -> bool:
+    """Whether a Sentinel names neither the new master nor the old one. A Sentinel that is late still names the old one."""
+    return named is not None and not any(run.same_now(named, known) for known in (master, run.record.old_master))
+
+
+def stays(run: Run, entry: MasterEntry, epoch: int | None) -> bool:
+    """Whether a Sentinel that names another master will keep it. A Sentinel accepts no other master for an epoch that it already has."""
+    before = max((view.master.config_epoch for view in run.snapshot.informed_sentinels if view.master), default=0)
+    heard = epoch is not None and entry.config_epoch >= epoch and entry.config_epoch > before
+    return heard and not entry.failover_in_progress
+
+
+def chosen_replica(run: Run, led: LedFailover) -> Address | None:
+    """The replica that the leader promotes, read off its events."""
+    events = run.timeline.events(led.sent_at_s, "+selected-slave", run.request.master_name)
+    return next((event.instance for sentinel, event in reversed(events) if sentinel == led.leader), None)

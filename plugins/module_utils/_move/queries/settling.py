@@ -1,0 +1,205 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Finds out what each node and each Sentinel still lacks after a move, and how the replicas have resynchronised.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from ..._checks.sentinels import unresolved
+from ..._model.address import Address
+from ..._model.errors import ServerError
+from ..._model.identity import is_name
+from ..._model.replies import MasterEntry, Replication, parse_info
+from ..._plan.strategies import DEAD_AFTER_MS
+from ..context import Run
+from ..record import second_master
+from ..values import Look
+from .nodes import replication, why_not_following
+from .outage import notice_refusal
+from .sentinels import replicas_shown, stays
+
+JUST_TAKEN_UP_MS = 10
+"""The age of an answer to a ping from which on it is certainly one, and not the moment at which a Sentinel took up the master."""
+
+
+@dataclass
+class NodeStates:
+    """What the nodes have answered while a run waits for them.
+
+    Attributes:
+        wanted: The nodes that should follow the new master.
+        asked: The new master, and the wanted nodes that can be asked.
+        ignored: The wanted nodes that were down before the run. They are not waited for.
+        syncing: Nodes that were seen in the middle of a full synchronisation.
+        states: For each node what is missing, or an empty text if it follows.
+        dead: Nodes that did not answer the last time, and unasked nodes that the Sentinels see down.
+        behind: Nodes that follow another node than the new master.
+        unasked: Nodes that cannot be asked from here, in a move that Sentinel makes. What the Sentinels show of them counts.
+        demoted: The answer of the new master, if it says that it is a replica.
+        silent_since_s: Since when the new master does not answer, in monotonic seconds. ``None`` if it answers.
+        heard_of: Whether a Sentinel has heard the new master since.
+        masters: Nodes that say that they are masters.
+    """
+
+    wanted: tuple[Address, ...]
+    asked: tuple[Address, ...]
+    ignored: tuple[Address, ...]
+    syncing: set[Address] = field(default_factory=set)
+    states: dict[Address, str] = field(default_factory=dict)
+    dead: set[Address] = field(default_factory=set)
+    unasked: tuple[Address, ...] = ()
+    behind: set[Address] = field(default_factory=set)
+    demoted: Replication | None = None
+    silent_since_s: float | None = None
+    heard_of: bool = False
+    masters: set[Address] = field(default_factory=set)
+
+    def unsettled(self, master: Address) -> dict[Address, str]:
+        """What is still missing at each node, including the new master."""
+        lacking = {address: text for address, text in self.states.items() if text and address not in self.ignored}
+        if self.silent_since_s is not None and not self.heard_of:
+            return {master: "it does not answer, and no Sentinel has heard it since", **lacking}
+        return lacking if self.demoted is None else {master: f"it is a replica of {self.demoted.master}", **lacking}
+
+
+def poll_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
+    """Ask the new master and the nodes that should follow it, and note what each still lacks."""
+    answers = run.pool.gather(waiting.asked, lambda address: replication(run, address, timeout_s=1.0))
+    waiting.masters = {address for address, it in answers.items() if isinstance(it, Replication) and it.is_master}
+    new = answers.pop(master, None)
+    _notice_new_master(run, master, waiting, new)
+    waiting.dead.clear()
+    waiting.behind.clear()
+    _ask_sentinels_about_nodes(run, master, waiting)
+    for address, answer in answers.items():
+        if isinstance(answer, ServerError):
+            waiting.states[address] = f"it cannot be asked: {answer.message}"
+            waiting.dead.add(address)
+            continue
+        if answer.sync_in_progress:
+            waiting.syncing.add(address)
+        stale = answer.why_link_is_stale(new) if isinstance(new, Replication) else ""
+        waiting.states[address] = why_not_following(run, answer, master) or stale
+        if answer.is_master:
+            _deny_if_given_back(run, address)
+        elif not run.same_now(answer.master, master):
+            waiting.behind.add(address)
+
+
+def _notice_new_master(run: Run, master: Address, waiting: NodeStates, new: Replication | ServerError | None) -> None:
+    if not isinstance(new, ServerError):
+        waiting.silent_since_s, waiting.heard_of = None, False
+    elif waiting.silent_since_s is None:
+        waiting.silent_since_s = run.clock.now_s()
+    # If the new master cannot be asked, the Sentinels are believed, once one of them has heard it since: they name it as the master.
+    waiting.demoted = new if isinstance(new, Replication) and not new.is_master else None
+    if isinstance(new, Replication):
+        notice_refusal(run, master, new)
+
+
+def _deny_if_given_back(run: Run, address: Address) -> None:
+    """Deny ``lossless`` if the old master is a master again. What it has acknowledged since its demotion is lost once it follows."""
+    if run.record.lossless and run.same_now(address, run.record.old_master):
+        run.record.deny_lossless(second_master(address))
+
+
+def _ask_sentinels_about_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
+    """Note what the Sentinels show of the nodes that cannot be asked from here. Sentinel asks a node for its role every ten seconds."""
+    if not waiting.unasked:
+        return
+    table = [row for rows in replicas_shown(run, run.sentinels).values() for row in rows]
+    for address in waiting.unasked:
+        rows = [row for row in table if run.same_now(address, row.address)]
+        if any(row.link_up and not row.down and run.same_now(row.master, master) for row in rows):
+            waiting.states[address] = ""
+        elif rows and all("s_down" in row.flags for row in rows):
+            waiting.states[address] = "it cannot be asked from here, and the Sentinels see it down"
+            waiting.dead.add(address)
+        else:
+            waiting.states[address] = "it cannot be asked from here, and no Sentinel shows that it follows"
+
+
+def notice_silence(run: Run, master: Address, waiting: NodeStates, seen: Look) -> None:
+    """Note whether a Sentinel has heard a new master that does not answer this program. Otherwise it may have died, and nobody takes writes."""
+    if waiting.silent_since_s is None:
+        return
+    waiting.dead.add(master)
+    silent_ms = 1000 * (seen.sent_at_s - waiting.silent_since_s)
+    # While a Sentinel leads a failover, its row is still about the old master.
+    rows = [said.entry for said in seen.said.values() if run.same_now(said.entry.address, master)]
+    # When a Sentinel takes up a new master, its count begins at 0, although it has heard nothing yet.
+    waiting.heard_of = waiting.heard_of or any(
+        row.last_ping_sent_ms == 0 and JUST_TAKEN_UP_MS < row.last_ok_ping_ms < silent_ms for row in rows
+    )
+
+
+def unsettled_sentinels(run: Run, seen: Look, master: Address, epoch: int) -> dict[Address, str]:
+    """The Sentinels that do not name the new master yet or still lead a failover, each with the reason."""
+    found = dict(seen.silent)
+    for address, said in seen.said.items():
+        if said.entry.failover_in_progress:
+            stuck = said.entry.failover_state == "update_config" and is_name(master)
+            why = f"; its host cannot resolve {master.host}, and it goes on trying" if stuck else ""
+            found[address] = f"its failover is not over ({said.entry.failover_state}){why}"
+        elif not run.same_now(said.entry.address, master):
+            found[address] = f"it names {said.entry.address}{_why_it_stays(run, said.entry, master, epoch)}"
+    return found
+
+
+def _why_it_stays(run: Run, entry: MasterEntry, master: Address, epoch: int) -> str:
+    """Why a Sentinel knows the epoch of this move and still names another master: it adopts the epoch first, and then cannot resolve the host."""
+    if not stays(run, entry, epoch) or not is_name(master):
+        return ""
+    return f", though it has heard of epoch {epoch}: {unresolved(master.host)}"
+
+
+def was_down(run: Run, address: Address) -> bool:
+    """Whether a node was down before the run: it did not answer this program, and a Sentinel saw it down."""
+    snapshot = run.snapshot
+    node = snapshot.node(address)
+    if node is not None and node.reachable:
+        return False
+    views = snapshot.informed_sentinels
+    rows = [entry.down for view in views for entry in view.replicas if snapshot.same(entry.address, address)]
+    masters = [
+        bool(view.master.flags & {"s_down", "o_down"}) or view.master.last_ok_ping_ms >= DEAD_AFTER_MS
+        for view in views
+        if view.master and snapshot.same(view.master.address, address)
+    ]
+    return any((*rows, *masters))
+
+
+def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
+    """Record for each replica whether it follows, and how it has resynchronised."""
+    full: int | None = None
+    try:
+        info = parse_info(run.pool.node(master).query("INFO", "stats"))
+        full = int(info.get("sync_full", 0)) - _full_syncs(run, master)
+    except ServerError as error:
+        run.note(f"it is not known how the replicas resynchronised: {error}")
+    for address in waiting.ignored:
+        if waiting.states.get(address):
+            run.note(f"{address} was down before and is not waited for")
+    partial = full is not None and full <= len(waiting.syncing)
+    for address in waiting.wanted:
+        missing = waiting.states.get(address, "")
+        resync = "full" if address in waiting.syncing else "partial" if partial else "unknown"
+        run.record.add_replica(
+            {
+                **address.as_result(),
+                "following": not missing,
+                "detail": missing or f"follows {master}",
+                "resync": "unknown" if missing else resync,
+                "excused": address in waiting.ignored,
+            }
+        )
+
+
+def _full_syncs(run: Run, master: Address) -> int:
+    node = run.snapshot.node(master)
+    return node.sync_counters[0] if node is not None and node.reachable else 0

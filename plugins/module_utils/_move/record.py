@@ -1,0 +1,313 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The state of a run: how far it has come, and what it has found out and done. Only the methods of ``Record`` change it.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from enum import IntEnum
+from typing import Any
+
+from .._model.address import Address
+from .._model.snapshot import Snapshot
+from .._model.strategy import PromotedBy, Strategy
+from .._plan.plan import Plan
+from .values import Promotion
+
+
+class Stage(IntEnum):
+    """How far a run has come. It never goes back, also not with a rollback.
+
+    A move has begun when writes were stopped, by this run or by the one that it resumes, or when a Sentinel leads a failover.
+    """
+
+    PREPARING = 0
+    BEGUN = 1
+    MOVED = 2
+
+
+@dataclass(frozen=True)
+class Outage:
+    """Why no write succeeds when the run ends, and what to do. The result says that first."""
+
+    message: str
+    remedy: str
+
+
+@dataclass
+class Record:
+    """What is known of a run so far. Anybody may read the fields; only the methods change them.
+
+    Attributes:
+        stage: How far the run has come.
+        step: The step that the run is in.
+        asked: The options that the caller gave, as plain data.
+        promotion: Who promotes: ``program`` or ``sentinel``; ``None`` if no replica is promoted.
+        promotion_reason: Why the program or Sentinel promotes.
+        was_fenced: Whether this run has stopped writes.
+        fenced_at_s: When writes stopped, in monotonic seconds. If the move was rolled back and repeated, for the last time.
+        earlier_stop_ms: The longest write stop of an attempt that was rolled back.
+        agreed_at_s: When every Sentinel named the new master, and it was a master.
+        refusal: Why the new master refuses writes, if it did when it was last asked.
+        writable_at_s: When a new master that had refused writes was first seen to take them.
+        stuck: Why the Sentinels do not replace a new master that has died.
+        saved: The nodes whose configuration files this run has rewritten.
+        unwritable: The nodes that have refused to rewrite their files. A retry does not help there.
+        demoted_first: Whether the old master was demoted before any replica was promoted. It has acknowledged nothing since.
+        healed: Whether Sentinels that named two masters were told of one. Their failovers have ended then, and no Sentinel leads the replicas.
+        restarted: Whether the new master has restarted, or has copied a node that has. It may have lost all data.
+        lossless: Whether the new master is shown to have every acknowledged write.
+        loss: Why acknowledged writes may be lost although this run has not moved the master. Empty if nothing points to that.
+        beside: A replica that this run or an earlier one promoted, and that did not stay the master. It is removed once it is shown that nothing was
+            written there.
+        repaired: What an interrupted run had left and this run put back.
+        altered: Whether a setting may still have the value that this run gave it, because it could not be put back.
+        notes: What the caller should know.
+        left: What is left to do.
+        promotion_failures: Those of the notes that say why a Sentinel has not promoted.
+    """
+
+    stage: Stage = Stage.PREPARING
+    step: str = "discover"
+    asked: dict[str, Any] = field(default_factory=dict)
+    understood: str = ""
+    started_at: str | None = None
+    fenced_at: str | None = None
+    ended_at: str | None = None
+    strategy: Strategy | None = None
+    promotion: PromotedBy | None = None
+    promotion_reason: str = ""
+    old_master: Address | None = None
+    new_master: Address | None = None
+    leader: Address | None = None
+    plan: Plan | None = None
+    server_versions: dict[str, str] = field(default_factory=dict)
+    was_fenced: bool = False
+    fenced_at_s: float | None = None
+    earlier_stop_ms: float = 0.0
+    agreed_at_s: float | None = None
+    refusal: Outage | None = None
+    writable_at_s: float | None = None
+    stuck: Outage | None = None
+    saved: set[Address] = field(default_factory=set)
+    unwritable: set[Address] = field(default_factory=set)
+    demoted_first: bool = False
+    healed: bool = False
+    restarted: bool = False
+    lossless: bool = False
+    lossless_reason: str = ""
+    loss: str = ""
+    beside: Address | None = None
+    repaired: list[str] = field(default_factory=list)
+    altered: bool = False
+    notes: list[str] = field(default_factory=list)
+    left: list[str] = field(default_factory=list)
+    steps_ms: dict[str, float] = field(default_factory=dict)
+    replicas: list[dict[str, Any]] = field(default_factory=list)
+    way_back: str | None = None
+    promotion_failures: list[str] = field(default_factory=list)
+    _left_by_task: dict[tuple[str, Address], str] = field(default_factory=dict)
+
+    # ---- progress ----
+
+    @property
+    def has_begun(self) -> bool:
+        """Whether the deployment may be in the middle of a move."""
+        return self.stage >= Stage.BEGUN
+
+    @property
+    def moved(self) -> bool:
+        """Whether there is a new master."""
+        return self.stage == Stage.MOVED
+
+    def start(self, at: str, understood: str) -> None:
+        self.started_at, self.understood = at, understood
+
+    def enter_step(self, name: str) -> None:
+        self.step = name
+
+    def add_step_time(self, name: str, spent_ms: float) -> None:
+        self.steps_ms[name] = round(self.steps_ms.get(name, 0.0) + spent_ms, 1)
+
+    def discovered(self, snapshot: Snapshot) -> None:
+        self.old_master = snapshot.master_address
+        self.server_versions = {
+            str(node.address): f"{node.product} {node.dotted_version}" for node in snapshot.nodes if node.reachable
+        }
+
+    def planned(self, plan: Plan) -> None:
+        """Take over a plan. Until a replica is promoted, ``new_master`` is the planned one."""
+        self.plan, self.strategy = plan, plan.strategy
+        self.promotion, self.promotion_reason = plan.promotion, plan.promotion_reason
+        self.old_master, self.new_master = plan.old_master, plan.new_master
+        for note in plan.notes:
+            self.note(note)
+
+    def move_begun(self, leader: Address | None = None) -> None:
+        """Record that the deployment is in the middle of a move, and which Sentinel leads it, if one does."""
+        self.stage = max(self.stage, Stage.BEGUN)
+        self.leader = leader or self.leader
+
+    def fenced(self, at_s: float, at: str) -> None:
+        """Record that writes are stopped since ``at_s``, in monotonic seconds. ``at`` is that moment in UTC."""
+        self.move_begun()
+        self.was_fenced, self.fenced_at_s, self.fenced_at = True, at_s, at
+
+    def paused_in_vain(self, pause_ms: float) -> None:
+        """Record the write pause of an attempt that moved nothing."""
+        self.earlier_stop_ms = max(self.earlier_stop_ms, pause_ms)
+
+    def explain_promotion(self, reason: str) -> None:
+        self.promotion_reason = reason
+
+    def moved_to(self, master: Address) -> None:
+        self.stage, self.new_master = Stage.MOVED, master
+
+    def promoted(self, promotion: Promotion, demoted_first: bool) -> None:
+        """Record the new master. ``demoted_first`` says that the old one was a replica before."""
+        self.moved_to(promotion.master)
+        self.leader, self.promotion = promotion.leader, promotion.by
+        self.demoted_first, self.beside = demoted_first, promotion.beside
+
+    def master_is(self, master: Address | None) -> None:
+        """Record where the master is, although this run has not moved it there. ``None`` if there is none."""
+        self.new_master = master
+
+    def sentinel_prevailed(self, master: Address) -> None:
+        """Record that of two promoted replicas, the one that Sentinel promoted stays the master."""
+        self.new_master, self.promotion = master, PromotedBy.SENTINEL
+
+    def split_resolved(self) -> None:
+        self.healed = True
+
+    def agreed(self, at_s: float) -> None:
+        """Record when every Sentinel reported the new master, in monotonic seconds."""
+        self.agreed_at_s = at_s
+
+    def end(self, at: str, way_back: str | None) -> None:
+        self.ended_at, self.way_back = at, way_back
+
+    # ---- lost writes ----
+
+    def prove_lossless(self, proof: str) -> None:
+        self.lossless, self.lossless_reason = True, proof
+
+    def deny_lossless(self, reason: str) -> None:
+        """Record that it is not, or no longer, shown that nothing was lost."""
+        self.lossless, self.lossless_reason = False, reason
+
+    def may_have_lost(self, why: str) -> str:
+        """Record that acknowledged writes may be lost, whether or not the master is moved. Return ``why``, for the error."""
+        self.loss = why
+        return why
+
+    def new_master_restarted(self, why: str) -> None:
+        self.restarted = True
+        self.deny_lossless(why)
+
+    def second_master_demoted(self) -> None:
+        self.beside = None
+
+    # ---- outages ----
+
+    def writes_refused(self, outage: Outage) -> None:
+        self.refusal = outage
+
+    def writes_accepted(self, at_s: float) -> None:
+        """Record that the new master takes writes. That ends the write pause if it had refused them."""
+        if self.refusal is not None:
+            self.refusal, self.writable_at_s = None, at_s
+
+    def leader_stuck(self, outage: Outage | None) -> None:
+        self.stuck = outage
+
+    # ---- what the caller is told ----
+
+    def note(self, text: str) -> None:
+        """Add something that the caller should know, once."""
+        if text not in self.notes:
+            self.notes.append(text)
+
+    def note_failed_promotion(self, why: str) -> None:
+        """Add a note that the error repeats if in the end nobody promotes."""
+        self.note(why)
+        if why not in self.promotion_failures:
+            self.promotion_failures.append(why)
+
+    def leave(self, text: str) -> None:
+        """Add something that is left to do."""
+        self.left.append(text)
+
+    def add_repair(self, text: str) -> None:
+        self.repaired.append(text)
+
+    def add_replica(self, row: dict[str, Any]) -> None:
+        self.replicas.append(row)
+
+    def setting_not_restored(self) -> None:
+        self.altered = True
+
+    def now_saved(self, address: Address) -> None:
+        """Record that the file of a node was rewritten. An earlier failure is no longer left to do."""
+        self._done("save", address)
+        self.unwritable.discard(address)
+        self.saved.add(address)
+
+    def not_saved(self, address: Address, why: str, is_refused: bool = False) -> None:
+        """Record that the file of a node could not be rewritten. That is left to do."""
+        self._leave_until_done("save", address, f"{address}: {why}")
+        self.saved.discard(address)
+        (self.unwritable.add if is_refused else self.unwritable.discard)(address)
+
+    def now_disconnected(self, address: Address) -> None:
+        """Record that the connections of a node were closed. An earlier failure is no longer left to do."""
+        self._done("disconnect", address)
+
+    def not_disconnected(self, address: Address, why: str) -> None:
+        """Record that a demoted master could not be asked to close its connections. That is left to do."""
+        text = f"the connections of {address} could not be closed, its configuration not rewritten: {why}"
+        self._leave_until_done("disconnect", address, text)
+
+    def _leave_until_done(self, task: str, address: Address, text: str) -> None:
+        self._done(task, address)
+        self._left_by_task[task, address] = text
+        self.leave(text)
+
+    def _done(self, task: str, address: Address) -> None:
+        if (task, address) in self._left_by_task:
+            self.left.remove(self._left_by_task.pop((task, address)))
+
+    # ---- conclusions ----
+
+    @property
+    def proof(self) -> tuple[bool | None, str]:
+        """Whether it is shown that nothing was lost, and what shows it, or why it is not shown. ``None`` if nothing was moved or put at risk."""
+        if self.loss:
+            return False, self.loss
+        if not self.moved:
+            return None, "nothing was moved"
+        if self.plan is not None and (known_loss := self.plan.known_loss(self.new_master)):
+            return False, known_loss
+        if self.lossless and self.beside is not None:
+            return False, second_master(self.beside)
+        return self.lossless, self.lossless_reason
+
+    @property
+    def write_gap_ms(self) -> float | None:
+        """How long clients could not write: from the fence until every Sentinel names the new master and it takes writes.
+
+        If an attempt was rolled back before, the longest of these times.
+        """
+        if self.fenced_at_s is None or self.agreed_at_s is None or self.refusal or self.stuck:
+            return None
+        ended_s = max(self.agreed_at_s, self.writable_at_s or self.agreed_at_s)
+        return max(self.earlier_stop_ms, round((ended_s - self.fenced_at_s) * 1000, 1))
+
+
+def second_master(other: Address) -> str:
+    """Say why writes may be lost if another replica was a master, too."""
+    return f"{other} was made a master too: writes that it took before it became a replica again may be lost"

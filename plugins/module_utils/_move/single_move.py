@@ -1,0 +1,164 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""One move: carries out a plan with its strategy, and turns every ending into a result.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import os
+import traceback
+from dataclasses import replace
+from typing import Any, Callable
+
+from .._model.address import Address
+from .._model.errors import FailoverError, ServerError, failure
+from .._model.outcome import Outcome
+from .._model.request import understood, way_back
+from .._model.snapshot import runs_older_version
+from .._model.strategy import Strategy
+from .._plan.plan import Action, Plan
+from .context import Run
+from .queries.outage import notice_stuck_leader
+from .result import failed_result, result_of
+from .steps.lock import lock
+from .steps.repair import complete_role_changes, repair
+from .strategies.coordinated import coordinated
+from .strategies.fenced import fenced
+from .strategies.join import join
+from .strategies.plain import plain
+from .strategies.resume import finish
+
+
+def result_of_move(run: Run, planned: Callable[[], Plan], check_mode: bool = False) -> dict[str, Any]:
+    """Make a plan with ``planned``, carry it out, and return the result. Every error becomes a result."""
+    run.record.start(run.timeline.utc_at(), understood(run.request))
+    try:
+        plan = planned()
+        if check_mode:
+            would_change = plan.action != Action.NOTHING or bool(plan.repairs)
+            return _result(run, Outcome.PLANNED if would_change else Outcome.UNCHANGED, would_change)
+        _carry_out(run, plan)
+        return _outcome(run)
+    except FailoverError as error:
+        return result_of_error(run, error)
+    except ServerError as error:
+        return result_of_error(
+            run, failure("contact_lost_halfway" if run.record.has_begun else "contact_lost", str(error))
+        )
+    except Exception as error:  # noqa: BLE001 - a fault must not hide what became of the deployment, nor of the other masters of a drain
+        return result_of_error(
+            run, failure("program_failed_halfway" if run.record.has_begun else "program_failed", _fault(error))
+        )
+
+
+def _fault(error: Exception) -> str:
+    """The text of an unexpected exception, with the place in the program where it was raised."""
+    last = traceback.extract_tb(error.__traceback__)[-1]
+    return f"{type(error).__name__} in {last.name}, {os.path.basename(last.filename)} line {last.lineno}: {error}"
+
+
+def _carry_out(run: Run, plan: Plan) -> None:
+    node = run.snapshot.node(plan.old_master)
+    if (plan.action != Action.NOTHING or plan.repairs) and node is not None and node.reachable:
+        lock(run, plan)
+    # A failover with a timeout that an interrupted run has lowered would soon be given up.
+    repair(run, [it for it in plan.repairs if it.on_sentinel])
+    plan = replace(plan, repairs=tuple(it for it in plan.repairs if not it.on_sentinel))
+    if plan.action == Action.JOIN:
+        join(run, plan)
+        return
+    if plan.action != Action.FINISH:
+        # If an interrupted run is finished, the priorities that it raised must stay until Sentinel has chosen.
+        repair(run, plan.repairs)
+    if plan.action in (Action.NOTHING, Action.REPAIR):
+        run.record.master_is(plan.old_master)
+        complete_role_changes(run)
+        return
+    move(run, plan)
+
+
+def move(run: Run, plan: Plan) -> None:
+    """Carry out a plan that moves the master, or finishes a move.
+
+    Raises:
+        FailoverError: It did not end well; the error says how it ended.
+    """
+    if plan.action == Action.FINISH:
+        finish(run, plan)
+    elif plan.strategy == Strategy.FENCED:
+        fenced(run, plan)
+    elif plan.strategy == Strategy.COORDINATED:
+        coordinated(run, plan)
+    else:
+        plain(run, plan)
+
+
+def _outcome(run: Run) -> dict[str, Any]:
+    record = run.record
+    if record.restarted:
+        return result_of_error(
+            run, failure("new_master_restarted_and_copied", record.lossless_reason, master=record.new_master)
+        )
+    misplaced = _why_misplaced(run)
+    if misplaced or record.left:
+        left = "; left to do: " + "; ".join(record.left) if record.left else ""
+        where = f"the master is {record.new_master}{misplaced}{left}"
+        return result_of_error(run, failure("master_elsewhere" if misplaced else "left_to_do", where))
+    if record.moved:
+        return _result(run, Outcome.SWITCHED, True)
+    return _result(run, Outcome.UNCHANGED, bool(record.repaired))
+
+
+def _why_misplaced(run: Run) -> str:
+    """What is wrong with the place of a master that was moved, in words that follow its address. Empty if nothing is wrong."""
+    master, request = run.record.new_master, run.request
+    if not run.record.moved or master is None:
+        return ""
+    if target_is_avoided(run):
+        return f", and {request.target} is on a host to leave: name a target on another host"
+    if request.target is not None and not run.same_now(request.target, master):
+        return f", not {request.target}"
+    if run.snapshot.on_host(master, request.avoid):
+        return ", on a host to leave"
+    if request.target is None and run.same_now(request.expected_master, master):
+        # An interrupted run, or somebody else, was about to make this node the master, and the caller wants the master moved away from it.
+        return ", which it should have left"
+    return ""
+
+
+def target_is_avoided(run: Run) -> bool:
+    """Whether the target is on a host to leave. A new move is refused then, but a move that was begun before is still finished."""
+    target = run.request.target
+    return target is not None and run.snapshot.on_host(target, run.request.avoid)
+
+
+def _end(run: Run, may_revert: bool = True) -> list[dict[str, Any]]:
+    record, ended_at = run.record, run.timeline.utc_at(run.clock.now_s())
+    record.end(ended_at, revert_command(run, record.new_master) if record.moved and may_revert else None)
+    return run.timeline.as_result()
+
+
+def revert_command(run: Run, new_master: Address | None) -> str | None:
+    """The command that moves the master back to where it was. ``None`` if it is there, if one of the two places is not known, or if writes could be lost."""
+    old_master = run.record.old_master
+    if old_master is None or new_master is None or run.same_now(old_master, new_master):
+        return None
+    if runs_older_version(run.snapshot, old_master, new_master):
+        return None
+    return way_back(run.request, run.pool.options.sentinels, old_master, new_master)
+
+
+def _result(run: Run, outcome: Outcome, changed: bool) -> dict[str, Any]:
+    timeline = _end(run)
+    return result_of(run.record, timeline, outcome, changed)
+
+
+def result_of_error(run: Run, error: FailoverError) -> dict[str, Any]:
+    # In a failback, the old master would first copy a new one that has restarted.
+    timeline = _end(run, may_revert=error.code != "new_master_restarted")
+    if run.record.plan is None:
+        notice_stuck_leader(run)
+    return failed_result(run.record, timeline, error)

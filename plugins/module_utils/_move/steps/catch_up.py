@@ -1,0 +1,92 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The step ``catch_up``: waits behind the fence until every candidate has all acknowledged writes.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ..._checks.sentinels import sentinels_wanted
+from ..._client.pool import Message
+from ..._model.address import Address
+from ..._model.errors import FailoverError, ServerError, failure
+from ..._model.replies import Replication, parse_info, parse_replication
+from ..._model.steps import CATCH_UP
+from ..._plan.plan import Plan
+from ..commands.fence import Fence, lift_fence
+from ..context import Run, each
+from ..faults.concurrent_failover import give_way_to_rival
+from ..queries.nodes import FAST_ANSWER_S, NOT_ASKED, wait_applied, why_behind
+from ..queries.sentinels import look_and_ask, polls, rivals, sentinels_in_words, sentinels_missing
+from ..values import Look
+
+
+def catch_up(run: Run, plan: Plan, fence: Fence) -> Look:
+    """Wait until every candidate has applied the position of the fence. Return a look at the Sentinels that shows no other failover."""
+    with run.step(CATCH_UP):
+        deadline_s = fence.raised_at_s + plan.fence_budget_ms / 1000
+        while True:
+            seen, late = _poll_and_ask_candidates(run, plan, fence)
+            _require_calm(run, plan, fence, seen)
+            if not late:
+                return seen
+            try:
+                behind = wait_applied(run, tuple(late), fence.position, deadline_s, fence.renew_if_due)
+            except ServerError as error:
+                raise failure("fence_lost", f"the fence could not be renewed: {error}") from error
+            if behind:
+                reasons = {address: late[address] if why == NOT_ASKED else why for address, why in behind.items()}
+                raise _not_caught_up(run, plan, fence, reasons)
+
+
+def _poll_and_ask_candidates(run: Run, plan: Plan, fence: Fence) -> tuple[Look, dict[Address, str]]:
+    """One round trip. Return the look, and the candidates that lack something, each with the reason. Note the process of each of the others."""
+
+    def question(address: Address) -> Message[Replication]:
+        def parse(replies: list[Any]) -> Replication:
+            answer = parse_replication(parse_info(replies[1]))
+            if answer.has_applied(fence.position):
+                run.run_ids[address] = parse_info(replies[0]).get("run_id", "")
+            return answer
+
+        commands: list[tuple[object, ...]] = [("INFO", "server"), ("INFO", "replication")]
+        return Message(run.pool.node(address), commands, parse, min(FAST_ANSWER_S, plan.fence_budget_ms / 2000))
+
+    questions = {address: question(address) for address in (plan.replica_to_promote, *plan.other_candidates)}
+    seen, answers = look_and_ask(run, polls(run, run.sentinels), questions)
+    return seen, {address: why for address, it in answers.items() if (why := why_behind(it, fence.position))}
+
+
+def _not_caught_up(run: Run, plan: Plan, fence: Fence, behind: Mapping[Address, str]) -> FailoverError:
+    """Let writes go on. Return the error that names the candidates that are behind."""
+    stood_ms = lift_fence(run, fence)
+    return failure(
+        "catch_up_timeout",
+        f"not caught up within {plan.fence_budget_ms} ms: {each(behind)}",
+        {
+            "wanted_offset": fence.position.offset,
+            "behind": {str(address): text for address, text in behind.items()},
+            "stood_ms": stood_ms,
+        },
+        stood_ms=stood_ms,
+    )
+
+
+def _require_calm(run: Run, plan: Plan, fence: Fence, seen: Look) -> None:
+    """See that no Sentinel has begun a failover, which would collide with this one. A Sentinel that has fallen silent may have.
+
+    Raises:
+        AbortedError: A Sentinel has begun one and promoted no replica, or too few answer. Writes go on.
+        IncompleteError: A Sentinel has made one.
+    """
+    if found := rivals(run, seen, plan.old_master):
+        lift_fence(run, fence)
+        raise give_way_to_rival(run, plan.old_master, f"right before the demotion, {sentinels_in_words(found)}")
+    if len(seen.said) < sentinels_wanted(run.snapshot, run.request.min_sentinels):
+        lift_fence(run, fence)
+        raise sentinels_missing(seen)

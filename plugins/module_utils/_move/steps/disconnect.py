@@ -1,0 +1,37 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The step ``disconnect``: closes the connections of clients that have stayed at the old master.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._model.address import Address
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import ServerError
+from ..._model.steps import DISCONNECT
+from ..._plan.plan import Plan
+from ..commands.close_connections import close_connections
+from ..commands.config_files import save_role
+from ..commands.replicaof import let_follow_anew
+from ..context import Run
+from ..queries.nodes import replication
+from ..queries.outage import ask_again_if_refusing
+
+
+def disconnect_clients(run: Run, plan: Plan, master: Address) -> None:
+    """Close the connections of clients that still read or subscribe at the old master, as Sentinel does. No write is waiting there any more."""
+    with run.step(DISCONNECT):
+        old_master = plan.old_master
+        try:
+            now = replication(run, old_master)
+            if now.is_master or not run.same_now(now.master, master):
+                let_follow_anew(run, plan, old_master, master)
+            save_role(run, old_master)
+            ask_again_if_refusing(run, master)
+            close_connections(run, run.pool.node(old_master))
+            run.timeline.add(EntryKind.DISCONNECTED, old_master, f"the connections of {old_master} were closed")
+        except ServerError as error:
+            run.record.not_disconnected(old_master, error.message)

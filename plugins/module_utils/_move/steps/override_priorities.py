@@ -1,0 +1,133 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The step ``steer``: overrides priorities, and waits until a Sentinel would choose the planned replica.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Callable
+
+from ..._checks.eligibility import sentinel_reasons
+from ..._model.address import Address
+from ..._model.errors import failure
+from ..._model.replies import ReplicaEntry
+from ..._model.steps import STEER
+from ..._model.strategy import Strategy
+from ..._plan.plan import Plan, PriorityOverride
+from ..commands.replica_priority import Raised
+from ..context import Run
+from ..queries.sentinels import look, replicas_shown, sentinels_missing
+
+STEERING_WAIT_S = 32.0
+"""Three INFO periods of Sentinel (10 s each, plus its ticks)."""
+STEERING_POLL_S = 0.04
+
+InSync = Callable[[Run, Plan], Plan]
+"""Waits for the candidates of a plan, and returns the plan without those that lag."""
+
+
+def steer(run: Run, plan: Plan, raised: Raised, in_sync: InSync | None = None) -> tuple[Plan, tuple[Address, ...]]:
+    """Raise the priorities that the plan names, and wait until the Sentinels show them.
+
+    Args:
+        run: The run.
+        plan: What to do.
+        raised: Keeps the priorities that are raised.
+        in_sync: Makes replicas catch up that rejoin meanwhile. Only a fenced move needs that.
+
+    Returns:
+        The plan, with the replicas that Sentinel could not choose when it was made and could choose since. And the Sentinels that may lead: those in
+        ``plan.leaders`` that would choose a replica that will do.
+
+    Raises:
+        RefusedError: No such Sentinel was found in time.
+    """
+    if not plan.priority_overrides and plan.strategy != Strategy.FENCED:
+        return plan, plan.leaders
+    if not plan.priority_overrides and (fit := _fit_leaders(run, plan)):
+        return plan, fit
+    with run.step(STEER):
+        raised.raise_all(plan.priority_overrides)
+        wanted = plan.replica_to_promote
+        for wait in run.polling_loop(STEERING_POLL_S, STEERING_WAIT_S):
+            run.stop_if_requested()
+            if fit := _fit_leaders(run, plan):
+                return plan, fit
+            plan = plan if in_sync is None else _with_returned(run, plan, raised, in_sync)
+            wait.pending = f"no Sentinel shows yet that {wanted} is up and preferred"
+        seen = look(run)
+        if seen.silent:
+            raise sentinels_missing(seen)
+        raise failure(
+            "steering_not_shown",
+            f"no Sentinel showed within {STEERING_WAIT_S:g} s that {wanted} is up and preferred to "
+            + (", ".join(map(str, (*plan.other_candidates, *plan.lagging))) or "no other"),
+        )
+
+
+def _fit_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:
+    """The Sentinels in ``plan.leaders`` that would choose well. If a replica lags, none if any Sentinel would not."""
+    asked = run.sentinels if plan.lagging else plan.leaders
+    shown = replicas_shown(run, asked)
+    showing = {address for address, entries in shown.items() if chooses_well(run, plan, address, entries)}
+    if plan.lagging and len(showing) < len(run.sentinels):
+        return ()
+    return tuple(leader for leader in plan.leaders if leader in showing)
+
+
+def _with_returned(run: Run, plan: Plan, raised: Raised, in_sync: InSync) -> Plan:
+    """The plan with the replicas that no Sentinel could choose when it was made, and that one could prefer now. They have to catch up, too.
+
+    Raises:
+        RefusedError: The replica to promote, or the master, is no longer fit.
+    """
+    returned = _returned(run, plan)
+    if not returned:
+        return plan
+    further = replace(
+        plan,
+        other_candidates=(*plan.other_candidates, *returned),
+        priorities=(*plan.priorities, *returned.items()),
+        priority_overrides=(
+            *plan.priority_overrides,
+            *(() if plan.any_candidate else (PriorityOverride(*it) for it in returned.items())),
+        ),
+    )
+    further = in_sync(run, further)
+    raised.raise_all(further.priority_overrides[len(plan.priority_overrides) :])
+    return further
+
+
+def _returned(run: Run, plan: Plan) -> dict[Address, int]:
+    """The ``replica-priority`` of each replica that is not in the plan, and that a Sentinel could prefer to the replica to promote."""
+    snapshot = run.snapshot
+    planned = (plan.replica_to_promote, *plan.other_candidates, *plan.lagging)
+    most = dict(plan.priorities)[plan.replica_to_promote]
+    return {
+        entry.address: entry.priority
+        for sentinel, entries in replicas_shown(run, plan.leaders).items()
+        for entry in entries
+        if entry.priority <= most
+        and not any(snapshot.same(entry.address, address) for address in planned)
+        and not sentinel_reasons(sentinel, entry, snapshot.link_down_limit_ms)
+    }
+
+
+def chooses_well(run: Run, plan: Plan, sentinel: Address, entries: tuple[ReplicaEntry, ...]) -> bool:
+    """Whether a Sentinel that shows these replicas would choose the replica to promote, or a sibling if the plan allows any candidate."""
+    snapshot = run.snapshot
+    candidate = next((entry for entry in entries if snapshot.same(entry.address, plan.new_master)), None)
+    if candidate is None or candidate.down:
+        return False
+    good = (plan.replica_to_promote, *(plan.other_candidates if plan.any_candidate else ()))
+    return not any(
+        entry.priority <= candidate.priority
+        and not any(snapshot.same(entry.address, address) for address in good)
+        # The row is judged anew: a replica that was down when the run began may be up again.
+        and not sentinel_reasons(sentinel, entry, snapshot.link_down_limit_ms)
+        for entry in entries
+    )

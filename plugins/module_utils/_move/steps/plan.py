@@ -1,0 +1,53 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The step ``plan``: decides what to do, and checks what the snapshot does not show.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ..._model.errors import RefusedError
+from ..._model.request import AUTO
+from ..._model.steps import PLAN
+from ..._model.strategy import PromotedBy, Strategy
+from ..._plan.decide import decide
+from ..._plan.fence import FenceKind
+from ..._plan.plan import Action, Plan
+from ..context import Run
+from ..queries.latency import HAS_MS, is_near, refuse_if_too_far
+from ..queries.logins import check_logins
+
+
+def make_plan(run: Run, began_s: float) -> Plan:
+    """Decide what to do. ``began_s`` is when the discovery began, in monotonic seconds.
+
+    Raises:
+        RefusedError: Something speaks against the request. Every reason is named.
+    """
+    with run.step(PLAN):
+        plan = decide(run.snapshot, run.request, run.deaf or ())
+        if plan.action == Action.MOVE and plan.promotion == PromotedBy.MODULE and run.request.promotion == AUTO:
+            plan = _by_sentinel_if_far(run, plan)
+        if plan.action == Action.MOVE and plan.strategy != Strategy.PLAIN:
+            check_logins(run, plan)
+        if plan.action == Action.MOVE and plan.fence == FenceKind.PAUSE:
+            refuse_if_too_far(run, plan, run.clock.now_s() - began_s)
+    run.record.planned(plan)
+    return plan
+
+
+def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
+    """The same plan, or one in which Sentinel promotes, because this host is too far away to do it in time."""
+    if is_near(run, plan):
+        return plan
+    why = f"this host is far away: it could not promote and tell the leader within {HAS_MS:g} ms"
+    try:
+        other = decide(run.snapshot, replace(run.request, promotion=PromotedBy.SENTINEL), run.deaf or ())
+    except RefusedError as refused:
+        run.note(f"{why}. It tries all the same, because Sentinel cannot be made to choose: {refused.message}")
+        return plan
+    return replace(other, promotion_reason=why) if other.strategy == plan.strategy else plan

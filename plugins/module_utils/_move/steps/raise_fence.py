@@ -1,0 +1,34 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The step ``fence``: stops writes on the old master.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._model.entry_kinds import EntryKind
+from ..._model.errors import ServerError, failure
+from ..._model.steps import FENCE
+from ..._model.strategy import PromotedBy
+from ..._plan.plan import Plan
+from ..commands.fence import Fence
+from ..context import Run
+
+
+def raise_fence(run: Run, plan: Plan, fence: Fence) -> None:
+    with run.step(FENCE):
+        if plan.promotion == PromotedBy.MODULE:
+            run.pool.hold_events()
+        try:
+            fence.raise_up()
+        except ServerError as error:
+            raise failure("fence_failed", f"writes could not be stopped: {error}") from error
+        run.record.fenced(fence.raised_at_s, run.timeline.utc_at(fence.raised_at_s))
+        run.timeline.add(
+            EntryKind.FENCE_RAISED,
+            fence.address,
+            f"{fence.address} acknowledges no more writes; its offset is {fence.position}",
+            at_s=fence.raised_at_s,
+        )

@@ -1,0 +1,47 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The step ``join``: waits for the end of a failover that somebody else has begun.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._model.address import Address
+from ..._model.errors import failure
+from ..._model.steps import JOIN
+from ..._plan.plan import Plan
+from ..._plan.recovery import is_fence
+from ..context import Run
+from ..queries.outage import notice_stuck_leader
+from ..queries.sentinels import look
+
+JOIN_POLL_S = 0.05
+
+
+def wait_for_failover(run: Run, plan: Plan) -> Address | None:
+    """Wait until no Sentinel leads a failover, and all report one master. Return that master.
+
+    Raises:
+        UnknownOutcomeError: The failover has not ended in time, or cannot end.
+    """
+    with run.step(JOIN):
+        return _agreed_master(run, plan)
+
+
+def _agreed_master(run: Run, plan: Plan) -> Address | None:
+    for wait in run.polling_loop(JOIN_POLL_S, run.request.timeout_s, strict=True):
+        seen = look(run)
+        # An identity is an address as this host reaches it. It only serves to compare: no server and no result may get it.
+        names = {run.snapshot.identity(it.named) if it.named else None: it.named for it in seen.said.values()}
+        if not seen.silent and not seen.in_progress() and len(names) == 1:
+            (named,) = names.values()
+            return next((it for it in (*plan.others, plan.old_master) if run.snapshot.same(it, named)), named)
+        if notice_stuck_leader(run, seen):
+            raise failure("joined_failover_unfinished", f"the failover led by Sentinel {plan.leaders[0]} cannot end")
+        wait.pending = f"the failover led by Sentinel {plan.leaders[0]} goes on"
+    fences = [it.address for it in plan.repairs if is_fence(it)]
+    fenced = [f"{address} refuses writes until what an interrupted run left is put back" for address in fences]
+    late = f"the failover led by Sentinel {plan.leaders[0]} has not ended within {run.request.timeout_s:g} s"
+    raise failure("joined_failover_unfinished", "; ".join([late, *fenced]))

@@ -1,0 +1,93 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The steps up to the demotion, as one attempt: fence, catch up, demote. Whatever fails, the fence is lifted.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from ..._model.errors import AbortedError, FailoverError, LinkError, failure
+from ..._plan.fence import FenceKind
+from ..._plan.plan import Plan
+from ..commands.config_files import rewrite
+from ..commands.fence import fence_of
+from ..context import Run
+from ..faults.concurrent_failover import give_way, successor
+from ..queries.nodes import role
+from ..queries.sentinels import look
+from ..steps.catch_up import catch_up
+from ..steps.demote import demote
+from ..steps.raise_fence import raise_fence
+from ..values import Demotion
+
+FENCE_ATTEMPTS = 3
+"""How often the fence is raised at most, if writes come after it."""
+
+
+def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
+    """Stop writes, wait until the candidates have caught up, and make the old master a replica of the replica to promote.
+
+    Args:
+        run: The run.
+        plan: What to do.
+        attempt: The number of this attempt, from 1 to ``FENCE_ATTEMPTS``.
+
+    Returns:
+        ``None`` if a further attempt is to be made, because writes may have come after the fence. The old master is the master then.
+
+    Raises:
+        AbortedError: Nothing was moved; the old master is the master.
+        UnknownOutcomeError: It is not known whether the old master is still a master, or Sentinel has replaced it.
+        IncompleteError: The old master is the master again, and may have lost writes. Or somebody else has moved the master.
+    """
+    fence = fence_of(run.pool.node(plan.old_master), run.pool.spare(plan.old_master), plan, run.clock)
+    began_s = run.clock.now_s()
+    try:
+        raise_fence(run, plan, fence)
+        demotion = demote(run, plan, fence, catch_up(run, plan, fence))
+    except FailoverError as error:
+        fence.lift_if_up()
+        if plan.fence == FenceKind.MIN_REPLICAS and error.code != "fence_left":
+            _take_fence_out_of_file(run, plan)
+        if isinstance(error, AbortedError) or error.code == "demotion_in_doubt":
+            _give_way_after_a_stall(run, plan, began_s)
+        raise
+    except BaseException:
+        fence.lift_if_up()
+        raise
+    finally:
+        fence.close()
+    if demotion is not None:
+        return demotion
+    _give_way_after_a_stall(run, plan, began_s)
+    if attempt < FENCE_ATTEMPTS:
+        return None
+    if not fence.demoted:
+        raise failure(
+            "fence_lapsed",
+            f"the pause of writes on {plan.old_master} (lease {plan.lease_ms} ms) ran out before the demotion, in the last of {FENCE_ATTEMPTS} attempts",
+        )
+    scripts = " (before Redis 6.2.6 scripts write on behind the fence)" if plan.fence == FenceKind.MIN_REPLICAS else ""
+    raise failure(
+        "late_writes",
+        f"in the last of {FENCE_ATTEMPTS} attempts, {plan.old_master} had acknowledged writes that its replicas had not received{scripts}; "
+        f"{plan.old_master} is the master again",
+    )
+
+
+def _take_fence_out_of_file(run: Run, plan: Plan) -> None:
+    """Rewrite the file of the old master if Sentinel has demoted it. Sentinel may have saved the fence there, and a restart would bring it back."""
+    if role(run, plan.old_master) != "replica" or successor(run, plan.old_master, look(run)) is None:
+        return
+    try:
+        rewrite(run, run.pool.node(plan.old_master))
+    except LinkError as error:
+        run.left(f"{plan.old_master}: CONFIG REWRITE ({error.message}); its file may still have the fence")
+
+
+def _give_way_after_a_stall(run: Run, plan: Plan, began_s: float) -> None:
+    """If an attempt took longer than down-after-milliseconds, the old master may have stood still, too. Then Sentinel may have replaced it."""
+    if 1000 * (run.clock.now_s() - began_s) > plan.down_after_ms and role(run, plan.old_master) == "master":
+        give_way(run, plan.old_master)

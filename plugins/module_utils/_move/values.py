@@ -1,0 +1,132 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The values that the steps of a move return to the strategy, and get from it.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from .._model.address import Address
+from .._model.replies import (
+    MasterEntry,
+    Position,
+)
+from .._model.strategy import PromotedBy
+
+HAS_PROMOTED = frozenset({"reconf_slaves", "update_config"})
+"""The states of a failover whose leader has seen the promotion and has adopted the new epoch (``sentinelRefreshInstanceInfo``)."""
+
+
+@dataclass(frozen=True)
+class SentinelSaid:
+    """What one Sentinel said in a look.
+
+    ``named`` is the master that it names to clients. The leader names the new master as soon as it has seen the promotion. Its ``entry``
+    shows the old master until its failover is over.
+    """
+
+    entry: MasterEntry
+    named: Address | None
+    tilt: bool = False
+
+
+@dataclass(frozen=True)
+class Look:
+    """What every Sentinel said at about one moment.
+
+    Attributes:
+        sent_at_s: When the questions were sent, in monotonic seconds. The answers show every failover that had begun by then.
+        said: The answer of each Sentinel that answered.
+        silent: For each other Sentinel, why it did not answer.
+    """
+
+    sent_at_s: float
+    said: Mapping[Address, SentinelSaid]
+    silent: Mapping[Address, str]
+
+    def in_progress(self) -> list[Address]:
+        """Sentinels that lead a failover."""
+        return [address for address, said in self.said.items() if said.entry.failover_in_progress]
+
+    def undecided(self) -> list[Address]:
+        """Sentinels that lead a failover and have not seen a promotion yet. After it, a leader only makes replicas follow the node that it names."""
+        return [it for it in self.in_progress() if self.said[it].entry.failover_state not in HAS_PROMOTED]
+
+
+@dataclass(frozen=True)
+class Demotion:
+    """The state after the demotion: the old master is a replica of the replica to promote.
+
+    Attributes:
+        final: The last position that the old master reached as a master.
+        holders: Candidates that were seen to have every acknowledged write. Whichever of them is promoted, nothing is lost.
+        proof: Why no acknowledged write can be missing there, in words.
+        seen: The last look at the Sentinels before the demotion.
+        candidate_is_master: Whether the replica to promote is a master already. Perhaps no Sentinel knows it.
+    """
+
+    final: Position
+    holders: tuple[Address, ...]
+    proof: str
+    seen: Look
+    candidate_is_master: bool = False
+
+
+@dataclass(frozen=True)
+class Taught:
+    """Every Sentinel but the leader knows that an epoch is taken. A failover that one of them begins from now on gets a higher epoch.
+
+    Attributes:
+        leader: The Sentinel that was not told.
+        epoch: The epoch that is taken.
+    """
+
+    leader: Address
+    epoch: int
+
+
+@dataclass(frozen=True)
+class LedFailover:
+    """A Sentinel leads a failover.
+
+    Attributes:
+        leader: The Sentinel.
+        sent_at_s: When the order to fail over was sent to it, in monotonic seconds.
+        ours: Whether it is certain that this order began the failover. If not, somebody else may have begun it.
+        hello_epoch: The epoch of the hello that this run has sent to it. ``None`` if it has sent none.
+        accepted: Whether it has answered that it has accepted this hello.
+    """
+
+    leader: Address
+    sent_at_s: float
+    ours: bool = True
+    hello_epoch: int | None = None
+    accepted: bool = False
+
+
+@dataclass(frozen=True)
+class Promotion:
+    """There is a new master.
+
+    Attributes:
+        master: Its address.
+        by: Who promoted it.
+        leader: The Sentinel that led the failover. ``None`` if no Sentinel did.
+        epoch: The configuration epoch of the news that the program carried.
+        named_by: The Sentinels that were seen to name the new master.
+        beside: A replica that was a master already when the run began, if a Sentinel then chose another one.
+        for_leader: Whether the leader did not manage to promote its choice, and the program did it instead.
+    """
+
+    master: Address
+    by: PromotedBy
+    leader: Address | None
+    epoch: int | None = None
+    named_by: tuple[Address, ...] = ()
+    beside: Address | None = None
+    for_leader: bool = False
