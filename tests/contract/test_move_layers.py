@@ -25,7 +25,7 @@ LAYERS = (
 """The files and folders of ``_move``, the lowest first."""
 
 FIELDS = {field.name for field in fields(Record)}
-READING_METHODS = {"copy", "get", "items", "keys", "values"}
+READING_METHODS = {"as_result", "copy", "get", "items", "keys", "values"}
 
 
 def imports(name: str) -> set[str]:
