@@ -304,8 +304,8 @@ class Replication:
             ended_at = old_master.offset if self.replid2 == old_master.replid else old_master.began_at_offset
             has_new_backlog = not self.backlog_active or self.backlog_first_offset == self.second_offset
             return not old_master.is_master and has_new_backlog and self.began_at_offset < ended_at
-        if not old_master.is_master and self.second_offset <= 1:
-            # It has taken over nothing from another node. The old master may have copied it already, so its offset shows nothing.
+        if self.second_offset <= 1 and (not old_master.is_master or self.replid != old_master.replid):
+            # It has taken over nothing from another node. Its offset shows nothing: its own writes count there, and the old master may have copied it.
             return True
         return self.began_behind(old_master)
 

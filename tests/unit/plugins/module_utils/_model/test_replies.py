@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address, parse_address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import (
     NEVER_MS,
+    Replication,
     parse_client_list,
     parse_event,
     parse_info,
@@ -336,3 +337,30 @@ def test_a_client_that_copied_the_data_is_no_replica() -> None:
     """`redis-cli --rdb` has no port. Sentinel lists it until SENTINEL RESET."""
     rows = [["ip", "10.0.0.9", "port", "0"], ["ip", "10.0.0.2", "port", "6379"]]
     assert [str(entry.address) for entry in parse_replica_entries(rows)] == ["10.0.0.2:6379"]
+
+
+def master_of(replid: str, offset: int, replid2: str = "0" * 40, second_offset: int = -1) -> Replication:
+    return parse_replication(
+        {
+            "role": "master",
+            "master_replid": replid,
+            "master_replid2": replid2,
+            "master_repl_offset": str(offset),
+            "second_repl_offset": str(second_offset),
+        }
+    )
+
+
+@pytest.mark.parametrize(
+    ("new", "has_broken"),
+    [
+        pytest.param(master_of("b", 9_000, "a", 501), False, id="promoted with everything"),
+        pytest.param(master_of("a", 9_000), False, id="the old master itself"),
+        pytest.param(master_of("b", 0, "c", 1), True, id="promoted empty"),
+        # A master without a backlog forgets its earlier replid when its first replica connects (syncCommand).
+        pytest.param(master_of("b", 100), True, id="promoted empty, and followed"),
+        pytest.param(master_of("b", 9_000), True, id="promoted empty, and written to beyond the old offset"),
+    ],
+)
+def test_a_master_that_was_promoted_empty_does_not_pass_for_the_successor(new: Replication, has_broken: bool) -> None:
+    assert new.has_broken_with(master_of("a", 500)) is has_broken

@@ -1,0 +1,8 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+bugfixes:
+  - >-
+    failover - if Sentinel promotes a replica that was down when the run began and came back empty, the old master now keeps its data even if the new
+    master's own writes have already passed its offset. The run ends with ``new_master_restarted``.
