@@ -232,7 +232,10 @@ def test_a_run_that_finishes_a_move_notices_that_the_new_master_has_loaded_an_ol
         assert run_with({}, options(deployment))["error"] == "last_copy"
 
 
-def test_a_replica_that_was_away_and_came_back_empty_does_not_overwrite_the_old_master(copying: Deployment) -> None:
+@pytest.mark.parametrize("is_written_to", [False, True], ids=["idle", "written to"])
+def test_a_replica_that_was_away_and_came_back_empty_does_not_overwrite_the_old_master(
+    copying: Deployment, is_written_to: bool
+) -> None:
     """The run cannot raise the priority of a replica that does not answer. The Sentinels have not missed it yet."""
     copying.ask_every_second()
     old, (away, other) = copying.master(), copying.replicas()
@@ -250,9 +253,15 @@ def test_a_replica_that_was_away_and_came_back_empty_does_not_overwrite_the_old_
         away.come_back_empty()
         copying.wait_for(is_found_again, 30, "the Sentinels to find the replica again")
 
-    result = run_with({"fence": come_back}, options(copying, promotion="sentinel"))
+    def write(_run: Run) -> None:
+        """With its first replica it forgets where its replid began. Then its offset passes that of the old master."""
+        copying.wait_for(lambda: away.client().info("replication")["connected_slaves"], 30, "a replica to connect")
+        away.command("SET", "late", "x" * 1_000_000)
+
+    moments = {"fence": come_back, **({"agree": write} if is_written_to else {})}
+    result = run_with(moments, options(copying, promotion="sentinel"))
     assert (result["error"], result["lossless"]) == ("new_master_restarted", False), str(result)
-    assert (away.command("ROLE")[0], away.command("DBSIZE")) == ("master", 0)
+    assert (away.command("ROLE")[0], away.command("EXISTS", "early")) == ("master", 0)
     assert old.command("GET", "early") == "acknowledged"
 
 
