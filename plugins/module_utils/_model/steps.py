@@ -33,13 +33,15 @@ class Step:
 _NONE = "none"
 _NOTHING_CHANGED = "nothing has changed"
 
-DISCOVER = Step("discover", "Ask every Sentinel and every node; subscribe to their events.", _NONE, _NOTHING_CHANGED)
+DISCOVER = Step(
+    "discover", "Query every Sentinel and every node, and subscribe to their events.", _NONE, _NOTHING_CHANGED
+)
 PLAN = Step("plan", "Check every hard requirement, and decide who is promoted and how.", _NONE, _NOTHING_CHANGED)
 LOCK = Step("lock", "Keep a second run of the module away.", _NONE, "the lock ends with the connection")
-REPAIR = Step("repair", "Put back what an interrupted run left.", _NONE, "the next run puts back the rest")
+REPAIR = Step("repair", "Restore what an interrupted run left.", _NONE, "the next run restores the rest")
 PROBE = Step(
     "probe",
-    "See every candidate reach the offset that the master has now.",
+    "Verify that every candidate reaches the master's current offset.",
     _NONE,
     _NOTHING_CHANGED,
 )
@@ -47,29 +49,29 @@ STEER = Step(
     "steer",
     "Raise the priority number of every replica that Sentinel must not choose, and wait until the Sentinels show it.",
     _NONE,
-    "the next run puts it back; the old value can be read off the number",
+    "the next run restores it",
 )
 RECHECK = Step(
     "recheck",
-    "Look once more: the master is a master, the candidates and the Sentinels answer, no TILT, no failover, no other run.",
+    "Verify once more: the master is a master, the candidates and the Sentinels answer, no TILT, no failover, no other run.",
     _NONE,
     _NOTHING_CHANGED,
 )
 RESERVE_EPOCH = Step(
     "teach",
-    "Let every Sentinel but the one that will lead know that the next epoch is taken.",
+    "Reserve the next epoch on every Sentinel but the leader.",
     _NONE,
-    "the Sentinels' count of epochs is one higher, which changes nothing",
+    "an epoch stays unused, which is harmless",
 )
 FENCE = Step(
     "fence",
     "Stop writes on the old master and read its offset at that instant.",
     "writes wait",
-    "a pause ends by itself after its lease, and writes go on; a fence by min-replicas-to-write stands until the next run",
+    "a pause expires with its lease; a fence by min-replicas-to-write stays until the next run",
 )
 CATCH_UP = Step(
     "catch_up",
-    "See every candidate apply all that the old master acknowledged, and poll the Sentinels.",
+    "Wait until every candidate has every acknowledged write, and poll the Sentinels.",
     "writes wait",
     "as in fence",
 )
@@ -77,8 +79,7 @@ DEMOTE = Step(
     "demote",
     "Make the old master a replica of the new one, save that role, and read the last offset that it acknowledged.",
     "writes that wait are refused with READONLY",
-    "no write is lost; the next run promotes at once; if nobody runs it, Sentinel promotes 20 to 30 s after down-after-milliseconds"
-    " (before Redis 7.0 only if that is at least 4000)",
+    "no write is lost; the next run promotes at once; otherwise writes are refused until Sentinel fails over",
 )
 TRIGGER = Step(
     "trigger",
@@ -100,15 +101,15 @@ PROMOTE = Step(
 )
 AGREE = Step(
     "agree",
-    "See every Sentinel name the new master.",
+    "Wait until every Sentinel reports the new master.",
     "clients that ask a Sentinel are led to the new master",
-    "the Sentinels go on by themselves",
+    "the Sentinels finish by themselves",
 )
 FOLLOW = Step(
     "follow",
     "Let the other replicas follow the new master, and write every new role to its configuration file.",
     _NONE,
-    "Sentinel does it, failover-timeout later (180 s unless it is set)",
+    "Sentinel does it, failover-timeout later (default 180 s)",
 )
 DISCONNECT = Step(
     "disconnect",
@@ -118,9 +119,9 @@ DISCONNECT = Step(
 )
 SETTLE = Step(
     "settle",
-    "Put the priorities back, and see every replica follow the new master and every Sentinel list it.",
+    "Restore the priorities, and wait until every replica follows and every Sentinel lists it.",
     _NONE,
-    "the next run puts back what is left",
+    "the next run restores what is left",
 )
 JOIN = Step(
     "join",
@@ -130,9 +131,9 @@ JOIN = Step(
 )
 FINISH = Step(
     "finish",
-    "Go on where an interrupted run stopped.",
+    "Resume where an interrupted run stopped.",
     "writes are refused until the new master is known",
-    "the next run goes on from here",
+    "the next run resumes here",
 )
 
 STEPS: tuple[Step, ...] = (
