@@ -67,11 +67,6 @@ class Eligibility:
         """Whether it has every write of the master, or will have it in a moment."""
         return not self.sentinel_reasons and all(code in (REFUSES_WRITES, CORDONED) for code, _text in self.own_reasons)
 
-    # The former names, until their users have followed.
-    fit = eligible
-    in_step = in_sync
-    own_objections = property(lambda self: self.own_reasons)
-
     @property
     def reasons(self) -> tuple[tuple[str, str], ...]:
         return self.sentinel_reasons + self.own_reasons

@@ -16,9 +16,6 @@ from dataclasses import dataclass
 
 from .address import Address
 
-FENCED = "fenced"
-COORDINATED = "coordinated"
-PLAIN = "plain"
 AUTO = "auto"
 
 

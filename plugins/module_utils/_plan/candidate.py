@@ -92,8 +92,6 @@ class Move:
         """The priorities to raise so that Sentinel itself chooses the replica to promote."""
         return tuple(PriorityOverride(it.address, it.priority) for it in self.outranking if not it.hidden)
 
-    steering = priority_overrides  # The former name, until its users have followed.
-
 
 def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsubscribed: Collection[Address]) -> Move:
     """Choose the replica to promote, and collect what a plan needs to know.

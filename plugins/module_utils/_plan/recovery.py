@@ -274,9 +274,6 @@ def plan_to_finish_announcing(snapshot: Snapshot, request: Request) -> Plan | No
     )
 
 
-plan_to_finish_telling = plan_to_finish_announcing  # The former name, until its users have followed.
-
-
 def _require_as_expected(snapshot: Snapshot, request: Request, old_master: Address, promoted: Address) -> None:
     """Require that the caller expects the old or the new master of a move that has left no master, or wants the master where that move leads."""
     expected = _begins_as_expected(snapshot, request, old_master, promoted)

@@ -8,15 +8,21 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import (
     CORDON_PRIORITY,
     OVERRIDE_PRIORITY,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.lock import take_lock
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshot_one import take_snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._cordon.main import cordon
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._cordon.plan import CordonRequest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run, Shared
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from unit.builders import L2, NAME, OM, S2, R, S
 from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault, Killed
@@ -207,6 +213,18 @@ def test_a_move_passes_over_a_cordon_and_leaves_it_alone(options: dict[str, Any]
     assert str(R) in result["plan"]["siblings"], "Sentinel may still need it, so it must have every write"
     assert str(R) not in result["plan"]["steering"]
     assert priorities(world, R) == (CORDON_PRIORITY + 1,) * 2
+
+
+@pytest.mark.parametrize("cordoned", [R, S], ids=["the target", "a replica whose priority would be raised"])
+def test_a_drain_notices_a_cordon_that_is_younger_than_its_snapshot(cordoned: Address) -> None:
+    world = World()
+    pool, clock = FakePool(world), FakeClock(world)
+    shared = Shared(snapshot=take_snapshot(pool, NAME, PROBED_COMMANDS))
+    set_state(world, cordoned)
+    request = Request(NAME, target=R, promotion="sentinel", in_drain=True)
+    result = fail_over(Run(pool, request, clock, Timeline(clock), shared=shared))
+    assert (result["outcome"], result["error"]) == ("refused", "target_cordoned")
+    assert priorities(world, cordoned) == (CORDONED, CORDONED)
 
 
 def test_a_cordoned_target_is_refused() -> None:

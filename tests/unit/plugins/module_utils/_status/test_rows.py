@@ -47,6 +47,17 @@ def test_a_row_has_what_was_seen() -> None:
     assert cells(DISAGREEING)[5].startswith("critical: sentinels_agree")
 
 
+def test_cordons_are_shown_also_that_of_a_master() -> None:
+    cordon = {"replica-priority": "2000000100"}
+    nodes = [master_node(config=cordon), replica_node(R, config=cordon), replica_node(S)]
+    result = status_result({"m": examined(snapshot(nodes=nodes))}, False, "never")
+    lines = status_lines(result["masters"])
+    assert result["masters"]["m"]["would_promote"] == str(S)
+    assert f"Cordoned: {OM}, {R}" in lines
+    assert [line.split()[0] for line in lines if "  cordoned  " in line] == [str(OM), str(R)]
+    assert [it["name"] for it in result["masters"]["m"]["findings"]] == ["replica"], "it is no leftover"
+
+
 def test_a_dead_replica_is_known_and_not_in_sync() -> None:
     dead = NodeView(S, error="refused", error_code="unreachable")
     assert cells(examined(snapshot(nodes=[master_node(), replica_node(R), dead])))[1] == "1 of 2"
