@@ -30,7 +30,15 @@ BELOW = {package: re.findall(r"`(\w+)`", imported) for package, imported in ROWS
 """The packages that each package stands on, from the table of CONTRIBUTING.md."""
 
 PURE_PACKAGES = ("_model", "_checks", "_plan", "_info", "_wait", "_health")
-PURE_FILES = ("_watch.timing", "_move.result", "_drain.placement", "_drain.result", "_status.rows")
+PURE_FILES = (
+    "_watch.timing",
+    "_move.result",
+    "_drain.placement",
+    "_drain.result",
+    "_status.rows",
+    "_cordon.plan",
+    "_cordon.result",
+)
 PURE = sorted(
     name
     for name in FILES

@@ -19,12 +19,10 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import redis
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import (
-    CONNECTION,
-    FAILOVER,
-    connection_options,
-    failover_request,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import FAILOVER
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.read_connection import connection_options
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.read_move import failover_request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline, TimelineEntry

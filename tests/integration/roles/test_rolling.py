@@ -20,6 +20,7 @@ from lab.maintenance import RESTART, Away, Restarter, look_often, service_manage
 from lab.modules import CHECKOUT, run_module
 from lab.pages import command_of_a_page, with_addresses
 from lab.playbooks import PlaybookRun, Workspace
+from lab.priorities import priority
 
 COMMAND = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart"
 PLAYBOOKS = CHECKOUT / "playbooks"
@@ -185,6 +186,21 @@ def test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there(
         again = roll(workspace, fleet, restarter.url, tmp_path / "state.json", **only)
     assert again.succeeded, again.stdout
     assert restarter.restarted == [HOSTS[4]]
+    fleet.wait_ready()
+
+
+@pytest.mark.timeout(300)
+def test_the_host_in_hand_is_cordoned_until_it_is_done(fleet: Deployment, workspace: Workspace, tmp_path: Path) -> None:
+    work = tmp_path / "work.yml"
+    there = [node for name in NAMES for node in fleet.nodes(name) if node.host == HOSTS[0]]
+    only = {"rolling_hosts": "redis-1", "rolling_cordon": True, "rolling_maintenance_tasks": str(work)}
+    work.write_text("- ansible.builtin.fail:\n")
+    assert roll(workspace, fleet, "", tmp_path / "state.json", **only).message.startswith("Stopped at redis-1, during")
+    assert {priority(node) for node in there} == {2_000_000_100}
+    work.write_text("- ansible.builtin.debug:\n")
+    again = roll(workspace, fleet, "", tmp_path / "state.json", **only)
+    assert again.succeeded, again.stdout
+    assert {priority(node) for node in there} == {100}
     fleet.wait_ready()
 
 
