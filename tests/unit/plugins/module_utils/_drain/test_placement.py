@@ -28,7 +28,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Host, NodeView, Snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.result import Record, result_of
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.result import nothing_done
 from unit.builders import (
     L0,
     L1,
@@ -273,8 +273,9 @@ def test_fewer_are_moved_at_once_where_everybody_answers_slowly(
 
 def moved(old: Address, new: Address, outcome: str = "switched", **changes: Any) -> dict[str, Any]:
     """What a single move returns."""
-    record = Record(old_master=old, new_master=new, moved=True, lossless=True, fenced_at_s=1.0, agreed_at_s=1.0125)
-    return {**result_of(record, [], outcome, True), **changes}
+    masters = {"old_master": old.as_result(), "new_master": new.as_result()}
+    ended = {"outcome": outcome, "changed": True, "phase": "settle", "lossless": True, "write_gap_ms": 12.5}
+    return {**nothing_done(), **masters, **ended, **changes}
 
 
 @pytest.mark.parametrize("outcome", ["refused", "aborted"])
