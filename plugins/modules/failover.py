@@ -441,7 +441,8 @@ from ..module_utils._client.progress_file import ENTRIES_FILE, EntriesFile
 from ..module_utils._client.timeline import Timeline
 from ..module_utils._move.context import Run
 from ..module_utils._move.main import fail_over
-from ..module_utils._move.result import Record, nothing_done
+from ..module_utils._move.record import Record
+from ..module_utils._move.result import nothing_done
 
 
 def move(module: AnsibleModule, pool: ConnectionPool) -> dict[str, object]:
