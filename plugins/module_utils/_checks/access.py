@@ -13,11 +13,6 @@ from dataclasses import replace
 from .._model.address import Address
 from .._model.snapshot import Snapshot
 from .context import CheckContext
-from .permissions import FOR_COORDINATED as FOR_COORDINATED
-from .permissions import check_failover_permitted as check_failover_permitted
-from .permissions import sentinel_user_check as sentinel_user_check
-from .replication_login import by_certificate as by_certificate
-from .replication_login import failed_logins as failed_logins
 from .result import CRITICAL, WARNING, Check, counted, finding, ok
 from .spec import CheckSpec
 
@@ -47,7 +42,6 @@ DEAD_MASTER = (
 
 FORGET = "run redis_ha.sentinel.forget with its address in servers"
 """How to let the Sentinels forget a server that is gone for good. The module refuses whenever a reset would do harm."""
-RESET = FORGET
 
 FORGET_REPLACED = (
     "Let the Sentinels forget the old run ids of those that came back: run redis_ha.sentinel.forget with dead_for=60."

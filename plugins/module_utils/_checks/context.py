@@ -109,11 +109,6 @@ class CheckContext:
     earlier: Sequence[Check] = ()
 
     @property
-    def evidence(self) -> ProbeResults:
-        """The former name of ``probes``."""
-        return self.probes
-
-    @property
     def master(self) -> NodeView | None:
         """The node that all Sentinels name, if it can be asked."""
         return self._asked(self.snapshot.master_address)

@@ -41,7 +41,7 @@ class Check:
     """
 
     name: str
-    status: Status | str
+    status: Status
     detail: str
     remedy: str = ""
     differences: tuple[Mapping[str, str], ...] = field(default=(), hash=False)
