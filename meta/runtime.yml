@@ -15,7 +15,10 @@ action_groups:
     - cordon
     - drain
     - failover
+    - forget
     - health_check
+    - replace_host_info
+    - replica
     - replication_marker
     - status_info
     - topology_info

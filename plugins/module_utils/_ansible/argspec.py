@@ -76,6 +76,39 @@ CORDON: dict[str, dict[str, Any]] = {
 }
 """The options of ``cordon`` alone."""
 
+FORGET: dict[str, dict[str, Any]] = {
+    "master_name": {"type": "str"},
+    "servers": {"type": "list", "elements": "str"},
+    "dead_for": {"type": "float"},
+    "timeout": {"type": "float", "default": 300.0},
+}
+"""The options of ``forget`` alone."""
+
+REPLICA: dict[str, dict[str, Any]] = {
+    "address": {"type": "str", "required": True},
+    "master_name": {"type": "str"},
+    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+    "accept_loss": {"type": "bool", "default": False},
+    "min_replicas": {"type": "int", "default": 1},
+    "max_lag_bytes": {"type": "int", "default": 10 * 1024 * 1024},
+    "rewrite_config": {"type": "bool", "default": True},
+    "timeout": {"type": "float", "default": 3600.0},
+    "stall_timeout": {"type": "float", "default": 300.0},
+}
+"""The options of ``replica`` alone."""
+
+REPLACE_HOST: dict[str, dict[str, Any]] = {
+    "old_host": {"type": "str", "required": True},
+    "new_host": {"type": "str", "required": True},
+    "ports": {"type": "dict", "default": {}},
+    "compare": {"type": "bool", "default": False},
+    "waivers": {"type": "list", "elements": "str", "default": []},
+    "accept_loss": {"type": "bool", "default": False},
+    "rewrite_config": {"type": "bool", "default": True},
+    "not_after": {"type": "str"},
+}
+"""The options of ``replace_host_info`` alone."""
+
 WAITING: dict[str, dict[str, Any]] = {
     "max_lag_bytes": {"type": "int", "default": 10 * 1024 * 1024},
     "timeout": {"type": "float", "default": 3600.0},
@@ -138,6 +171,10 @@ HEALTH: dict[str, dict[str, Any]] = {
 ADDRESS_OPTIONS = (
     "sentinels",
     "target",
+    "address",
+    "servers",
+    "old_host",
+    "new_host",
     "avoid",
     "prefer",
     "expected_master",

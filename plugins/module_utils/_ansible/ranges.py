@@ -24,6 +24,8 @@ RANGES: dict[str, tuple[float, float]] = {
     "stall_timeout": (1, 86400),
     "stop_timeout": (1, 3600),
     "poll_interval": (0.2, 60),
+    "dead_for": (1, 2**53),
+    "min_replicas": (0, 2**53),
     "ttl": (1, 3600),
     "min_fit_replicas": (0, 1000),
     "max_info_age": (1, 3600),

@@ -506,6 +506,42 @@ SECTIONS = (
         },
     ),
     Section(
+        "forget, replica and replace_host",
+        "",
+        {
+            "master_unstable": Row(
+                "The master is down or being moved. Nothing was changed.", "Run again when it has settled."
+            ),
+            "server_in_use": Row(
+                "The server is the master, is still attached, has replicas, or is a running Sentinel.",
+                "Move, remove or stop it first.",
+            ),
+            "server_away": Row(
+                "Another replica or Sentinel is away, and would be forgotten, too.",
+                "Start it. If it is gone for good, name it as well in `servers` of `forget`.",
+            ),
+            "too_few_sentinels": Row("Quorum or majority would be out of reach.", "Start another Sentinel first."),
+            "too_few_replicas": Row(
+                "Too few replicas would be left.", "Attach another replica first, or lower `min_replicas`."
+            ),
+            "replica_not_empty": Row(
+                "The server holds data, has replicas, or belongs elsewhere.",
+                "Check the address. Set `accept_loss` only if its data may be deleted.",
+            ),
+            "replica_incompatible": Row("The server could not copy the master.", "Change what `msg` names."),
+            "reset_stopped": Row(
+                "The master or a replica failed between two resets.",
+                "If the master is dead and Sentinel does not move it, run `failover`. Then run again.",
+            ),
+            "reset_timeout": Row(
+                "A Sentinel does not learn of all living servers.", "See that it reaches them, and run again."
+            ),
+            "membership_unfinished": Row(
+                "A server failed after the first change, or keeps coming back.", "Look at it, and run again."
+            ),
+        },
+    ),
+    Section(
         "Other modules",
         "",
         {

@@ -1,0 +1,15 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""Action plugin of forget: runs the module, and shows its progress."""
+
+from __future__ import annotations
+
+from ..plugin_utils._action.membership import MembershipAction
+
+
+class ActionModule(MembershipAction):
+    """Shows the progress of forget."""
+
+    module_name = "redis_ha.sentinel.forget"

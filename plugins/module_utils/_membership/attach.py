@@ -1,0 +1,177 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""Makes a running server a replica of the current master, and waits until it is in sync and every Sentinel lists it.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import NamedTuple
+
+from .._checks.markers import OVERRIDE_PRIORITY, without_override
+from .._checks.replication_login import by_certificate
+from .._checks.result import CRITICAL, Check, joined
+from .._client.logins import try_logins
+from .._client.polling import polling_loop
+from .._client.snapshot_one import ask_node, ask_settings, take_snapshot
+from .._model.address import Address
+from .._model.errors import ServerError, failure
+from .._model.snapshot import NodeView, Snapshot
+from .._wait.deadline import Verdict
+from .._wait.replicas import Progress, ReplicasWait, gave_up, replication_progress
+from .admission import is_member, require_compatible, what_is_at_stake
+from .job import Job, refusal_of
+from .named_node import query_node, require_commands, with_node
+from .stable_master import require_stable_master
+
+POLL_S = 0.5
+
+
+class AttachRequest(NamedTuple):
+    """The options of ``replica`` for ``state=present``."""
+
+    master_name: str
+    address: Address
+    accept_loss: bool = False
+    max_lag_bytes: int = 10 * 1024 * 1024
+    stall_timeout_s: float = 300.0
+
+
+def attach(job: Job, request: AttachRequest) -> str:
+    """Attach a server, unless it follows already, and wait for it. Return the sentence for ``msg``."""
+    name, address = request.master_name, request.address
+    snapshot, node = admit(job, take_snapshot(job.pool, name), request)
+    master = require_stable_master(snapshot)
+    if snapshot.same(address, master):
+        return f"{address} is the master of {name}."
+    priority = node.number("replica-priority")
+    if not is_member(snapshot, node):
+        _follow(job, node, master, priority)
+    if job.check_mode:
+        _restore_priority(job, address, priority)
+        return f"{address} {'would follow' if job.has_changed else 'follows'} {master}, the master of {name}."
+    _wait_until_in_sync(job, request)
+    _restore_priority(job, address, query_node(job, address).number("replica-priority"))
+    if priority == 0:
+        job.note(f"{address} has replica-priority 0, so it is never promoted")
+    return f"{address} is a replica of {name}, in sync, and every Sentinel that answers knows it."
+
+
+def admit(job: Job, snapshot: Snapshot, request: AttachRequest) -> tuple[Snapshot, NodeView]:
+    """Ask the server, and refuse it if it may not or cannot follow. Return the snapshot with it, and what it says. Nothing is changed.
+
+    Raises:
+        RefusedError: The master is not stable, or the server is refused.
+    """
+    address, master_address = request.address, require_stable_master(snapshot)
+    try:
+        client = job.pool.node(address)
+        node = ask_settings(client, ask_node(client), {"ROLE": ("ROLE",)})
+    except ServerError as error:
+        raise refusal_of("node", address, error) from error
+    snapshot = with_node(job, snapshot, node)
+    master = snapshot.node(master_address)
+    if master is None or is_member(snapshot, node):
+        return snapshot, node
+    require_compatible(master, node, job.pool.options.node_access.tls is not None)
+    if at_stake := "; ".join(what_is_at_stake(snapshot, master, node)):
+        if not request.accept_loss:
+            raise failure("replica_not_empty", f"{address} would lose all that it has: {at_stake}")
+        job.note(f"accept_loss lets {address} be overwritten: {at_stake}")
+    require_commands(job, node, ("REPLICAOF", "CONFIG GET", "CONFIG SET"))
+    _require_login(job, node, master)
+    return snapshot, node
+
+
+def _require_login(job: Job, node: NodeView, master: NodeView) -> None:
+    why = try_logins(job.pool, [node.address], [master.address])[node.address, master.address]
+    if not why:
+        return
+    if node.setting("tls-replication") == "yes":
+        master = ask_settings(job.pool.node(master.address), master, {"ROLE": ("ROLE",)})
+    if not by_certificate(node, master):
+        raise failure(
+            "replication_login",
+            f"{node.address} could not log in to the master {master.address}: {why}",
+            remedy="Set masterauth, and masteruser if the other replicas have one, on it.",
+        )
+
+
+def _follow(job: Job, node: NodeView, master: Address, priority: int | None) -> None:
+    address = node.address
+    job.record(f"{address} follows", (node.role.master if node.role else None) or "nobody", master)
+    if job.check_mode:
+        return
+    client = job.pool.node(address)
+    # Sentinel ranks by priority before offset. With a good priority, a replica that is still empty would win if the master died now.
+    if priority is not None and 0 < priority < OVERRIDE_PRIORITY:
+        client.query("CONFIG", "SET", "replica-priority", priority + OVERRIDE_PRIORITY)
+    # In one write, so that a killed run does not leave the role unsaved.
+    commands: list[tuple[object, ...]] = [("REPLICAOF", master.host, master.port)]
+    replies = client.query_many(commands + ([("CONFIG", "REWRITE")] if job.rewrite_config else []), keep_errors=True)
+    if isinstance(replies[0], ServerError):
+        raise replies[0]
+    job.say("attach", f"{address} follows {master}")
+    if not job.rewrite_config or isinstance(replies[-1], ServerError):
+        job.save(address)
+
+
+def _restore_priority(job: Job, address: Address, priority: int | None) -> None:
+    """Undo the override, also that of a run that was killed. A cordon stays."""
+    if priority is None or priority == without_override(priority):
+        return
+    if not job.has_changed:
+        job.record(f"{address} replica-priority", priority, without_override(priority))
+    if not job.check_mode:
+        job.pool.node(address).query("CONFIG", "SET", "replica-priority", without_override(priority))
+        job.save(address)
+
+
+def _wait_until_in_sync(job: Job, request: AttachRequest) -> None:
+    """Raises ``FailoverError`` if nothing moves for too long, or the time is up."""
+    watch = ReplicasWait(job.deadline_s - job.clock.now_s(), request.stall_timeout_s)
+    for waited_s in polling_loop(job.clock, POLL_S):
+        result = _progress(job, request).as_result()
+        verdict, lines = watch.look(job.clock.now_s(), result)
+        for line in lines:
+            job.say("attach", " ".join(line.split()[2:]))
+        if verdict == Verdict.SETTLED:
+            return
+        if verdict != Verdict.WAIT:
+            ended = gave_up(verdict, result, waited_s)
+            left = "; ".join(row["detail"] for row in result["unsettled"])
+            raise failure(ended["error"], f"gave up after {waited_s:.0f} s: {left}", remedy=ended["remedy"])
+
+
+def _progress(job: Job, request: AttachRequest) -> Progress:
+    """How far this one server has come. The other replicas are not waited for."""
+    address = request.address
+    try:
+        node = ask_node(job.pool.node(address))
+    except ServerError as error:
+        node = NodeView(address, error=error.message, error_code="unreachable")
+    snapshot = with_node(job, take_snapshot(job.pool, request.master_name), node)
+    others = [it.address for it in snapshot.nodes if not snapshot.same(it.address, address)]
+    progress = replication_progress(snapshot, request.max_lag_bytes, others)
+    own = tuple(it for it in progress.followers if not it.excused)
+    if progress.settled and not snapshot.same(address, progress.master):
+        progress = replace(progress, unsettled=tuple(_not_listed(snapshot, node)))
+    return replace(progress, followers=own, sentinels=())
+
+
+def _not_listed(snapshot: Snapshot, node: NodeView) -> list[Check]:
+    if not is_member(snapshot, node):
+        return [Check("replica_in_sync", CRITICAL, f"{node.address} no longer follows the master", "Run again.")]
+    ready = {view.address for view, row in snapshot.rows(node.address) if row.link_up and not row.down}
+    missing = [view.address for view in snapshot.informed_sentinels if view.address not in ready]
+    # Sentinel never lists a replica with ``replica-announced no``.
+    if not missing or node.info.get("replica_announced") == "0":
+        return []
+    remedy = (
+        "See that the Sentinels reach it at the address that it announces, and that it accepts their login (auth-pass)."
+    )
+    return [Check("sentinel_agrees", CRITICAL, f"Sentinel {joined(missing)} does not list it as in sync yet", remedy)]

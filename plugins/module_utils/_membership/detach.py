@@ -1,0 +1,94 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""Removes replicas: takes them off their masters, and lets the Sentinels forget them.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+
+from .._checks.result import joined
+from .._client.snapshot_many import with_settings
+from .._model.address import Address
+from .._model.errors import ServerError
+from .._model.snapshot import NodeView, Snapshot
+from .follow_itself import follow_itself
+from .forget import carry_out, prepare, survey
+from .job import Job
+from .named_node import query_node, require_commands, with_node
+from .removal import leaving_nodes, require_enough_replicas
+from .stale_entries import ResetPlan, Selection, plan_reset
+
+COMMANDS = ("REPLICAOF", "CONFIG SET", "CLIENT KILL")
+"""What a removal sends to the node."""
+
+
+def detach(job: Job, master_name: str, selection: Selection, min_replicas: int) -> str:
+    """Remove the selected replicas of one master, or of all if the name is empty. Return the sentence for ``msg``."""
+
+    def plan() -> list[ResetPlan]:
+        snapshots = survey(job, master_name, selection.hosts)
+        return [found for snapshot in snapshots if (found := _plan(job, snapshot, selection, min_replicas))]
+
+    plans = plan()
+    if not plans:
+        return f"No replica is at {joined(sorted(selection.hosts or map(str, selection.servers)))}."
+    leaving = [node for it in plans for node in map(it.snapshot.node, it.leaving) if node is not None]
+    for node in leaving:
+        require_commands(job, node, COMMANDS)
+    prepare(job, plans)
+    for node in leaving:
+        _take_off(job, node)
+    try:
+        carry_out(job, plans, plan)
+    finally:
+        _close_connections(job, () if job.check_mode else leaving)
+    removed = {entry.address for it in plans for entry in it.entries} | {node.address for node in leaving}
+    return f"{joined(sorted(removed))} {'would be' if job.check_mode else 'is'} removed, and no Sentinel lists it."
+
+
+def _plan(job: Job, snapshot: Snapshot, selection: Selection, min_replicas: int) -> ResetPlan | None:
+    snapshot = _with_unlisted_followers(job, snapshot, selection.servers)
+    if not any(selection.names(snapshot, node.address) for node in snapshot.nodes):
+        return None
+    snapshot = with_settings(job.pool, {"": snapshot})[""]
+    leaving = leaving_nodes(snapshot, selection)
+    plan = plan_reset(snapshot, selection, [node.address for node in leaving])
+    require_enough_replicas(snapshot, leaving, min_replicas)
+    return plan
+
+
+def _with_unlisted_followers(job: Job, snapshot: Snapshot, addresses: Iterable[Address]) -> Snapshot:
+    """Add a node that was told to follow the master and never reached it. Neither the master nor a Sentinel knows it."""
+    for address in sorted(it for it in addresses if snapshot.node(it) is None):
+        with suppress(ServerError):
+            node = query_node(job, address)
+            extended = with_node(job, snapshot, node)
+            if node.role is not None and extended.same(node.role.master, extended.master_address):
+                return extended
+    return snapshot
+
+
+def _take_off(job: Job, node: NodeView) -> None:
+    """Priority 0 comes first: from then on no Sentinel promotes the node, whatever becomes of this run."""
+    address, followed = node.address, node.role.master if node.role else None
+    job.record(f"{address} replica-priority", node.config.get("replica-priority", "unknown"), 0)
+    job.record(f"{address} follows", followed or "nobody", "itself")
+    if node.config.get("replica-read-only", "yes") != "yes":
+        job.note(f"{address} has replica-read-only no, and so still takes writes from clients that know its address")
+    if not job.check_mode:
+        job.pool.node(address).query("CONFIG", "SET", "replica-priority", 0)
+        follow_itself(job, address)
+        job.say("detach", f"{address} follows itself, with priority 0, and keeps its data")
+
+
+def _close_connections(job: Job, nodes: Sequence[NodeView]) -> None:
+    """Readers would go on reading data that no longer change. Now that Sentinel does not list the node, they reconnect elsewhere."""
+    for node in nodes:
+        with suppress(ServerError):
+            job.pool.node(node.address).query_many([("CLIENT", "KILL", "TYPE", kind) for kind in ("normal", "pubsub")])

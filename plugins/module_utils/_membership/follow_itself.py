@@ -1,0 +1,36 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""Takes a replica off its master without making it one: as a replica of itself it keeps its data, and refuses writes.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from .._model.address import Address
+from .._model.errors import LinkError
+from .._model.replies import parse_role
+from .job import Job
+
+
+def follow_itself(job: Job, address: Address, again: bool = False) -> None:
+    """Let a node follow its own address, and save that. ``REPLICAOF NO ONE`` would let it take writes that nobody else gets.
+
+    Args:
+        job: The job.
+        address: The node, as the Sentinels list it.
+        again: Only if a Sentinel has attached it again. A node that was stopped meanwhile needs nothing.
+
+    Raises:
+        ServerError: The node cannot be asked, or refuses.
+    """
+    client = job.pool.node(address)
+    with suppress(*([LinkError] if again else [])):
+        if again and parse_role(client.query("ROLE")).master in (address, None):
+            return
+        client.query("REPLICAOF", address.host, address.port)
+        job.save(address)

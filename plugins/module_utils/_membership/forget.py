@@ -1,0 +1,109 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""Lets the Sentinels forget servers: finds the stale entries, has them reset, and looks again.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Callable
+
+from .._checks.result import joined
+from .._client.lock import take_lock
+from .._client.polling import polling_loop
+from .._client.snapshot_many import take_snapshots, watched_masters
+from .._client.snapshot_one import NO_SUCH_MASTER
+from .._model.address import Address
+from .._model.errors import ServerError, failure
+from .._model.snapshot import Snapshot
+from .job import Job, refusal_of
+from .reset import reset_one_by_one
+from .stable_master import require_known_master
+from .stale_entries import ResetPlan, Selection, plan_reset
+
+HELLOS_S = 3.0
+"""Within this time a Sentinel that was reset hears of the others again (``sentinel_publish_period`` is 2 s)."""
+
+MOST_PASSES = 3
+"""A Sentinel that was not reset yet may attach a leaving replica again, and the others may learn of it. Then they need another reset."""
+
+
+def survey(job: Job, master_name: str, hosts: Iterable[str] = ()) -> list[Snapshot]:
+    """The snapshot of one master, or of all if the name is empty.
+
+    Raises:
+        RefusedError: No Sentinel answers, or none monitors this master.
+    """
+    names = [master_name] if master_name else watched_masters(job.pool)
+    snapshots: list[Snapshot] = []
+    for _waited_s in polling_loop(job.clock, 0.5, HELLOS_S):
+        snapshots = list(take_snapshots(job.pool, names, settings=False, hosts=hosts).values())
+        # A killed run may just have reset the one Sentinel that we were given. The others would go unseen, with all that they list.
+        if not any(len(it.informed_sentinels) == 1 and not it.informed_sentinels[0].peers for it in snapshots):
+            break
+    for snapshot in snapshots:
+        require_known_master(snapshot)
+    return snapshots
+
+
+def forget(job: Job, master_name: str, selection: Selection) -> str:
+    """Forget the selected servers, and the second addresses of any. Return the sentence for ``msg``."""
+
+    def plan() -> list[ResetPlan]:
+        snapshots = survey(job, master_name, selection.hosts)
+        return [found for snapshot in snapshots if (found := plan_reset(snapshot, selection))]
+
+    plans = plan()
+    if not plans:
+        return "No Sentinel lists anything to forget."
+    prepare(job, plans)
+    carry_out(job, plans, plan)
+    entries = joined(sorted({entry.address for it in plans for entry in it.entries}))
+    return f"The Sentinels {'would forget' if job.check_mode else 'have forgotten'} {entries}."
+
+
+def prepare(job: Job, plans: Sequence[ResetPlan]) -> None:
+    """Try the permission to reset, and keep moves of these masters away until the job ends.
+
+    Raises:
+        RefusedError: A Sentinel refuses ``SENTINEL RESET``, or another run holds the lock of a master.
+    """
+    for sentinel in sorted({sentinel for plan in plans for sentinel in plan.sentinels}):
+        try:
+            job.pool.sentinel(sentinel).query("SENTINEL", "RESET", NO_SUCH_MASTER)
+        except ServerError as error:
+            raise refusal_of("sentinel", sentinel, error) from error
+    for plan in () if job.check_mode else plans:
+        _lock(job, plan.snapshot.master_name, plan.master)
+
+
+def _lock(job: Job, master_name: str, master: Address) -> None:
+    try:
+        holder = take_lock(job.pool.lock(master))
+    except ServerError as error:
+        raise refusal_of("node", master, error) from error
+    if holder is not None:
+        raise failure("another_run", f"a run from {holder.address} is at work on {master_name}", connection=holder.id)
+
+
+def carry_out(job: Job, plans: Sequence[ResetPlan], plan_again: Callable[[], list[ResetPlan]]) -> None:
+    """Reset the Sentinels until a new plan finds nothing stale. Only then does anything count as forgotten.
+
+    Raises:
+        FailoverError: The deployment has changed meanwhile, the time is up, or the entries keep coming back.
+    """
+    done: list[ResetPlan] = []
+    for _pass in range(MOST_PASSES):
+        reset_one_by_one(job, plans)
+        done += plans
+        plans = [] if job.check_mode else plan_again()
+        if not plans:
+            for plan in done:
+                job.record_forgotten(plan.snapshot.master_name, plan.entries)
+            return
+    entries = joined(sorted({entry.address for plan in plans for entry in plan.entries}))
+    raise failure("membership_unfinished", f"the Sentinels learn of {entries} again after each reset")

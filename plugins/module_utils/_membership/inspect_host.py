@@ -1,0 +1,123 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""Finds out what the replacement of a host still has to do, and refuses now what any later step would refuse. Changes nothing.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from .._checks.commands import PROBED_COMMANDS
+from .._checks.difference import Weight, described
+from .._checks.result import joined, refuse
+from .._checks.takeover import compare
+from .._client.snapshot_many import with_settings
+from .._model.errors import failure
+from .._model.snapshot import Snapshot
+from .admission import is_member
+from .attach import AttachRequest, admit
+from .detach import COMMANDS
+from .forget import prepare, survey
+from .job import Job
+from .named_node import require_commands
+from .replacement import Pair, ReplaceRequest, pairs_of, require_quorum_without, sentinels_on, too_new_for_a_master
+from .stale_entries import Selection, plan_reset
+
+
+def nothing_found() -> dict[str, Any]:
+    """The keys that every result has."""
+    return {
+        "nodes": [],
+        "has_master": False,
+        "sentinels": [],
+        "sentinel_runs": False,
+        "prefer": [],
+        "avoid": [],
+        "notes": [],
+    }
+
+
+def inspect_host(job: Job, request: ReplaceRequest) -> dict[str, Any]:
+    """The result of ``replace_host_info``.
+
+    Raises:
+        RefusedError: The host cannot be replaced now.
+    """
+    old, new = request.old_host, request.new_host
+    snapshots = survey(job, "", (old, new))
+    _refuse_wrong_words(job, snapshots, request)
+    found = nothing_found()
+    for snapshot in snapshots:
+        pairs, sentinels = pairs_of(snapshot, request), sentinels_on(snapshot, old)
+        if pairs or sentinels:
+            _add(found, _with_successors(job, snapshot, pairs, request), pairs, request)
+    is_avoided = any(job.pool.resolve(host) == job.pool.resolve(new) for host in found["avoid"])
+    found["prefer"] = [new] if found["has_master"] and not is_avoided else []
+    left = [*(row["old"] for row in found["nodes"]), *found["sentinels"]]
+    said = f"The Sentinels know of {joined(left)} on {old}." if left else f"No Sentinel lists a server on {old}."
+    return {**found, "notes": job.notes, "msg": said}
+
+
+def _refuse_wrong_words(job: Job, snapshots: Sequence[Snapshot], request: ReplaceRequest) -> None:
+    old, new = request.old_host, request.new_host
+    if job.pool.resolve(old) == job.pool.resolve(new):
+        raise failure("option_invalid", f"old_host and new_host are one host, {old}", remedy="Name two hosts.")
+    if unknown := sorted(request.ports.keys() - {it.master_name for it in snapshots}):
+        raise failure("master_unknown", f"ports names {joined(unknown)}, which no Sentinel monitors")
+    # After a replacement nothing is on the old host. If nothing is on the new one either, a name is wrong.
+    if not any(it.on_host(server, (old, new)) for it in snapshots for server in it.servers):
+        raise failure("hosts_unknown", f"the Sentinels know no server on {old}, and none on {new}")
+    leaving = {job.pool.endpoint(view.address) for it in snapshots for view in sentinels_on(it, old)}
+    if all(job.pool.endpoint(given) in leaving for given in job.pool.options.sentinels):
+        remedy = "Name a Sentinel that stays, too."
+        raise failure("option_invalid", f"sentinels names only Sentinels on {old}, which leaves", remedy=remedy)
+
+
+def _with_successors(job: Job, snapshot: Snapshot, pairs: Sequence[Pair], request: ReplaceRequest) -> Snapshot:
+    """The snapshot with the new servers. Raises what attaching them, or removing the old ones, would be refused for."""
+    require_quorum_without(snapshot, request.old_host)
+    running = [node for pair in pairs if (node := snapshot.node(pair.old)) is not None and node.reachable]
+    if plan := plan_reset(snapshot, Selection(hosts=(request.old_host,)), [node.address for node in running]):
+        prepare(job, [plan])
+    for node in running:
+        require_commands(job, node, COMMANDS)
+    for pair in pairs:
+        snapshot, _node = admit(job, snapshot, AttachRequest(snapshot.master_name, pair.new, request.accept_loss))
+    if request.compare and pairs:
+        snapshot = with_settings(job.pool, {"": snapshot}, PROBED_COMMANDS)[""]
+        for pair in pairs:
+            _require_takeover(job, snapshot, pair, request)
+    return snapshot
+
+
+def _require_takeover(job: Job, snapshot: Snapshot, pair: Pair, request: ReplaceRequest) -> None:
+    node = snapshot.node(pair.new)
+    is_linked = node is not None and node.replication is not None and (node.is_master or node.replication.link_up)
+    if node is None or not is_linked or not is_member(snapshot, node):
+        raise failure("target_link_down", f"{pair.new} does not replicate the master of {snapshot.master_name}")
+    comparison = compare(snapshot, pair.new)
+    if obstacles := comparison.obstacles(request.waivers):
+        raise refuse(obstacles)
+    if harmful := comparison.at_least(Weight.HARMFUL):
+        job.note(f"{pair.new} differs from the master of {snapshot.master_name} in {described(harmful)}")
+    for _check, why in comparison.unread:
+        job.note(why)
+
+
+def _add(found: dict[str, Any], snapshot: Snapshot, pairs: Sequence[Pair], request: ReplaceRequest) -> None:
+    sentinels = sentinels_on(snapshot, request.old_host)
+    listed = (str(snapshot.listed(view) or view.address) for view in sentinels)
+    found["sentinels"] = sorted({*found["sentinels"], *listed})
+    found["sentinel_runs"] |= any(view.master for view in sentinels)
+    for pair in pairs:
+        is_master = snapshot.same(pair.old, snapshot.master_address)
+        names = {"master_name": snapshot.master_name, "old": str(pair.old), "new": str(pair.new)}
+        found["nodes"].append({**names, "is_master": is_master})
+        if is_master:
+            found["has_master"] = True
+            found["avoid"] = sorted({*found["avoid"], *too_new_for_a_master(snapshot, request.old_host)})

@@ -1,0 +1,139 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""One change of membership: its connections, what it has changed so far, and its result.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from typing import Any, Callable, NamedTuple
+
+from .._checks.access import access_check
+from .._checks.result import refuse
+from .._client.clock import Clock
+from .._client.pool import ConnectionPool
+from .._model.address import Address
+from .._model.errors import FailoverError, ReplyError, ServerError, failure
+from .stale_entries import StaleEntry
+
+
+class ProgressLine(NamedTuple):
+    """A line for the operator, in the form that the file of entries takes."""
+
+    at_ms: float
+    step: str
+    text: str
+
+    def as_result(self) -> dict[str, Any]:
+        return self._asdict()
+
+
+def nothing_changed() -> dict[str, Any]:
+    """The keys that every result has."""
+    return {"changed": False, "forgotten": [], "notes": [], "progress": [], "error": None, "remedy": None}
+
+
+@dataclass
+class Job:
+    """What the parts of a change share.
+
+    Attributes:
+        pool: The connections.
+        clock: The clock.
+        check_mode: Whether changes are only recorded, and not made.
+        timeout_s: How long the whole job may take.
+        rewrite_config: Whether nodes save what is changed on them.
+        show: Passes a line to the controller.
+        notes: What the operator should know, although nothing has failed.
+    """
+
+    pool: ConnectionPool
+    clock: Clock
+    check_mode: bool
+    timeout_s: float
+    rewrite_config: bool = True
+    show: Callable[[ProgressLine], None] = lambda _line: None
+    _changes: dict[str, tuple[str, str]] = field(default_factory=dict)
+    _forgotten: list[dict[str, str]] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+    _progress: list[str] = field(default_factory=list)
+
+    def __post_init__(self) -> None:
+        self._began_s = self.clock.now_s()
+
+    @property
+    def deadline_s(self) -> float:
+        return self._began_s + self.timeout_s
+
+    @property
+    def has_changed(self) -> bool:
+        return bool(self._changes)
+
+    def say(self, step: str, text: str) -> None:
+        self._progress.append(text)
+        self.show(ProgressLine(1000 * (self.clock.now_s() - self._began_s), step, text))
+
+    def note(self, text: str) -> None:
+        if text not in self.notes:
+            self.notes.append(text)
+
+    def record(self, subject: str, before: object, after: object) -> None:
+        """Record a change before it is sent: a command whose reply is lost may have run."""
+        self._changes[subject] = (self._changes.get(subject, (str(before), ""))[0], str(after))
+
+    def record_forgotten(self, master_name: str, entries: Iterable[StaleEntry]) -> None:
+        rows = [{"master_name": master_name, "kind": it.kind, "address": str(it.address)} for it in entries]
+        self._forgotten += [row for row in rows if row not in self._forgotten]
+
+    def save(self, address: Address) -> None:
+        """Let a node rewrite its configuration file.
+
+        Raises:
+            ServerError: The node cannot be asked, or cannot write its file.
+        """
+        if not self.rewrite_config:
+            self.note(f"rewrite_config is false: after a restart {address} has the role that its file has")
+        elif not self.check_mode:
+            try:
+                self.pool.node(address).query("CONFIG", "REWRITE")
+            except ReplyError as error:
+                if "without a config file" not in error.message:
+                    raise
+                self.note(f"{address} has no configuration file: after a restart it does not know its role")
+
+    def result_of(self, work: Callable[[], str]) -> dict[str, Any]:
+        """Do the work, which returns ``msg``. Also after an error the result says what was changed."""
+        try:
+            ended: dict[str, Any] = {"msg": work()}
+        except ServerError as error:
+            ended = _failed(failure("membership_unfinished" if self.has_changed else "contact_lost", str(error)))
+        except FailoverError as error:
+            ended = _failed(error)
+        sides = [
+            "".join(f"{subject}: {change[side]}\n" for subject, change in self._changes.items()) for side in (0, 1)
+        ]
+        return {
+            **nothing_changed(),
+            "changed": self.has_changed,
+            "forgotten": self._forgotten,
+            "notes": self.notes,
+            "progress": self._progress,
+            **({"diff": {"before": sides[0], "after": sides[1]}} if self.has_changed else {}),
+            **ended,
+        }
+
+
+def refusal_of(kind: str, address: Address, error: ServerError) -> FailoverError:
+    """The refusal for a ``sentinel`` or a ``node`` that could not be asked, or that refuses a command."""
+    is_forbidden = isinstance(error, ReplyError) and error.prefix == "NOPERM"
+    code = "not_permitted" if is_forbidden else getattr(error, "code", "unreachable")
+    return refuse([access_check(kind, address, error.message, code)])
+
+
+def _failed(error: FailoverError) -> dict[str, Any]:
+    return {"failed": True, "msg": error.sentence, "error": error.code, "remedy": error.remedy}

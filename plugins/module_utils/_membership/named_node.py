@@ -1,0 +1,55 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""Asks a node that the operator has named, and that the Sentinels may not know.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from .._checks.commands import PROBED_COMMANDS, command_checks
+from .._checks.result import refuse
+from .._client.snapshot_one import ask_node, ask_settings, snapshot_of
+from .._model.address import Address
+from .._model.snapshot import NodeView, Snapshot
+from .job import Job
+
+
+def query_node(job: Job, address: Address) -> NodeView:
+    """What a node says of itself, with its settings.
+
+    Raises:
+        ServerError: It cannot be asked.
+    """
+    client = job.pool.node(address)
+    return ask_settings(client, ask_node(client))
+
+
+def with_node(job: Job, snapshot: Snapshot, node: NodeView) -> Snapshot:
+    """The snapshot with a further node. If it has this server already, by its run id, both addresses lead to it."""
+    others = [
+        it for it in snapshot.nodes if it.reachable or job.pool.endpoint(it.address) != job.pool.endpoint(node.address)
+    ]
+    return snapshot_of(job.pool, snapshot.master_name, snapshot.sentinels, [*others, node], (), snapshot.hosts)
+
+
+def require_commands(job: Job, node: NodeView, names: Sequence[str]) -> None:
+    """Try commands on a node without running them; also ``CONFIG REWRITE``, if the job will send it.
+
+    Raises:
+        RefusedError: The node refuses one of them.
+        ServerError: It cannot be asked.
+    """
+    if node.info.get("loading", "0") != "0":
+        # It refuses nearly everything until it has loaded its data.
+        return
+    wanted = [*names, *(["CONFIG REWRITE"] if job.rewrite_config else [])]
+    refusals = job.pool.node(node.address).refusals({name: PROBED_COMMANDS[name] for name in wanted})
+    refused = {name: f"{error.prefix} {error.message}" for name, error in refusals.items()}
+    if failed := command_checks(replace(node, refused=refused), wanted, "the replica"):
+        raise refuse(failed)

@@ -1,0 +1,67 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""Decides which running nodes leave a master, and whether it can do without them.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from .._checks.access import node_check
+from .._checks.min_replicas import wanted_replicas
+from .._checks.result import joined, refuse
+from .._model.errors import failure
+from .._model.identity import own_nodes
+from .._model.snapshot import NodeView, Snapshot
+from .stale_entries import Selection, is_attached
+
+
+def leaving_nodes(snapshot: Snapshot, selection: Selection) -> list[NodeView]:
+    """The selected nodes of this deployment that run. A dead one is only forgotten.
+
+    Raises:
+        RefusedError: One of them is the master, has replicas, or is attached and cannot be asked.
+    """
+    name = snapshot.master_name
+    selected = [node for node in own_nodes(snapshot) if selection.names(snapshot, node.address)]
+    for node in selected:
+        if any(snapshot.same(node.address, view.current) for view in snapshot.informed_sentinels):
+            raise failure("server_in_use", f"{node.address} is the master of {name}", remedy="Move the master first.")
+        if node.replication is not None and node.replication.attached:
+            followers = joined(it.address for it in node.replication.attached)
+            remedy = "Attach them to the master first, with the module replica."
+            raise failure("server_in_use", f"{node.address} has replicas of its own: {followers}", remedy=remedy)
+        # A node that refuses our login runs, and would attach itself again.
+        if not node.reachable and (is_attached(snapshot, node.address) or node.error_code != "unreachable"):
+            raise refuse([node_check(snapshot, node.address, node.error, node.error_code)])
+    return [node for node in selected if node.reachable]
+
+
+def require_enough_replicas(snapshot: Snapshot, leaving: Sequence[NodeView], min_replicas: int) -> None:
+    """Refuse a removal after which the master could not be failed over, or would refuse writes.
+
+    Raises:
+        RefusedError: Too few replicas would be left.
+    """
+    master = snapshot.node(snapshot.master_address)
+    if master is None or not any(is_attached(snapshot, node.address) for node in leaving):
+        return
+    gone = {node.address for node in leaving}
+    staying = [
+        node.replication
+        for node in own_nodes(snapshot)
+        if node.address not in gone and node.replication is not None
+        if node.replication.link_up and is_attached(snapshot, node.address)
+    ]
+    promotable = sum(it.priority != 0 for it in staying)
+    without = f"without {joined(sorted(gone))}, {snapshot.master_name} would have"
+    if promotable < min_replicas:
+        text = f"{without} {promotable} replicas in sync that can be promoted, and min_replicas is {min_replicas}"
+        raise failure("too_few_replicas", text)
+    if len(staying) < wanted_replicas(master):
+        text = f"{without} {len(staying)} replicas in sync, and min-replicas-to-write is {wanted_replicas(master)}"
+        raise failure("too_few_replicas", text, remedy="Attach another replica first, or lower min-replicas-to-write.")

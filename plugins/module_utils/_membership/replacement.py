@@ -1,0 +1,76 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""Plans the replacement of a host: which new server stands in for which old one, and where the masters may go.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from .._checks.result import joined
+from .._model.address import Address
+from .._model.errors import failure
+from .._model.identity import own_nodes
+from .._model.snapshot import SentinelView, Snapshot
+
+
+class ReplaceRequest(NamedTuple):
+    """The options of ``replace_host_info``. ``ports`` has the port on the new host, for each master whose old port it is not."""
+
+    old_host: str
+    new_host: str
+    ports: Mapping[str, int]
+    accept_loss: bool = False
+    waivers: tuple[str, ...] = ()
+    compare: bool = False
+
+
+class Pair(NamedTuple):
+    """An old node, and the server that takes its place."""
+
+    old: Address
+    new: Address
+
+
+def pairs_of(snapshot: Snapshot, request: ReplaceRequest) -> list[Pair]:
+    """The nodes of one master on the old host, alive or not, each with its successor."""
+    old = [node.address for node in snapshot.nodes if snapshot.on_host(node.address, [request.old_host])]
+    return [Pair(it, Address(request.new_host, request.ports.get(snapshot.master_name, it.port))) for it in old]
+
+
+def sentinels_on(snapshot: Snapshot, host: str) -> list[SentinelView]:
+    """The Sentinels of a master on a host: those that monitor it, and those that the others still list."""
+    known = [(view, snapshot.listed(view)) for view in snapshot.sentinels]
+    return [
+        view for view, listed in known if (listed or view.master) and snapshot.on_host(listed or view.address, [host])
+    ]
+
+
+def require_quorum_without(snapshot: Snapshot, host: str) -> None:
+    """Refuse if Sentinel could not fail over while the Sentinels of a host are stopped, and still count for the majority.
+
+    Raises:
+        RefusedError: Too few Sentinels would be left.
+    """
+    leaving = sentinels_on(snapshot, host)
+    staying = len([view for view in snapshot.informed_sentinels if view not in leaving])
+    quorum = max(view.master.quorum for view in snapshot.sentinels if view.master)
+    # If they are dead already, it only helps to forget them.
+    majority = (staying + len(leaving)) // 2 + 1 if any(view.master for view in leaving) else 1
+    if leaving and staying < max(quorum, majority):
+        raise failure(
+            "too_few_sentinels",
+            f"without {joined(view.address for view in leaving)}, {snapshot.master_name} would have {staying} of the"
+            f" {max(quorum, majority)} Sentinels that quorum and majority need",
+        )
+
+
+def too_new_for_a_master(snapshot: Snapshot, old_host: str) -> list[str]:
+    """The hosts whose nodes run a newer version than a node that stays. That node could not copy from them."""
+    staying = [it for it in own_nodes(snapshot) if it.reachable and not snapshot.on_host(it.address, [old_host])]
+    return sorted({node.address.host for node in staying if any(other.older_than(node) for other in staying)})

@@ -1,0 +1,156 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""Sends ``SENTINEL RESET`` to one Sentinel at a time, and waits until it knows every living server again.
+
+A Sentinel that was reset knows no replica until its next INFO of the master. If the master dies before that, this Sentinel cannot promote
+anything. So each master is reset just before that INFO is due, and all masters of one Sentinel share one wait.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+
+from .._checks.result import joined
+from .._client.polling import polling_loop
+from .._client.snapshot_many import ask_about
+from .._model.address import Address
+from .._model.errors import FailoverError, ServerError, failure
+from .._model.replies import Replication, parse_info, parse_replication
+from .._model.snapshot import SentinelView
+from .follow_itself import follow_itself
+from .job import Job
+from .stable_master import instability
+from .stale_entries import ResetPlan
+
+POLL_S = 0.2
+INFO_IS_DUE_MS = 9000
+"""Sentinel asks a master for INFO every 10 s (``sentinel_info_period``), and a reset does not move that moment."""
+
+LONGEST_FIRST_WAIT_S = 25.0
+"""A Sentinel that an earlier run has reset needs one INFO. If two are not enough, something else is wrong."""
+
+Views = Mapping[Address, Mapping[str, SentinelView]]
+
+
+def as_pattern(master_name: str) -> str:
+    """The pattern that matches this name alone. ``SENTINEL RESET`` takes a glob."""
+    return re.sub(r"([*?\[\]\\])", r"\\\1", master_name)
+
+
+def reset_one_by_one(job: Job, plans: Sequence[ResetPlan]) -> None:
+    """Reset each Sentinel that lists a stale entry.
+
+    Raises:
+        FailoverError: A master is no longer stable, or a Sentinel does not learn of the living servers in time.
+        ServerError: A Sentinel cannot be asked.
+    """
+    by_name = {plan.snapshot.master_name: plan for plan in plans}
+    if not job.check_mode:
+        _wait_until_all_are_complete(job, by_name)
+    for sentinel in sorted({sentinel for plan in plans for sentinel in plan.stale}):
+        pending = [name for name, plan in by_name.items() if sentinel in plan.stale]
+        if job.check_mode:
+            for name in pending:
+                _record(job, sentinel, by_name[name])
+        else:
+            _reset_sentinel(job, sentinel, pending, by_name)
+
+
+def _record(job: Job, sentinel: Address, plan: ResetPlan) -> None:
+    for entry in plan.stale[sentinel]:
+        job.record(f"Sentinel {sentinel}, {plan.snapshot.master_name}, {entry.kind} {entry.address}", "listed", "gone")
+
+
+def _poll(job: Job, plans: Mapping[str, ResetPlan]) -> Views:
+    """What the Sentinels say now. Keeps the leaving replicas detached: after ``failover-timeout`` Sentinel attaches them again.
+
+    Raises:
+        FailoverError: A master is down, is being moved, or has moved.
+    """
+    names: dict[Address, list[str]] = {}
+    for name, plan in plans.items():
+        for sentinel in plan.sentinels:
+            names.setdefault(sentinel, []).append(name)
+    views = {sentinel: ask_about(job.pool.sentinel(sentinel), asked) for sentinel, asked in names.items()}
+    for name, plan in plans.items():
+        of_master = [views[sentinel][name] for sentinel in plan.sentinels]
+        has_moved = any(not plan.snapshot.same(view.current, plan.master) for view in of_master)
+        if why := instability(of_master) or ("it has another master now" if has_moved else ""):
+            raise _stopped(job, name, why, _incomplete(views, plans))
+        for address in plan.leaving:
+            follow_itself(job, address, again=True)
+    return views
+
+
+def _incomplete(views: Views, plans: Mapping[str, ResetPlan]) -> str:
+    """The first Sentinel that does not know all living servers, in words; empty if there is none."""
+    found = (
+        f"Sentinel {sentinel} lacks {lacks} for {name}"
+        for sentinel, of_sentinel in views.items()
+        for name, view in of_sentinel.items()
+        if (lacks := plans[name].lacks(view))
+    )
+    return next(found, "")
+
+
+def _stopped(job: Job, master_name: str, why: str, incomplete: str = "") -> FailoverError:
+    text = "; ".join(filter(None, (f"{master_name}: {why}", incomplete)))
+    return failure("reset_stopped" if job.has_changed else "master_unstable", text)
+
+
+def _wait_until_all_are_complete(job: Job, plans: Mapping[str, ResetPlan]) -> None:
+    incomplete = ""
+    for _waited_s in polling_loop(job.clock, POLL_S, LONGEST_FIRST_WAIT_S, deadline_s=job.deadline_s):
+        if not (incomplete := _incomplete(_poll(job, plans), plans)):
+            return
+    raise failure("reset_timeout", f"no further Sentinel is reset, because {incomplete}")
+
+
+def _reset_sentinel(job: Job, sentinel: Address, names: Sequence[str], plans: Mapping[str, ResetPlan]) -> None:
+    job.say("forget", f"Sentinel {sentinel} is reset just before its next INFO of {joined(names)}")
+    info_age_ms = dict.fromkeys(names, 0)
+    incomplete = ""
+    for _waited_s in polling_loop(job.clock, POLL_S, deadline_s=job.deadline_s):
+        views = _poll(job, plans)
+        incomplete = _incomplete(views, plans)
+        if not info_age_ms and not incomplete:
+            job.say("forget", f"Sentinel {sentinel} knows every living replica and Sentinel again")
+            return
+        if others := _incomplete({it: view for it, view in views.items() if it != sentinel}, plans):
+            incomplete = others
+            continue
+        for name, before_ms in list(info_age_ms.items()):
+            master = views[sentinel][name].master
+            age_ms = info_age_ms[name] = master.info_age_ms if master else 0
+            # An age that has fallen shows a shorter period, or a moment that was missed.
+            if (age_ms >= INFO_IS_DUE_MS or age_ms < before_ms) and _reset(job, sentinel, plans[name]):
+                del info_age_ms[name]
+    raise failure("reset_timeout", f"the time is up: {incomplete or f'Sentinel {sentinel} is not reset yet'}")
+
+
+def _reset(job: Job, sentinel: Address, plan: ResetPlan) -> bool:
+    """Reset one master, if it lists just what is to stay. Return ``False`` while it still lists a leaving replica."""
+    name, replication = plan.snapshot.master_name, _replication_of_master(job, plan)
+    shown = [it.address for it in replication.attached if it.address.port]
+    if any(plan.snapshot.same(one, other) for one in shown for other in plan.leaving):
+        return False
+    if not replication.is_master or len(shown) < len(plan.living_replicas):
+        raise _stopped(job, name, f"{plan.master} no longer has all its replicas")
+    _record(job, sentinel, plan)
+    job.pool.sentinel(sentinel).execute_once("SENTINEL", "RESET", as_pattern(name))
+    return True
+
+
+def _replication_of_master(job: Job, plan: ResetPlan) -> Replication:
+    client = job.pool.node(plan.master)
+    try:
+        return parse_replication(parse_info(client.query("INFO", "replication")))
+    except ServerError as error:
+        raise _stopped(job, plan.snapshot.master_name, f"the master does not answer ({error})") from error
+    finally:
+        client.close()

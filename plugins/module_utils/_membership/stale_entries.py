@@ -1,0 +1,244 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""Decides which entries of the Sentinels' tables are to be forgotten, and refuses where a reset would do harm.
+
+``SENTINEL RESET`` drops all replicas and all other Sentinels of a master. Only those come back that the master lists, or that send hellos.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from .._checks.access import access_check
+from .._checks.result import joined, refuse
+from .._model.address import Address
+from .._model.errors import failure
+from .._model.identity import duplicate_addresses, is_name
+from .._model.replies import PeerEntry, ReplicaEntry
+from .._model.snapshot import SentinelView, Snapshot
+from .stable_master import require_stable_master, shown_replicas
+
+FRESH_HELLO_MS = 4500
+"""A Sentinel that runs sends a hello every two seconds (``sentinel_publish_period``). This allows for one that is lost."""
+
+
+@dataclass(frozen=True)
+class Selection:
+    """The servers that the operator has named.
+
+    Attributes:
+        servers: Addresses, as given and as resolved.
+        hosts: Hosts; each stands for all its servers.
+        dead_for_s: Also selects what has been silent for so long.
+    """
+
+    servers: frozenset[Address] = frozenset()
+    hosts: tuple[str, ...] = ()
+    dead_for_s: float | None = None
+
+    def names(self, snapshot: Snapshot, address: Address) -> bool:
+        return bool(self.servers & snapshot.aliases(address)) or snapshot.on_host(address, self.hosts)
+
+    def is_silent(self, ages_ms: Iterable[int]) -> bool:
+        """Whether every Sentinel that lists a server has heard nothing of it for ``dead_for_s``."""
+        return self.dead_for_s is not None and min(ages_ms) >= 1000 * self.dead_for_s
+
+
+class StaleEntry(NamedTuple):
+    """An entry to forget. ``kind`` is ``replica`` or ``sentinel``."""
+
+    kind: str
+    address: Address
+
+
+@dataclass(frozen=True)
+class ResetPlan:
+    """What the Sentinels are to forget of one master, and what each must know again afterwards.
+
+    Attributes:
+        snapshot: What the plan is made of.
+        master: The master, as the Sentinels name it.
+        stale: For each Sentinel to reset, its stale entries.
+        living_replicas: The replicas that stay.
+        leaving: The replicas that still run, and are detached first.
+    """
+
+    snapshot: Snapshot
+    master: Address
+    stale: dict[Address, tuple[StaleEntry, ...]]
+    living_replicas: tuple[Address, ...]
+    leaving: tuple[Address, ...] = ()
+
+    @property
+    def sentinels(self) -> list[Address]:
+        return [view.address for view in self.snapshot.informed_sentinels]
+
+    @property
+    def entries(self) -> list[StaleEntry]:
+        return sorted({entry for entries in self.stale.values() for entry in entries})
+
+    def lacks(self, view: SentinelView) -> str:
+        """What a Sentinel does not know yet of the living servers; empty if it knows them all."""
+        # A reset clears the run id. The next INFO of the master brings it back, together with the replicas.
+        if view.master is None or not view.master.run_id:
+            return "the master's next INFO"
+        usable = {self.snapshot.identity(row.address) for row in view.replicas if row.run_id and not row.down}
+        if missing := [it for it in self.living_replicas if self.snapshot.identity(it) not in usable]:
+            return f"the replica {joined(missing)}"
+        peers, wanted = sum(not row.down for row in view.peers), len(self.sentinels) - 1
+        return f"{wanted - peers} of the other Sentinels" if peers < wanted else ""
+
+
+def plan_reset(snapshot: Snapshot, selection: Selection, leaving: Iterable[Address] | None = None) -> ResetPlan | None:
+    """Plan the resets for one master. ``None`` means that no Sentinel lists anything stale.
+
+    Args:
+        snapshot: What Sentinels and nodes say.
+        selection: What to forget.
+        leaving: The running replicas that the caller will detach. If it is given, even empty, a selected server that runs is spared, not refused.
+
+    Raises:
+        RefusedError: A selected server is in use, or a reset would do harm now.
+    """
+    detached = tuple(leaving or ())
+    gone = {snapshot.identity(address) for address in detached}
+    if leaving is None:
+        _refuse_servers_in_use(snapshot, selection)
+    stale = {view.address: _stale_entries(snapshot, view, selection, gone) for view in snapshot.informed_sentinels}
+    stale = {sentinel: entries for sentinel, entries in stale.items() if entries}
+    if not stale and not detached:
+        return None
+    master = require_stable_master(snapshot)
+    rows = {snapshot.identity(row.address): row.address for view in snapshot.sentinels for row in view.replicas}
+    living = [it for key, it in rows.items() if key not in gone and not snapshot.same(it, master)]
+    plan = ResetPlan(snapshot, master, stale, tuple(it for it in living if is_attached(snapshot, it)), detached)
+    _refuse_to_forget_more(plan)
+    _refuse_loss_of_quorum(plan)
+    return plan
+
+
+def is_attached(snapshot: Snapshot, address: Address) -> bool:
+    """Whether the master lists a replica, so that a Sentinel would learn of it again."""
+    master = snapshot.master_address
+    if any(snapshot.same(address, shown) for shown in shown_replicas(snapshot)):
+        return True
+    # The master may show it by a name that cannot be resolved here.
+    node = snapshot.node(address)
+    if node is None or node.replication is None or node.replication.master is None or not node.replication.link_up:
+        return False
+    return snapshot.same(node.replication.master, master) and any(map(is_name, shown_replicas(snapshot)))
+
+
+def _view_of(snapshot: Snapshot, row: PeerEntry) -> SentinelView | None:
+    """What the Sentinel of a row says itself."""
+    by_run_id = (view for view in snapshot.sentinels if view.run_id and view.run_id == row.run_id)
+    by_address = (view for view in snapshot.sentinels if snapshot.same(view.address, row.address))
+    return next(by_run_id, None) or next(by_address, None)
+
+
+def _peer_rows(snapshot: Snapshot, address: Address) -> list[PeerEntry]:
+    return [row for view in snapshot.sentinels for row in view.peers if snapshot.same(row.address, address)]
+
+
+def _still_runs(snapshot: Snapshot, row: PeerEntry) -> bool:
+    """Whether a Sentinel monitors the master. One that cannot be asked from here may still be heard by the others."""
+    view = _view_of(snapshot, row)
+    if view is not None and view.reachable:
+        return view.master is not None
+    return any(not it.down and it.last_hello_ms < FRESH_HELLO_MS for it in _peer_rows(snapshot, row.address))
+
+
+def _second_addresses(snapshot: Snapshot) -> set[Address]:
+    """The addresses of servers that a Sentinel lists twice, without the one that the master shows."""
+    current = {snapshot.master_address, *shown_replicas(snapshot)}
+    found: set[Address] = set()
+    for duplicate in duplicate_addresses(snapshot):
+        kept = next((it for it in duplicate.addresses if it in current), duplicate.addresses[0])
+        found.update(it for it in duplicate.addresses if it != kept)
+    return found
+
+
+def _stale_entries(
+    snapshot: Snapshot, view: SentinelView, selection: Selection, gone: set[Address]
+) -> tuple[StaleEntry, ...]:
+    second = _second_addresses(snapshot)
+    replicas = [
+        row.address
+        for row in view.replicas
+        if row.address in second or snapshot.identity(row.address) in gone or _is_dead(snapshot, row, selection)
+    ]
+    # Sentinel knows a replica with ``replica-announced no``, and does not list it.
+    replicas += [it for it in sorted(gone) if not snapshot.rows(it) and _is_hidden(snapshot, it)]
+    peers = [row.address for row in view.peers if _is_dead_peer(snapshot, row, selection)]
+    return (*(StaleEntry("replica", it) for it in replicas), *(StaleEntry("sentinel", it) for it in peers))
+
+
+def _is_hidden(snapshot: Snapshot, address: Address) -> bool:
+    node = snapshot.node(address)
+    return node is not None and node.info.get("replica_announced") == "0"
+
+
+def _is_dead(snapshot: Snapshot, row: ReplicaEntry, selection: Selection) -> bool:
+    ages_ms = (it.last_ok_ping_ms for _view, it in snapshot.rows(row.address))
+    is_selected = selection.names(snapshot, row.address) or selection.is_silent(ages_ms)
+    return is_selected and not is_attached(snapshot, row.address)
+
+
+def _is_dead_peer(snapshot: Snapshot, row: PeerEntry, selection: Selection) -> bool:
+    # Before Redis 7.0, port 0 marks the old run id of a Sentinel that came back with a new one.
+    if row.address.port == 0:
+        return True
+    ages_ms = (it.last_hello_ms for it in _peer_rows(snapshot, row.address))
+    is_selected = selection.names(snapshot, row.address) or selection.is_silent(ages_ms)
+    return is_selected and not _still_runs(snapshot, row)
+
+
+def _refuse_servers_in_use(snapshot: Snapshot, selection: Selection) -> None:
+    name, master = snapshot.master_name, snapshot.master_address
+    # Who names the stale one of two addresses does not mean the server.
+    spared = {snapshot.identity(it) for it in _second_addresses(snapshot) & selection.servers}
+    peers = {row.address for view in snapshot.sentinels for row in view.peers if _still_runs(snapshot, row)}
+    sentinels = peers or {view.address for view in snapshot.informed_sentinels}
+    replicas = [node.address for node in snapshot.nodes if is_attached(snapshot, node.address)]
+    in_use = [
+        *([(master, f"is the master of {name}", "Move the master first.")] if master else []),
+        *((it, f"is a replica of {name}", "Remove it with the module replica (state=absent).") for it in replicas),
+        *((it, f"is a Sentinel that still monitors {name}", "Stop it first.") for it in sorted(sentinels)),
+    ]
+    for address, what, remedy in in_use:
+        if selection.names(snapshot, address) and snapshot.identity(address) not in spared:
+            raise failure("server_in_use", f"{address} {what}, and would be listed again at once", remedy=remedy)
+
+
+def _refuse_to_forget_more(plan: ResetPlan) -> None:
+    snapshot = plan.snapshot
+    stale = {entry.address for entry in plan.entries}
+    replicas = {row.address for view in snapshot.sentinels for row in view.replicas} - stale
+    peers = [row for view in snapshot.sentinels for row in view.peers if row.address not in stale]
+    away = {it for it in replicas if not is_attached(snapshot, it)}
+    away |= {row.address for row in peers if not _still_runs(snapshot, row)}
+    if away:
+        raise failure(
+            "server_away",
+            f"{joined(sorted(away))} of {snapshot.master_name} is away, and a reset would drop it, too",
+        )
+    for row in peers:
+        view = _view_of(snapshot, row)
+        if view is not None and not view.reachable:
+            raise refuse([access_check("sentinel", view.address, view.error, view.error_code)])
+
+
+def _refuse_loss_of_quorum(plan: ResetPlan) -> None:
+    """All Sentinels that stay do answer, so they are a majority. Only the quorum can be out of reach."""
+    quorum = max(view.master.quorum for view in plan.snapshot.sentinels if view.master)
+    if len(plan.sentinels) < quorum and any(entry.kind == "sentinel" for entry in plan.entries):
+        raise failure(
+            "too_few_sentinels",
+            f"{plan.snapshot.master_name} has the quorum {quorum}, and {len(plan.sentinels)} of its Sentinels would be left",
+        )

@@ -1,0 +1,140 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Ansible module: let the Sentinels forget replicas and Sentinels that are gone."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: forget
+short_description: Let the Sentinels forget replicas and Sentinels that are gone
+version_added: 0.1.0
+description:
+  - Sentinel never forgets a server by itself. This module sends C(SENTINEL RESET) to one Sentinel at a time, only to those that list such
+    an entry, and goes on when that Sentinel knows every living replica and Sentinel again.
+  - It always removes the stale one of two addresses of a server, and the old run id of a Sentinel that came back with a new one.
+    Without O(servers) and O(dead_for) that is all it does.
+  - It refuses while a master is down or being moved, if a server to forget is still in use, if another server is away and would be
+    forgotten with it, and if fewer Sentinels than the quorum would be left.
+author:
+  - The redis_ha.sentinel authors (@redis-ha)
+extends_documentation_fragment:
+  - redis_ha.sentinel.connection
+  - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.membership
+  - redis_ha.sentinel.attributes
+  - redis_ha.sentinel.attributes.idempotent
+  - redis_ha.sentinel.attributes.no_async
+options:
+  master_name:
+    description:
+      - Name of the master, as Sentinel knows it. If left out, all masters.
+    type: str
+  servers:
+    description:
+      - The replicas and Sentinels that are gone, each as C(host:port). A host without a port stands for all its servers.
+    type: list
+    elements: str
+  dead_for:
+    description:
+      - Also forget each replica and Sentinel of which no Sentinel has heard for so many seconds. At least 1.
+    type: float
+  timeout:
+    description:
+      - How many seconds the run may take. Each Sentinel needs one C(INFO) period, however many masters it has. From 5 to 86400.
+    type: float
+    default: 300.0
+seealso:
+  - module: redis_ha.sentinel.replica
+"""
+
+EXAMPLES = r"""
+- name: Forget every server of a host that is gone
+  redis_ha.sentinel.forget:
+    sentinels: ["192.0.2.11:26379"]
+    servers: [192.0.2.23]
+  delegate_to: localhost
+
+- name: Forget what has been silent for a day
+  redis_ha.sentinel.forget:
+    sentinels: ["192.0.2.11:26379"]
+    master_name: mymaster
+    dead_for: 86400
+  delegate_to: localhost
+"""
+
+RETURN = r"""
+forgotten:
+  description: The entries that no Sentinel lists any more. In check mode, those that would be forgotten. Empty after a failure.
+  returned: always
+  type: list
+  elements: dict
+  contains:
+    master_name:
+      description: The master for which it was listed.
+      type: str
+    kind:
+      description: V(replica) or V(sentinel).
+      type: str
+    address:
+      description: C(host:port), as Sentinel listed it.
+      type: str
+  sample: [{master_name: mymaster, kind: replica, address: "192.0.2.21:6379"}]
+notes:
+  description: What you should know, although nothing has failed.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+progress:
+  description: The lines that were shown during the run.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+error:
+  description: A code from the list of errors in the documentation of the collection. Null on success.
+  returned: always
+  type: str
+  sample: server_in_use
+remedy:
+  description: What to do now. Null on success.
+  returned: always
+  type: str
+  sample: Stop it first.
+"""
+
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._ansible.argspec import FORGET
+from ..module_utils._ansible.module import run_module
+from ..module_utils._ansible.read_options import invalid, master_name, read
+from ..module_utils._client.pool import ConnectionPool
+from ..module_utils._input.addresses import servers_or_hosts
+from ..module_utils._membership.forget import forget
+from ..module_utils._membership.job import nothing_changed
+from ..module_utils._membership.module import run_job, selection_of
+
+
+def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
+    """Read the options, and forget."""
+    params = module.params
+    name = "" if params["master_name"] is None else master_name(params)
+    entries = read("servers", servers_or_hosts, params["servers"] or [])
+    if params["servers"] is not None and not entries and params["dead_for"] is None:
+        raise invalid("servers is empty: name the servers that are gone, or leave the option out")
+    selection = selection_of(pool, entries, params["dead_for"])
+    return run_job(module, pool, lambda job: forget(job, name, selection))
+
+
+def main() -> None:
+    """Entry point."""
+    run_module(FORGET, run, nothing_changed())
+
+
+if __name__ == "__main__":
+    main()

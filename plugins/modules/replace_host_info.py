@@ -1,0 +1,214 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Ansible module: find out what the replacement of a host still has to do, and whether it can be done."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: replace_host_info
+short_description: Plan the replacement of a host
+version_added: 0.1.0
+description:
+  - Lists the nodes and Sentinels that are still on the old host, and for each node the server on the new host that takes its place.
+  - Fails if M(redis_ha.sentinel.replica) would refuse a new server, if the Sentinels could not be reset, or if quorum and majority
+    would not hold without the Sentinels of the old host.
+  - The role C(replace_host) runs it before its steps. It changes nothing.
+author:
+  - The redis_ha.sentinel authors (@redis-ha)
+extends_documentation_fragment:
+  - redis_ha.sentinel.connection
+  - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.attributes
+options:
+  old_host:
+    description:
+      - The host that leaves. It may be dead.
+    type: str
+    required: true
+  new_host:
+    description:
+      - The host that takes its place. An empty server must run there for each node of the old host.
+    type: str
+    required: true
+  ports:
+    description:
+      - Leads from the name of a master to the port of its server on the new host. By default that is the port of the old node.
+    type: dict
+    default: {}
+  compare:
+    description:
+      - Also demand that each new server replicates its master and could take over from it.
+    type: bool
+    default: false
+  waivers:
+    description:
+      - Names of checks of the comparison whose failure is accepted.
+    type: list
+    elements: str
+    default: []
+  accept_loss:
+    description:
+      - Accept new servers that hold data, as O(redis_ha.sentinel.replica#module:accept_loss) does.
+    type: bool
+    default: false
+  rewrite_config:
+    description:
+      - Whether the nodes must permit C(CONFIG REWRITE).
+    type: bool
+    default: true
+  not_after:
+    description:
+      - Fail if this time has passed and something is left to do. It has the forms of O(redis_ha.sentinel.failover#module:not_after).
+    type: str
+seealso:
+  - module: redis_ha.sentinel.replica
+  - module: redis_ha.sentinel.forget
+"""
+
+EXAMPLES = r"""
+- name: See whether a host can be replaced
+  redis_ha.sentinel.replace_host_info:
+    sentinels: ["192.0.2.12:26379"]
+    old_host: 192.0.2.21
+    new_host: 192.0.2.24
+  delegate_to: localhost
+"""
+
+RETURN = r"""
+nodes:
+  description: The nodes on the old host that a master or a Sentinel still knows.
+  returned: always
+  type: list
+  elements: dict
+  contains:
+    master_name:
+      description: The master that it belongs to.
+      type: str
+    old:
+      description: The node, as C(host:port).
+      type: str
+    new:
+      description: The server that takes its place.
+      type: str
+    is_master:
+      description: Whether the old node is the master now.
+      type: bool
+  sample: [{master_name: mymaster, old: "192.0.2.21:6379", new: "192.0.2.24:6379", is_master: true}]
+has_master:
+  description: Whether one of these nodes is a master.
+  returned: always
+  type: bool
+  sample: true
+sentinels:
+  description: The Sentinels on the old host that run, or that the others still list.
+  returned: always
+  type: list
+  elements: str
+  sample: ["192.0.2.21:26379"]
+sentinel_runs:
+  description: Whether one of them still monitors a master.
+  returned: always
+  type: bool
+  sample: true
+prefer:
+  description: The hosts that the masters should go to first. This is the new host, unless RV(avoid) has it.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+avoid:
+  description: The hosts that no master should go to, because a node that stays runs an older version and could not copy from them.
+  returned: always
+  type: list
+  elements: str
+  sample: [192.0.2.24]
+notes:
+  description: What you should know, although nothing has failed.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+error:
+  description: A code from the list of errors in the documentation of the collection.
+  returned: on failure
+  type: str
+  sample: replica_not_empty
+remedy:
+  description: What to do now.
+  returned: on failure
+  type: str
+  sample: Start an empty server there.
+"""
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._ansible.argspec import REPLACE_HOST
+from ..module_utils._ansible.module import run_module
+from ..module_utils._ansible.read_move import waivers_of
+from ..module_utils._ansible.read_options import invalid, read
+from ..module_utils._client.clock import Clock
+from ..module_utils._client.pool import ConnectionPool
+from ..module_utils._input.addresses import hosts
+from ..module_utils._input.lists import trimmed
+from ..module_utils._input.secrets import shown
+from ..module_utils._input.times import deadline_s, in_utc
+from ..module_utils._membership.inspect_host import inspect_host, nothing_found
+from ..module_utils._membership.job import Job
+from ..module_utils._membership.replacement import ReplaceRequest
+from ..module_utils._model.errors import ServerError, failure
+from ..module_utils._model.reply_forms import is_port
+
+
+def _one_host(params: Mapping[str, Any], option: str) -> str:
+    found = read(option, hosts, params[option])
+    if len(found) != 1:
+        raise invalid(f"{option}={shown(params[option])}: name one host")
+    return found[0]
+
+
+def replace_request(params: Mapping[str, Any]) -> ReplaceRequest:
+    """Read the options.
+
+    Raises:
+        RefusedError: A value cannot be used.
+    """
+    ports = {trimmed(name): trimmed(port) for name, port in params["ports"].items()}
+    if wrong := [name for name, port in ports.items() if not is_port(port) or not int(port)]:
+        raise invalid(f"ports has no port for {shown(wrong)}: write a number from 1 to 65535")
+    return ReplaceRequest(
+        old_host=_one_host(params, "old_host"),
+        new_host=_one_host(params, "new_host"),
+        ports={name: int(port) for name, port in ports.items()},
+        accept_loss=params["accept_loss"],
+        waivers=waivers_of(params),
+        compare=params["compare"],
+    )
+
+
+def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
+    """Read the options, and ask the servers."""
+    params, clock = module.params, Clock()
+    request = replace_request(params)
+    not_after_s = read("not_after", deadline_s, params["not_after"], clock.wall_s())
+    try:
+        found = inspect_host(Job(pool, clock, True, 0.0, params["rewrite_config"]), request)
+    except ServerError as error:
+        raise failure("contact_lost", str(error)) from error
+    if not_after_s is not None and not_after_s <= clock.wall_s() and (found["nodes"] or found["sentinels"]):
+        raise failure("too_late", f"not_after, {in_utc(not_after_s)}, has passed")
+    return {"changed": False, **found}
+
+
+def main() -> None:
+    """Entry point."""
+    run_module(REPLACE_HOST, run, nothing_found())
+
+
+if __name__ == "__main__":
+    main()

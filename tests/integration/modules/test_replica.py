@@ -1,0 +1,140 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""`replica` attaches a real server and removes it again, and loses nobody's data by that."""
+
+import pytest
+import redis
+
+from lab import Deployment
+from lab.modules import RunningModule, run_module
+from lab.servers import known_specs, specs_to_test
+from lab.spares import Spares, listed
+
+PATIENT = {"down_after_ms": 20000}
+
+
+def replica(deployment, server, **options):
+    given = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "address": server.address}
+    return run_module("replica", timeout_s=280, **{**given, **options})
+
+
+def priority(node):
+    return int(node.command("INFO", "replication")["slave_priority"])
+
+
+def refused(result, code):
+    assert (result["error"], result["changed"]) == (code, False), result
+    assert result["remedy"]
+    return result["msg"]
+
+
+@pytest.mark.parametrize("server", specs_to_test(*known_specs()))
+def test_a_server_is_attached_removed_and_attached_again(server):
+    with Deployment(server, replicas=1, **PATIENT) as deployment, Spares(deployment) as spares:
+        deployment.ask_every_second()
+        master, new = deployment.master(), spares.node(lines=["replica-priority 7"])
+        master.command("SET", "key", "value")
+        planned = replica(deployment, new, check_mode=True, diff=True)
+        assert planned["diff"] == {
+            "before": f"{new.address} follows: nobody\n",
+            "after": f"{new.address} follows: {master.address}\n",
+        }
+        assert new.command("ROLE")[0] == "master"
+
+        attached = replica(deployment, new)
+        assert (attached["changed"], attached["error"]) == (True, None), attached
+        assert new.command("GET", "key") == "value"
+        assert priority(new) == 7
+        assert all(new.address in listed(it) for it in deployment.sentinels)
+        assert f"replicaof {master.host} {master.port}" in new.config_path.read_text()
+        assert "replica-priority 7\n" in new.config_path.read_text()
+        assert replica(deployment, new)["changed"] is False
+        assert replica(deployment, master)["changed"] is False
+
+        assert replica(deployment, new, state="absent", check_mode=True)["changed"]
+        assert priority(new) == 7
+        removed = replica(deployment, new, state="absent")
+        assert removed["forgotten"] == [{"master_name": "mymaster", "kind": "replica", "address": new.address}], removed
+        assert not any(new.address in listed(it) for it in deployment.sentinels)
+        assert (new.command("GET", "key"), priority(new)) == ("value", 0)
+        with pytest.raises(redis.ReadOnlyError):
+            new.command("SET", "key", "other")
+        assert f"replicaof {new.host} {new.port}" in new.config_path.read_text()
+        assert replica(deployment, new, state="absent")["changed"] is False
+
+        back = replica(deployment, new)
+        assert back["notes"] == [f"{new.address} has replica-priority 0, so it is never promoted"], back
+
+
+def test_a_server_that_has_something_to_lose_or_could_not_follow_is_refused():
+    with (
+        Deployment("redis-7.0", masters=("mymaster", "other"), replicas=1, **PATIENT) as deployment,
+        Spares(deployment) as spares,
+    ):
+        deployment.ask_every_second()
+        full, closed = spares.node(), spares.node()
+        full.command("SET", "own", "data")
+        assert "it holds data" in refused(replica(deployment, full), "replica_not_empty")
+        assert "it has replicas" in refused(replica(deployment, deployment.master("other")), "replica_not_empty")
+        assert "it follows" in refused(replica(deployment, deployment.replicas("other")[0]), "replica_not_empty")
+        assert "6.0" in refused(replica(deployment, spares.node(server="redis-6.0")), "replica_incompatible")
+        assert "Sentinel" in refused(replica(deployment, deployment.sentinels[0]), "node_unreachable")
+        refused(replica(deployment, spares.node(lines=["masterauth wrong", "masteruser nobody"])), "replication_login")
+        closed.command("ACL", "SETUSER", "default", "-config|rewrite")
+        refused(replica(deployment, closed), "node_not_permitted")
+        closed.kill()
+        refused(replica(deployment, closed), "node_unreachable")
+        for wrong in ({"address": full.host}, {"address": ""}, {"address": "a:1,b:2"}, {"master_name": None}):
+            refused(replica(deployment, full, **wrong), "option_invalid")
+        assert (full.command("ROLE")[0], full.command("GET", "own")) == ("master", "data")
+
+        refused(replica(deployment, deployment.master(), state="absent"), "server_in_use")
+        (only,) = deployment.replicas()
+        assert "min_replicas" in refused(replica(deployment, only, state="absent"), "too_few_replicas")
+        deployment.master().command("CONFIG", "SET", "min-replicas-to-write", "1")
+        last = replica(deployment, only, state="absent", min_replicas=0)
+        assert "min-replicas-to-write" in refused(last, "too_few_replicas")
+        assert priority(only) == 100
+
+        overwritten = replica(deployment, full, accept_loss=True)
+        assert "it holds data" in overwritten["notes"][0], overwritten
+        assert full.command("GET", "own") is None
+
+
+def test_a_server_that_still_copies_ranks_last_and_a_killed_run_is_finished():
+    with Deployment("redis-7.0", replicas=1, **PATIENT) as deployment, Spares(deployment) as spares:
+        deployment.ask_every_second()
+        master, new = deployment.master(), spares.node(lines=["replica-priority 1"])
+        master.command("DEBUG", "POPULATE", "1000")
+        master.command("CONFIG", "SET", "rdb-key-save-delay", "10000000")
+        options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "address": new.address}
+        with RunningModule("replica", **options):
+            deployment.wait_for(lambda: len(master.command("INFO", "replication").get("slave1", "")), 60, "the copy")
+        assert priority(new) > 100
+
+        stalled = replica(deployment, new, timeout=5)
+        assert stalled["error"] == "replicas_timeout", stalled
+        assert any("waiting_for_snapshot" in line for line in stalled["progress"])
+
+        master.command("CONFIG", "SET", "rdb-key-save-delay", "0")
+        master.command("FLUSHALL")
+        finished = replica(deployment, new)
+        assert (finished["changed"], finished["error"]) == (True, None), finished
+        assert priority(new) == 1
+
+
+def test_a_removal_is_finished_although_it_was_killed_and_sentinel_attaches_the_node_again():
+    with Deployment("redis-7.0", failover_timeout_ms=3000, **PATIENT) as deployment:
+        deployment.ask_every_second()
+        old = deployment.replicas()[0]
+        options = {"sentinels": deployment.sentinel_addresses, "address": old.address, "state": "absent"}
+        with RunningModule("replica", **options):
+            deployment.wait_for(lambda: old.command("ROLE")[2] == old.port, 60, "the node to follow itself")
+        deployment.wait_for(lambda: old.command("ROLE")[3] == "connected", 60, "Sentinel to attach it again")
+        assert priority(old) == 0
+        result = run_module("replica", **options)
+        assert not result.get("failed"), result
+        assert not any(old.address in listed(it) for it in deployment.sentinels)
+        assert old.command("ROLE")[2] == old.port

@@ -1,0 +1,147 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""Attaching and removing replicas, and the plan of a replacement, in a model with its own clock."""
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.attach import AttachRequest, attach
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.detach import detach
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.inspect_host import inspect_host
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.replacement import ReplaceRequest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.stale_entries import Selection
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import FailoverError
+from unit.membership_model import HOSTS, A, B, C, D, Model, Node
+
+MASTER, OTHER, OLD, NEW = (Address(host, 6379) for host in HOSTS)
+
+
+def with_a_new_server(**fields):
+    model = Model()
+    model.nodes[NEW] = Node(**{"keys": 0, "replid": "b" * 40, **fields})
+    return model
+
+
+def present(model, check_mode=False, **request):
+    job = model.job(check_mode)
+    return job.result_of(lambda: attach(job, AttachRequest("m0", NEW, **request)))
+
+
+def absent(model, selection=None, check_mode=False, min_replicas=1):
+    job = model.job(check_mode)
+    return job.result_of(lambda: detach(job, "", selection or Selection(frozenset({OLD})), min_replicas))
+
+
+def test_a_new_replica_ranks_last_until_every_sentinel_lists_it_in_sync():
+    model, priorities = with_a_new_server(), []
+    assert present(model, check_mode=True)["changed"]
+    assert model.nodes[NEW].master is None
+    model.events.append((model.time_s + 1, lambda: priorities.append(model.nodes[NEW].settings["replica-priority"])))
+    assert present(model)["error"] is None
+    assert priorities == ["1000000100"]
+    assert model.nodes[NEW].saved == (MASTER, "100")
+    assert all(NEW in tables["m0"].replicas for tables in model.tables.values())
+    assert not present(model)["changed"]
+
+
+def test_a_copy_that_stalls_is_given_up_and_the_next_run_restores_the_priority():
+    model = with_a_new_server()
+    model.copy_s = 60
+    stalled = present(model, stall_timeout_s=20)
+    assert (stalled["error"], stalled["changed"]) == ("replicas_stalled", True)
+    assert model.nodes[NEW].saved == (MASTER, "1000000100")
+    assert present(model)["diff"]["after"] == f"{NEW} replica-priority: 100\n"
+
+
+@pytest.mark.parametrize("priority", ["0", "2000000100"], ids=["never promoted", "cordoned"])
+def test_a_priority_that_is_last_already_stays(priority):
+    model = with_a_new_server(settings={"replica-priority": priority})
+    assert present(model)["error"] is None
+    assert model.nodes[NEW].saved == (MASTER, priority)
+
+
+@pytest.mark.parametrize(
+    ("fields", "code", "despite_accept_loss"),
+    [
+        ({"keys": 1}, "replica_not_empty", False),
+        ({"keys": 1, "replid": "a" * 40}, "replica_not_empty", False),
+        ({"master": Address("10.9.9.9", 1)}, "replica_not_empty", False),
+        ({"version": "6.2.14"}, "replica_incompatible", True),
+    ],
+    ids=["data", "an old master", "of another master", "too old"],
+)
+def test_a_server_is_refused(fields, code, despite_accept_loss):
+    model = with_a_new_server(**fields)
+    assert present(model)["error"] == code
+    assert model.nodes[NEW].saved == ()
+    assert present(model, accept_loss=True)["error"] == (code if despite_accept_loss else None)
+
+
+def test_a_replica_that_sentinel_attaches_again_is_detached_again():
+    model = Model()
+    assert absent(model, check_mode=True)["changed"]
+    assert model.nodes[OLD].master == MASTER
+    model.events.append((model.time_s + 14, lambda: setattr(model.nodes[OLD], "master", MASTER)))
+    assert absent(model)["forgotten"] == [{"master_name": "m0", "kind": "replica", "address": str(OLD)}]
+    assert model.nodes[OLD].saved == (OLD, "0")
+    assert OLD not in model.listed()
+    assert not absent(model)["changed"]
+
+
+def test_a_whole_host_leaves_with_one_reset_of_each_master_and_its_running_sentinel_stays():
+    model = Model(masters=3)
+    del model.nodes[OLD]
+    assert len(absent(model, Selection(hosts=(C,)))["forgotten"]) == 3
+    assert len(model.resets) == 9
+    assert {it for it in model.listed() if it.host == C} == {model.sentinels[2]}
+
+
+@pytest.mark.parametrize(
+    ("prepare", "code"),
+    [
+        (lambda model: model.nodes[OTHER].settings.update({"replica-priority": "0"}), "too_few_replicas"),
+        (lambda model: setattr(model.nodes[OTHER], "copies_until_s", 999), "too_few_replicas"),
+        (lambda model: model.nodes.update({NEW: Node(OLD)}), "server_in_use"),
+        (lambda model: model.refused.add("CONFIG REWRITE"), "node_not_permitted"),
+    ],
+)
+def test_a_removal_is_refused(prepare, code):
+    model = Model()
+    prepare(model)
+    assert absent(model)["error"] == code
+    assert (model.nodes[OLD].master, model.nodes[OLD].settings["replica-priority"]) == (MASTER, "100")
+
+
+def plan(model, old_host=A, **request):
+    return inspect_host(model.job(check_mode=True), ReplaceRequest(old_host, D, {}, **request))
+
+
+@pytest.mark.parametrize(
+    ("others", "prefer", "avoid"),
+    [(("7.0.15", "7.0.15"), [], [D]), (("7.0.15", "8.0.2"), [], [C, D]), (("8.0.2", "8.0.2"), [D], [])],
+    ids=["first host", "second host", "last host"],
+)
+def test_masters_stay_on_the_old_version_until_its_last_host(others, prefer, avoid):
+    model = with_a_new_server(version="8.0.2")
+    model.nodes[OTHER].version, model.nodes[OLD].version = others
+    found = plan(model)
+    assert (found["prefer"], found["avoid"]) == (prefer, avoid)
+    assert found["nodes"] == [{"master_name": "m0", "old": str(MASTER), "new": str(NEW), "is_master": True}]
+
+
+def test_the_comparison_wants_the_new_server_attached():
+    model = with_a_new_server(keys=1)
+    with pytest.raises(FailoverError, match="does not replicate"):
+        plan(model, compare=True, accept_loss=True)
+    present(model, accept_loss=True)
+    assert plan(model, compare=True)["sentinel_runs"]
+
+
+def test_a_dead_host_can_be_replaced_but_no_other_one_meanwhile():
+    model = with_a_new_server()
+    model.kill(C)
+    found = plan(model, C)
+    assert (found["sentinels"], found["sentinel_runs"]) == ([f"{C}:26379"], False)
+    with pytest.raises(FailoverError, match="1 of the 2 Sentinels"):
+        plan(model, B)
