@@ -1,0 +1,190 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""The playbook `replace_host` replaces a host under load, also if it is killed in each step, and says what is left."""
+
+import json
+import os
+import re
+import signal
+import subprocess
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+import pytest
+import redis
+
+from bench.light_writers import LightWriters
+from lab import Deployment
+from lab.modules import run_module
+from lab.pages import command_of_a_page, with_addresses
+from lab.spares import Spares, listed
+
+OLD, B, C, NEW = "127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5"
+NAMES = ("cache", "jobs")
+
+
+@pytest.fixture
+def deployment():
+    with Deployment("redis-7.0", masters=NAMES, host=(OLD, B, C), down_after_ms=20000) as running:
+        running.ask_every_second()
+        yield running
+
+
+@pytest.fixture
+def spares(deployment):
+    with Spares(deployment) as started:
+        yield started
+
+
+def words(deployment, new):
+    ports = {name: node.port for name, node in new.items()}
+    sentinels = ",".join(deployment.sentinel_addresses)
+    return {"sentinels": sentinels, "replace_host_old": OLD, "replace_host_new": NEW, "replace_host_ports": ports}
+
+
+def info(deployment, new, **more):
+    given = {"old_host": OLD, "new_host": NEW, "ports": {name: node.port for name, node in new.items()}}
+    return run_module("replace_host_info", **{"sentinels": deployment.sentinel_addresses, **given, **more})
+
+
+def family(pid):
+    """A process and its descendants, each stopped before its children are listed. Ansible's workers have sessions of their own."""
+    with suppress(ProcessLookupError, FileNotFoundError):
+        os.kill(pid, signal.SIGSTOP)
+        yield pid
+        for file in list(Path(f"/proc/{pid}/task").glob("*/children")):
+            for child in file.read_text().split():
+                yield from family(int(child))
+
+
+@contextmanager
+def killed_afterwards(workspace, variables):
+    command = ["ansible-playbook", "redis_ha.sentinel.replace_host", "-e", json.dumps(variables)]
+    quiet = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
+    with subprocess.Popen(command, env=workspace.environment(), cwd=workspace.folder, **quiet) as process:
+        try:
+            yield
+        finally:
+            for pid in list(family(process.pid)):
+                with suppress(ProcessLookupError):
+                    os.kill(pid, signal.SIGKILL)
+
+
+@pytest.mark.timeout(1200)
+@pytest.mark.parametrize("kills", [False, pytest.param(True, marks=pytest.mark.exhaustive)], ids=["at once", "killed"])
+def test_a_host_is_replaced_without_a_loss(kills, deployment, spares, workspace, tmp_path):
+    old, (old_sentinel, *staying) = {name: deployment.master(name) for name in NAMES}, deployment.sentinels
+    new = {name: spares.node(NEW) for name in NAMES}
+    staying.append(spares.sentinel(NEW))
+    hook = tmp_path / "stop.yml"
+    hook.write_text(f"- ansible.builtin.command: kill {old_sentinel.pid}\n")
+    answers = {**words(deployment, new), "replace_host_stop_sentinel_tasks": str(hook)}
+
+    def resets():
+        return sum(it.log_text().count("+reset-master") for it in staying)
+
+    steps = {
+        "attach": lambda: new["cache"].command("ROLE")[0] == "slave",
+        "compare": lambda: all(it.command("INFO", "replication").get("slave_priority") == 100 for it in new.values()),
+        "drain": lambda: any(it.command("ROLE")[0] == "slave" for it in old.values()),
+        "detach": lambda: any(it.command("ROLE")[2] == it.port for it in old.values()),
+        "detach, between two Sentinels": lambda: resets() > 0,
+        "stop": lambda: not old_sentinel.alive,
+        "forget": lambda: any(old_sentinel.address not in listed(it, "cache") for it in staying),
+    }
+    with LightWriters([it.address for it in staying], NAMES, pause_ms=20.0) as writers:
+        for step, is_reached in steps.items() if kills else ():
+            with killed_afterwards(workspace, answers):
+                deployment.wait_for(is_reached, 180, f"the step {step}")
+        run = workspace.run("replace_host.yml", answers)
+        written = writers.end()
+    assert run.succeeded, run.stdout
+    assert run.artifacts["redis_ha_replace_host"]["replaced"] is True
+    for name in NAMES:
+        assert new[name].command("ROLE")[0] == "master"
+        with new[name].client() as client:
+            assert written[name].lost(client) == 0
+        assert not any(it.startswith(OLD) for sentinel in staying for it in listed(sentinel, name))
+        checked = run_module("health_check", sentinels=staying[0].address, master_name=name, patience=30)
+        assert [it for it in checked["checks"] if it["status"] == "critical"] == []
+    if not kills:
+        verdict = rf"{OLD} is replaced by {NEW}\. 2 moves\. No acknowledged write was lost\."
+        assert re.search(verdict, run.stdout)
+        assert "way back" not in run.stdout
+        page = max(workspace.reports.glob("replace*.md")).read_text().replace("\\", "")
+        assert re.search(verdict, page)
+        assert f"have forgotten {old_sentinel.address}" in page
+
+    again = workspace.run("replace_host.yml", answers)
+    assert again.artifacts["redis_ha_replace_host"]["changed"] is False, again.stdout
+    assert f"No Sentinel lists a server on {OLD}." in again.stdout
+
+
+@pytest.mark.timeout(900)
+def test_a_plan_changes_nothing_and_a_server_that_could_not_take_over_stops_the_run(deployment, spares, workspace):
+    new = {name: spares.node(NEW) for name in NAMES}
+    master = deployment.master("jobs")
+    master.command("ACL", "SETUSER", "shop", "on", ">secret", "+@all", "~*")
+    application = spares.enter_context(redis.Redis(master.host, master.port, username="shop", password="secret"))
+    application.ping()
+    answers = words(deployment, new)
+    planned = workspace.run("replace_host.yml", answers, check=True)
+    assert planned.succeeded, planned.stdout
+    assert f"cache: attach {new['cache'].address}" in planned.stdout
+    assert f"Move cache, jobs off {OLD}." in planned.stdout
+    assert "still runs and counts" in planned.stdout
+    assert {it.command("ROLE")[0] for it in new.values()} == {"master"}
+
+    run = workspace.run("replace_host.yml", answers)
+    assert "shop" in run.message, run.stdout
+    ended = run.artifacts["redis_ha_replace_host"]
+    assert (ended["replaced"], ended["changed"], ended["error"]) == (False, True, "takeover_users")
+    assert f"{OLD} is not replaced yet" in run.stdout
+    assert {deployment.master(name).host for name in NAMES} == {OLD}
+
+
+@pytest.mark.timeout(900)
+def test_a_dead_host_is_replaced_by_the_command_of_the_page(deployment, spares, workspace):
+    for name in NAMES:
+        spares.node(NEW, port=deployment.nodes(name)[2].port)
+    staying = [*deployment.sentinels[:2], spares.sentinel(NEW)]
+    for process in deployment.processes:
+        if process.host == C:
+            process.kill()
+    command = command_of_a_page("ansible-playbook redis_ha.sentinel.replace_host")
+    status, output = workspace.type(
+        with_addresses(deployment, command.replace("192.0.2.21", C).replace("192.0.2.24", NEW))
+    )
+    assert status == 0, output
+    assert f"{C} is replaced by {NEW}. No master was moved." in output
+    assert not any(it.startswith(C) for name in NAMES for sentinel in staying for it in listed(sentinel, name))
+
+
+def test_the_plan_refuses_what_a_later_step_would_fail_on(deployment, spares):
+    new = {"cache": spares.node(NEW), "jobs": spares.node(NEW, server="valkey-9.1")}
+    found = info(deployment, new)
+    assert found["nodes"] == [
+        {"master_name": name, "old": deployment.master(name).address, "new": new[name].address, "is_master": True}
+        for name in NAMES
+    ]
+    assert (found["avoid"], found["prefer"]) == ([NEW], []), "Redis could not copy from Valkey"
+    assert (found["sentinels"], found["sentinel_runs"]) == (deployment.sentinel_addresses[:1], True)
+
+    for more, code in (
+        ({"new_host": OLD}, "option_invalid"),
+        ({"old_host": f"{OLD},{B}"}, "option_invalid"),
+        ({"ports": {"cache": "none"}}, "option_invalid"),
+        ({"sentinels": deployment.sentinel_addresses[:1]}, "option_invalid"),
+        ({"ports": {"cash": 1}}, "master_unknown"),
+        ({"old_host": "127.0.0.77"}, "hosts_unknown"),
+        ({"new_host": "127.0.0.77"}, "node_unreachable"),
+        ({"not_after": "2020-01-01T00:00:00Z"}, "too_late"),
+        ({"compare": True}, "target_link_down"),
+    ):
+        assert info(deployment, new, **more).get("error") == code, more
+    new["cache"].command("SET", "own", "data")
+    assert info(deployment, new)["error"] == "replica_not_empty"
+    deployment.sentinels[1].command("SENTINEL", "SET", "cache", "quorum", "3")
+    assert info(deployment, new)["error"] == "too_few_sentinels"

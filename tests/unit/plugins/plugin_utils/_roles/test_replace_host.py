@@ -1,0 +1,64 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+
+"""The verdict on the replacement of a host says what was done, and never more."""
+
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.replace_host import outcome
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import verdict
+
+PLAN = {
+    "nodes": [{"master_name": "m", "old": "a:1", "new": "d:1", "is_master": True}],
+    "sentinels": ["a:2"],
+    "sentinel_runs": True,
+    "avoid": [],
+    "notes": [],
+}
+MOVE = {"name": "m", "outcome": "switched", "changed": True, "old_master": "a:1", "new_master": "d:1", "lossless": True}
+UNTIL_DRAINED = {
+    "attached": {"results": [{"changed": True, "msg": "attached"}]},
+    "compared": PLAN,
+    "drained": {"changed": True, "masters": [MOVE], "msg": "drained"},
+}
+UNTIL_DETACHED = {**UNTIL_DRAINED, "detached": {"changed": True, "msg": "detached"}}
+
+
+def summed(hook="stop.yml", check_mode=False, **results):
+    nothing = {name: {} for name in ("attached", "compared", "drained", "detached", "forgotten", "failure")}
+    found = outcome(
+        {**nothing, "plan": PLAN, **results}, {"old": "a", "new": "d", "stop_sentinel_tasks": hook}, check_mode
+    )
+    return found, verdict({**found["window"], "role": "replace_host", "check_mode": check_mode})
+
+
+def test_all_done():
+    found, end = summed(**UNTIL_DETACHED, forgotten={"changed": True, "msg": "forgotten"})
+    assert end["headline"] == "a is replaced by d. 1 move. No acknowledged write was lost."
+    assert (end["outcome"], end["way_back"], found["artifact"]["replaced"]) == ("done", "", True)
+    assert end["steps"][2:] == ["drained", "detached", "forgotten"]
+
+
+def test_a_sentinel_that_still_runs_is_not_called_replaced():
+    found, end = summed(hook="", **UNTIL_DETACHED, forgotten={"skipped": True})
+    assert "its Sentinel a:2 still runs" in end["headline"]
+    assert (end["outcome"], found["artifact"]["replaced"]) == ("stopped", False)
+    assert found["artifact"]["sentinels_left"] == ["a:2"]
+
+
+def test_a_failure_before_the_detachment_leaves_a_failback():
+    failed = {"failed": True, "msg": "too few", "error": "too_few_replicas"}
+    found, end = summed(**UNTIL_DRAINED, detached=failed, failure=failed)
+    assert (end["outcome"], end["failure"], found["artifact"]["error"]) == ("stopped", "too few", "too_few_replicas")
+    assert "m=a:1" in end["way_back"]
+    assert "too few" not in end["steps"]
+
+
+def test_a_refusal_a_plan_and_nothing_to_do():
+    refused = {"failed": True, "msg": "no", "error": "replica_not_empty"}
+    assert summed(plan=refused, failure=refused)[1]["outcome"] == "refused"
+    found, end = summed(check_mode=True, plan={**PLAN, "avoid": ["d"]})
+    assert (end["outcome"], found["artifact"]["replaced"]) == ("planned", False)
+    assert end["steps"] == found["plan"]
+    assert "but not to d" in found["plan"][1]
+    found, end = summed(plan={**PLAN, "nodes": [], "sentinels": [], "sentinel_runs": False})
+    assert (end["outcome"], found["has_work"], found["artifact"]["replaced"]) == ("unchanged", False, True)
