@@ -36,6 +36,7 @@ PURE_FILES = (
     "_drain.placement",
     "_drain.result",
     "_status.rows",
+    *(f"_membership.{name}" for name in ("stable_master", "stale_entries", "admission", "removal", "replacement")),
     "_cordon.plan",
     "_cordon.result",
 )
