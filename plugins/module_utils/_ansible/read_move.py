@@ -68,6 +68,18 @@ def target_of(option: str, value: Any, name: str, find: FindServer | None) -> Ad
     return read(option, read_addresses.server, value)
 
 
+def waivers_of(params: Mapping[str, Any]) -> tuple[str, ...]:
+    """Read the option ``waivers``.
+
+    Raises:
+        RefusedError: It names something that is no check.
+    """
+    waivers = read("waivers", checks, params["waivers"])
+    if unknown := [name for name in waivers if name not in WAIVABLE]:
+        raise invalid(f"waivers: {shown(unknown)} is not the name of a check: write it as health_check does")
+    return waivers
+
+
 def move_request(params: Mapping[str, Any], now_s: float) -> Request:
     """Convert the options of the group MOVE.
 
@@ -78,9 +90,7 @@ def move_request(params: Mapping[str, Any], now_s: float) -> Request:
     Raises:
         RefusedError: A value cannot be used.
     """
-    waivers = read("waivers", checks, params["waivers"])
-    if unknown := [name for name in waivers if name not in WAIVABLE]:
-        raise invalid(f"waivers: {shown(unknown)} is not the name of a check: write it as health_check does")
+    waivers = waivers_of(params)
     not_after_s = read("not_after", deadline_s, params["not_after"], now_s)
     return Request(
         master_name="",
