@@ -20,6 +20,8 @@ add object.playbook:
     description: Restart, reboot or upgrade all hosts in turn
   - name: move_back
     description: Move every master back to where it was
+  - name: replace_host
+    description: Replace a host without losing a write
   - name: drill
     description: Stop a master, time Sentinel's automatic failover, and fail back
   - name: fleet

@@ -40,6 +40,7 @@ RUN_ELSEWHERE = {
     f"{_FLEET} -e fleet_role=failover --forks 10": "tests/integration/roles/test_fleet.py",
     f"{_FLEET} -e fleet_role=precheck": "tests/integration/roles/test_fleet.py",
     f"{_FLEET} -e fleet_role=drain": "tests/integration/roles/test_fleet.py",
+    "ansible-playbook redis_ha.sentinel.replace_host": "tests/integration/roles/test_replace_host.py",
     "ansible-playbook redis_ha.sentinel.move_back": "tests/integration/roles/test_rolling.py",
     _RESTART: "tests/integration/roles/test_rolling.py",
     f"{_RESTART} --check": "tests/integration/roles/test_rolling.py",
