@@ -15,7 +15,7 @@ from typing import Any
 
 from .._common.results import NOT_KNOWN_WHY, Result, may_have_lost
 from .._common.text import clean
-from .._roles.fleet import DONE, LONGEST_MESSAGE
+from .._roles.fleet import LONGEST_MESSAGE, NOTHING_LEFT
 from .parse import read_number
 from .wording import ATTENTION, BAD, GOOD, NEUTRAL, count, duration
 
@@ -40,7 +40,7 @@ class Master:
     @property
     def left(self) -> bool:
         """Whether something is left to do."""
-        return self.outcome not in DONE
+        return self.outcome not in NOTHING_LEFT
 
 
 @dataclass(frozen=True)
@@ -173,7 +173,7 @@ def _nothing_lost(deployments: Sequence[Deployment], masters: Sequence[Master]) 
 def _counted(masters: Sequence[Master]) -> list[tuple[str, int]]:
     """The number of masters for each outcome. Outcomes that leave nothing to do come first."""
     counts = Counter(master.outcome for master in masters)
-    order = {outcome: place for place, outcome in enumerate(DONE)}
+    order = {outcome: place for place, outcome in enumerate(NOTHING_LEFT)}
     return sorted(counts.items(), key=lambda it: (order.get(it[0], len(order)), it[0]))
 
 

@@ -17,7 +17,7 @@ from .._common.results import Result, waive
 from .._common.text import address, clean
 from .._common.variables import DEPLOYMENT_ARTIFACT_PREFIX
 
-DONE = ("switched", "unchanged", "planned", "fit")
+NOTHING_LEFT = ("switched", "unchanged", "planned", "fit")
 """Outcomes after which nothing is left to do for a master."""
 
 LONGEST_MESSAGE = 1200
@@ -81,7 +81,7 @@ def _of_precheck(seen: Result) -> list[dict[str, Any]]:
 
 
 def _row(name: str, move: Result) -> dict[str, Any]:
-    done = move["outcome"] in DONE
+    done = move["outcome"] in NOTHING_LEFT
     return {
         "name": name,
         "outcome": str(move["outcome"]),

@@ -20,7 +20,6 @@ from ...module_utils._model.no_log import is_masked
 from .._common.results import Result, may_have_lost
 from .._terminal.drain import master_lines
 
-DONE = ("switched", "planned")
 KEPT = (
     *("name", "outcome", "changed", "error", "msg", "remedy", "strategy", "old_master", "new_master", "planned_master"),
     *("lossless", "lossless_reason", "write_gap_ms", "started_at", "ended_at", "way_back", "notes"),

@@ -18,4 +18,5 @@
   rescue:
     - name: Note that there is no report
       ansible.builtin.set_fact:
-        __failover_unwritten: "{{ __failover_headline }}. Its report could not be written: {{ ansible_failed_result.msg | default('it is not known why', true) }}"
+        __failover_unwritten: >-
+          {{ __failover_headline }}. Its report could not be written: {{ ansible_failed_result.msg | default('it is not known why', true) }}

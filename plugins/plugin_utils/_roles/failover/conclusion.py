@@ -52,7 +52,7 @@ def conclude(results: TaskResults, failed: bool) -> Conclusion:
     result = module_result(results)
     if not failed and (result.get("outcome") in DONE or results.checked_after):
         if is_late(result):
-            result = {**result, **_in_time_after_all(result, results.finish)}
+            result = {**result, **_in_time_after_all(result, results.restore)}
         return Conclusion({**EMPTY_RESULT, **result, "failed": False}, {})
     stage = stage_of(results)
     messages = _messages(results, result, failed)
@@ -128,7 +128,7 @@ def _refused(phase: str, error: str, remedy: str) -> dict[str, Any]:
     return {"changed": False, "outcome": "refused", "phase": phase, "error": error, "remedy": remedy}
 
 
-def _in_time_after_all(result: Result, finish: Result) -> dict[str, Any]:
+def _in_time_after_all(result: Result, restore: Result) -> dict[str, Any]:
     """What changes in a result if the replicas came after the module had run out of time."""
     replicas = [
         row if row.get("excused") else {**row, "following": True, "detail": "follows, after some time"}
@@ -143,7 +143,7 @@ def _in_time_after_all(result: Result, finish: Result) -> dict[str, Any]:
         "remedy": None,
         "seen": {},
         "replicas": replicas,
-        "repaired": [*result.get("repaired", ()), *finish.get("repaired", ())],
+        "repaired": [*result.get("repaired", ()), *restore.get("repaired", ())],
         "notes": [*result.get("notes", ()), note],
     }
 

@@ -28,7 +28,7 @@ def flow(seen: Result) -> dict[str, Any]:
     """Everything that the tasks of the role need to know, derived from what they have seen so far."""
     results = read_results(seen)
     now = module_result(results)
-    needed = [] if seen.get("check_mode") else _needed(now, bool(results.again), bool(seen.get("want_postcheck")))
+    needed = [] if seen.get("check_mode") else _needed(now, bool(results.retry), bool(seen.get("want_postcheck")))
     concluded = conclude(results, bool(seen.get("failed")))
     health_now = unless_skipped(seen.get("look_now"))
     return {

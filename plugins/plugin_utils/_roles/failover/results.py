@@ -62,9 +62,9 @@ class TaskResults:
         checked_after: Whether the checks afterwards were begun.
         plan: What the module returned in check mode, before the move.
         move: What the module returned.
-        again: What the module returned in its second run. There is one if it is not known how the first one ended.
+        retry: What the module returned in its second run. There is one if it is not known how the first one ended.
         location_check: What the module returned in check mode after its second run, when it was asked for ``target`` and ``avoid`` again.
-        finish: What the module returned when it was called to restore what was left.
+        restore: What the module returned when it was called to restore what was left.
         before: What health_check returned before the move.
         after: What health_check returned after the move.
         cause: The result of the task that failed.
@@ -78,9 +78,9 @@ class TaskResults:
     checked_after: bool = False
     plan: Result = field(default_factory=dict)
     move: Result = field(default_factory=dict)
-    again: Result = field(default_factory=dict)
+    retry: Result = field(default_factory=dict)
     location_check: Result = field(default_factory=dict)
-    finish: Result = field(default_factory=dict)
+    restore: Result = field(default_factory=dict)
     before: Result = field(default_factory=dict)
     after: Result = field(default_factory=dict)
     cause: Result = field(default_factory=dict)
@@ -89,7 +89,7 @@ class TaskResults:
 
 
 def read_results(variables: Mapping[str, Any]) -> TaskResults:
-    """Read the variables of the role. A task that was skipped counts as one that has not run."""
+    """Read the input of the filter, whose keys are released. A task that was skipped counts as one that has not run."""
 
     def result(name: str) -> Result:
         return unless_skipped(variables.get(name))
@@ -102,9 +102,9 @@ def read_results(variables: Mapping[str, Any]) -> TaskResults:
         checked_after=bool(result("wait") or result("postcheck")),
         plan=result("plan"),
         move=first or move,
-        again=move if first else {},
+        retry=move if first else {},
         location_check=result("place"),
-        finish=result("finish"),
+        restore=result("finish"),
         before=result("precheck") or result("look"),
         after=result("postcheck") or result("look_after"),
         cause=result("cause"),

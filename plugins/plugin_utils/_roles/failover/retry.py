@@ -72,7 +72,7 @@ def _reported_master(health: Result) -> str:
 
 def module_result(results: TaskResults) -> dict[str, Any]:
     """The result of the module. If it has run twice, this is the second result, with a note about the first run."""
-    if not is_interrupted(results.move) or not results.again:
+    if not is_interrupted(results.move) or not results.retry:
         return _without_sentence(results.move)
     result = _after_second_run(results)
     if results.location_check and (result.get("outcome") in DONE or is_late(result)):
@@ -92,35 +92,35 @@ def _without_sentence(result: Result) -> dict[str, Any]:
 def _after_second_run(results: TaskResults) -> dict[str, Any]:
     first = str(results.move.get("msg") or NOT_KNOWN_WHY).strip().partition("\n")[0]
     note = f"the first run ended without a known outcome ({first}); this is the result of the second run"
-    again = (
-        {**EMPTY_RESULT, **_without_sentence(results.again)} if results.again.get("outcome") else dict(results.again)
+    retry = (
+        {**EMPTY_RESULT, **_without_sentence(results.retry)} if results.retry.get("outcome") else dict(results.retry)
     )
-    if not again.get("outcome"):
-        return {**results.move, **again}
-    again["notes"] = [*again.get("notes", ()), note]
-    if again["outcome"] == "refused" and (again.get("plan") or {}).get("action") != "move":
+    if not retry.get("outcome"):
+        return {**results.move, **retry}
+    retry["notes"] = [*retry.get("notes", ()), note]
+    if retry["outcome"] == "refused" and (retry.get("plan") or {}).get("action") != "move":
         # A plan for a move shows that the first run had left nothing half done. Without it, nobody knows what the first run has done.
-        message = f"the run was interrupted ({first}), and a second run, which was to finish the move, was refused: {again.get('msg')}"
+        message = f"the run was interrupted ({first}), and a second run, which was to finish the move, was refused: {retry.get('msg')}"
         return {
-            **again,
+            **retry,
             "changed": True,
             "outcome": "unknown",
             "msg": message,
             "lossless_reason": "it is not known what the first run has done",
         }
-    old, new = _reported_master(results.before), address(again.get("new_master"))
+    old, new = _reported_master(results.before), address(retry.get("new_master"))
     if is_masked(new):
         # If the master was moved already, the second run was given the current master as its target.
-        new = str((again.get("request") or {}).get("target") or "")
-    if again["outcome"] == "unchanged" and old and new and old != new:
-        again.update(
+        new = str((retry.get("request") or {}).get("target") or "")
+    if retry["outcome"] == "unchanged" and old and new and old != new:
+        retry.update(
             changed=True,
             outcome="switched",
             old_master=address_parts(str(results.before["snapshot"]["master"])),
             lossless=False,
             lossless_reason="the run that moved the master ended without a result, and left no proof; the check afterwards compares with what was seen before",
         )
-    return again
+    return retry
 
 
 def _misplaced(results: TaskResults, result: Result) -> dict[str, Any]:

@@ -155,7 +155,7 @@ def test_words_that_ansible_keeps_are_refused_for_they_would_be_ignored(name: st
         ("ab", "ba", True),
     ],
 )
-def test_one_slip_whichever_of_the_two_is_the_wrong_one(typed: str, meant: str, expected: bool) -> None:
+def test_one_typo_whichever_of_the_two_is_the_wrong_one(typed: str, meant: str, expected: bool) -> None:
     assert {is_one_typo(*pair) for pair in itertools.permutations((typed, meant))} == {expected}
 
 

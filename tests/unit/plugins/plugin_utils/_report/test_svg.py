@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The timeline, the messages and the states show only what the events say, and everything is inside its picture."""
+"""The timeline, the messages and the states show only what the events say, and everything is inside its SVG."""
 
 from __future__ import annotations
 
@@ -194,7 +194,7 @@ def test_replicas_that_were_down_before_are_shown_so() -> None:
 
 @pytest.mark.parametrize("style", [WIDE, NARROW], ids=lambda style: style.name)
 @pytest.mark.parametrize("kind", TRIED)
-def test_everything_is_inside_the_picture(kind: str, style: Style) -> None:
+def test_everything_is_inside_the_svg(kind: str, style: Style) -> None:
     svg = draw(traced(SHAPES[kind]), style)
     bars = [each for row in svg.rows for each in row.bars]
     assert bars
@@ -353,7 +353,7 @@ def test_many_servers_share_columns() -> None:
     assert "CONFIG SET replica-priority: not to be chosen (9 times)" in merged
 
 
-def test_a_long_conversation_is_cut_and_says_so() -> None:
+def test_a_long_sequence_is_cut_and_says_so() -> None:
     script = Script().begin(0.0, SETTLE)
     for number in range(100):
         script.say(float(number), EntryKind.NOT_SETTLED, OTHER, f"number {number}")

@@ -367,7 +367,7 @@ STOPPED: dict[str, tuple[dict[str, Any], str, str]] = {
         "2 of 3 Sentinels of shop would be left",
     ),
     "a host that is lost": ({"lost": ["redis-3"]}, "lost", "redis-3"),
-    "own tasks before": ({"hurt": {"redis-3": {"before": "no silence"}}}, "before", "redis-3: no silence"),
+    "the hook before": ({"hurt": {"redis-3": {"before": "no silence"}}}, "before", "redis-3: no silence"),
     "a master that stays": (
         {"drain": {"failed": False, "masters": [{"name": "shop", "outcome": "refused", "msg": "lagging"}]}},
         "drain",
@@ -404,7 +404,7 @@ STOPPED: dict[str, tuple[dict[str, Any], str, str]] = {
     ),
     "the cordon": ({"cordon": {"nodes": [], "error": "cordon_incomplete", "msg": "Left: a"}}, "cordon", "Left: a"),
     "lifting the cordon": ({"uncordon": {"rc": 1, "msg": "MODULE FAILURE"}}, "uncordon", "MODULE FAILURE"),
-    "own tasks after": ({"hurt": {"redis-3": {"after": "no ticket"}}}, "after", "redis-3: no ticket"),
+    "the hook after": ({"hurt": {"redis-3": {"after": "no ticket"}}}, "after", "redis-3: no ticket"),
 }
 
 
