@@ -77,6 +77,8 @@ def shared_options(name: str) -> dict[str, Any]:
 def own_arguments(name: str) -> dict[str, Any]:
     """The options that a module requires besides `sentinels`."""
     return {
+        "replica": {"address": "127.0.0.77", "state": "absent"},
+        "replace_host_info": {"old_host": "127.0.0.77", "new_host": "127.0.0.2"},
         "cordon": {"hosts": ["127.0.0.1"], "state": "absent"},
         "drain": {"hosts": ["127.0.0.1"]},
         "wait_for_servers": {},

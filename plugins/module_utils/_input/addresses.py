@@ -187,6 +187,17 @@ def servers(value: Any) -> tuple[Address, ...]:
     return tuple(_whole(entry) for entry in found)
 
 
+def servers_or_hosts(value: Any) -> tuple[Entry, ...]:
+    """Read a list of servers, each with or without its port.
+
+    Raises:
+        InputError: An entry is no address.
+    """
+    found = entries(value)
+    _refuse_paths(value, found)
+    return found
+
+
 def _whole(entry: Entry) -> Address:
     if entry.port is None:
         raise InputError(f"{entry.host!r} has no port: write host:port")
