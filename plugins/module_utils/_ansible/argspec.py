@@ -12,20 +12,6 @@ from typing import Any
 
 from .._model.request import AUTO
 from .._model.strategy import PromotedBy, Strategy
-from .connection_options import CONNECTION as CONNECTION
-from .connection_options import CONNECTION_CONSTRAINTS as CONNECTION_CONSTRAINTS
-from .ranges import RANGES as RANGES
-from .ranges import check_ranges as check_ranges
-from .read_connection import check_tls_files as check_tls_files
-from .read_connection import connection_options as connection_options
-from .read_connection import mask_of as mask_of
-from .read_move import WAIVABLE as WAIVABLE
-from .read_move import failover_request as failover_request
-from .read_options import addresses as addresses
-from .read_options import checks as checks
-from .read_options import invalid as invalid
-from .read_options import master_name as master_name
-from .read_options import read as read
 
 MOVE: dict[str, dict[str, Any]] = {
     "prefer": {"type": "list", "elements": "str", "default": []},
