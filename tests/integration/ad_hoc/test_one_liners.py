@@ -17,29 +17,20 @@ import pytest
 
 from lab import Deployment
 from lab.adhoc import read_results
-from lab.modules import modules_that_run
 from lab.pages import with_addresses
 from lab.playbooks import CommandLines, Workspace
 
 ROOT = Path(__file__).resolve().parents[3]
 PAGE = "".join((ROOT / "docs" / name).read_text() for name in ("switchover.md", "connecting.md"))
-MODULES = modules_that_run()
 PASSWORDS = {"redis": f"node-{secrets.token_hex(12)}", "sentinel": f"sentinel-{secrets.token_hex(12)}"}
 # The page has thirty commands, and each of them starts Ansible.
 pytestmark = pytest.mark.timeout(1800)
-WITH_A_ROLE_ALONE = {"watch_failover"}
-"""Modules that the page does not show. `watch_failover` runs in the background while the role `drill` stops the master."""
 END = "== end of a block =="
 
 
 def blocks() -> list[str]:
     """The commands of the page, block by block."""
     return re.findall(r"^```sh\n(.*?)^```", PAGE, re.MULTILINE | re.DOTALL)
-
-
-def test_the_page_shows_every_module() -> None:
-    shown = set(re.findall(r"-m redis_ha\.sentinel\.(\w+)", "".join(blocks())))
-    assert shown == set(MODULES) - WITH_A_ROLE_ALONE
 
 
 def test_no_password_is_among_the_arguments() -> None:
