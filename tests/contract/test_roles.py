@@ -22,6 +22,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     HEALTH,
     MARKER,
     MOVE,
+    REPLACE_HOST,
+    REPLICA,
     SERVERS,
     WAIT,
     WATCH,
@@ -38,13 +40,14 @@ from tools.generate_connection_options import generated
 
 ROOT = Path(__file__).resolve().parents[2]
 AWX = ROOT / "awx"
-ROLES = ("precheck", "postcheck", "failover", "drain", "drill", "rolling", "move_back")
+ROLES = ("precheck", "postcheck", "failover", "drain", "drill", "rolling", "move_back", "replace_host")
 PLAYBOOKS = (
     "status",
     "precheck",
     "failover",
     "drain",
     "move_back",
+    "replace_host",
     "rolling_maintenance",
     "drill",
     "history",
@@ -71,6 +74,11 @@ MEANING: dict[str, list[tuple[dict[str, Any], str]]] = {
     "drain": [(DRAIN, "")],
     "drill": [(WATCH, ""), ({name: FAILOVER[name] for name in OF_EVERY_MOVE}, "")],
     "rolling": [(SERVERS, ""), ({name: DRAIN[name] for name in ("max_parallel", *OF_EVERY_MOVE)}, "")],
+    "replace_host": [
+        ({name: DRAIN[name] for name in OF_EVERY_MOVE}, ""),
+        ({name: REPLICA[name] for name in ("accept_loss", "timeout", "stall_timeout")}, ""),
+        ({"ports": REPLACE_HOST["ports"]}, ""),
+    ],
     "move_back": [({name: DRAIN[name] for name in ("targets", "max_parallel", *OF_EVERY_MOVE)}, "")],
 }
 # The variables of a role that stand for no option of a module.
@@ -91,6 +99,7 @@ OWN = {
         *("maintenance_tasks", "before_tasks", "after_tasks", "failure_tasks"),
         *("services", "packages", "reboot_timeout", "resume", "not_after", *WINDOW),
     },
+    "replace_host": {"old", "new", "stop_sentinel_tasks", "set_stats", "not_after", *WINDOW},
     "move_back": {"state_file", "set_stats", "not_after", *WINDOW},
 }
 OTHERS = "redis_ha_other_variables"
@@ -300,7 +309,7 @@ def test_the_roles_decide_nothing_in_jinja() -> None:
     """Filters decide, and a role reads the decision from a field of their result. A role may still choose a text or read a switch."""
     folders = [
         ROOT / f"roles/{role}/{part}"
-        for role in ("failover", "drain", "drill", "rolling", "move_back", "fleet", "window")
+        for role in ("failover", "drain", "drill", "rolling", "move_back", "replace_host", "fleet", "window")
         for part in ("tasks", "vars")
     ]
     text = "".join(path.read_text() for folder in folders for path in folder.glob("*.yml"))
@@ -477,7 +486,9 @@ def test_a_question_is_as_the_variable_is(name: str, question: dict[str, Any]) -
         least, most = question["min"], question["max"]
         assert least is not None
         assert least < most
-        base = re.sub("^(failover|precheck|postcheck|drain|rolling|move_back|drill)_", "", question["variable"])
+        base = re.sub(
+            "^(failover|precheck|postcheck|drain|rolling|move_back|replace_host|drill)_", "", question["variable"]
+        )
         if base in RANGES:
             smallest, greatest = RANGES[base]
             # Where the module's option has no default, the answer 0 means "left out".

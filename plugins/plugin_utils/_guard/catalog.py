@@ -21,13 +21,25 @@ from ...module_utils._ansible.connection_options import CONNECTION
 from .._common.host_match import ADDRESS
 
 COLLECTION = Path(__file__).resolve().parents[3]
-ROLES = ("precheck", "failover", "postcheck", "report", "drain", "drill", "rolling", "move_back", "fleet")
+ROLES = (
+    "precheck",
+    "failover",
+    "postcheck",
+    "report",
+    "drain",
+    "drill",
+    "rolling",
+    "move_back",
+    "replace_host",
+    "fleet",
+)
 
 CHANGING = {
     "failover": "failover",
     "drain": "drain",
     "drill": "drill",
     "move_back": "move_back",
+    "replace_host": "replace_host",
     "rolling_maintenance": "rolling",
     "fleet": "fleet",
 }
@@ -38,6 +50,7 @@ RUNS = {
     "drill": ("precheck", "postcheck", "report"),
     "drain": ("report",),
     "move_back": ("report",),
+    "replace_host": ("report",),
     "rolling": ("move_back", "report"),
     "fleet": ("report",),
 }

@@ -20,7 +20,13 @@ from .fleet import FleetSummary, Master, read
 from .render import fill
 from .wording import ATTENTION, BAD, GOOD, NEUTRAL
 
-TITLES = {"drain": "Drain", "move_back": "Move back", "rolling": "Rolling maintenance", "drill": "Drill"}
+TITLES = {
+    "drain": "Drain",
+    "move_back": "Move back",
+    "rolling": "Rolling maintenance",
+    "replace_host": "Replace a host",
+    "drill": "Drill",
+}
 LONGEST_COMMAND = 100_000
 """The way back names every master, and is of no use if it is cut."""
 THINNEST_BAR_PERCENT = 1.0
@@ -109,6 +115,7 @@ def moves_report(
         "left": _left(failure, masters),
         "masters": masters,
         "visits": visits(verdict["visits"]),
+        "steps": [clean(step, LONGEST_MESSAGE) for step in verdict.get("steps", ())],
         "notes": [clean(note, LONGEST_MESSAGE) for note in notes(verdict["moves"])],
         "way_back": clean(verdict["way_back"], LONGEST_COMMAND),
         "about": [(label, value) for label, value in about if value],

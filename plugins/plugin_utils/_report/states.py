@@ -123,6 +123,3 @@ def _after(ms: float | None) -> str:
     if ms is None:
         return ""
     return f"after {duration(ms)}" if ms >= 0.05 else "at once"
-
-
-course = state_diagram

@@ -20,6 +20,7 @@ from ...module_utils._model.no_log import is_masked
 from .._common.results import Result, may_have_lost
 from .._terminal.drain import master_lines
 
+TOUCHED = ("done", "stopped")
 KEPT = (
     *("name", "outcome", "changed", "error", "msg", "remedy", "strategy", "old_master", "new_master", "planned_master"),
     *("lossless", "lossless_reason", "write_gap_ms", "started_at", "ended_at", "way_back", "notes"),
@@ -49,6 +50,7 @@ def verdict(seen: Result) -> dict[str, Any]:
             ``failure``; ``check_mode``;
             ``asked_for`` and ``all_masters`` (a plan without that limit), of a drain; ``is_open_ended`` (a module gave no result);
             ``hosts``, ``done`` and ``visits`` (of a rolling maintenance);
+            ``summary``, ``steps``, ``changed``, ``has_plan``, ``is_unfinished`` and ``is_one_way`` (of the replacement of a host);
             ``sentinels``, ``waivers`` and ``rewrite_config``, for the way back.
     """
     failure = str(seen.get("failure") or "")
@@ -61,9 +63,10 @@ def verdict(seen: Result) -> dict[str, Any]:
         *moves_of(seen.get("recorded_results") or ()),
         *new,
     ]
-    headline = " ".join(filter(None, (_loss(moves), _hosts(seen), _count(moves, failure), *_cost(moves), _stays(seen))))
+    whole_run = seen.get("summary") or _hosts(seen)
+    headline = " ".join(filter(None, (_loss(moves), whole_run, _count(moves, failure), *_cost(moves), _stays(seen))))
     outcome = _outcome(moves, seen, failure)
-    whole = [] if new and not seen.get("hosts") else [{"outcome": outcome, "changed": outcome in ("done", "stopped")}]
+    whole = [] if new and not whole_run else [{"outcome": outcome, "changed": seen.get("changed", outcome in TOUCHED)}]
     return {
         "role": seen.get("role"),
         "outcome": outcome,
@@ -71,7 +74,8 @@ def verdict(seen: Result) -> dict[str, Any]:
         "failure": failure,
         "moves": moves,
         "visits": _visits(seen),
-        "way_back": way_back(moves, seen),
+        "steps": list(seen.get("steps") or ()),
+        "way_back": "" if seen.get("is_one_way") else way_back(moves, seen),
         "history": [*new, *whole],
     }
 
@@ -82,11 +86,15 @@ def _not_begun(move: Result) -> dict[str, Any]:
 
 def _outcome(moves: Sequence[Result], seen: Result, failure: str) -> str:
     """``done``, ``planned`` or ``unchanged``; after a failure ``stopped``, or ``refused`` if nothing was touched."""
-    touched = bool(seen.get("visits")) or any(move["changed"] and move["outcome"] != "planned" for move in moves)
+    touched = (
+        seen.get("visits") or seen.get("changed") or any(it["changed"] and it["outcome"] != "planned" for it in moves)
+    )
     if failure:
         return "stopped" if touched or seen.get("is_open_ended") else "refused"
     if seen.get("check_mode"):
-        return "planned" if moves or seen.get("hosts") else "unchanged"
+        return "planned" if moves or seen.get("hosts") or seen.get("has_plan") else "unchanged"
+    if seen.get("is_unfinished"):
+        return "stopped"
     return "done" if touched else "unchanged"
 
 
