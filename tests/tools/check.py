@@ -87,7 +87,6 @@ SUITES: dict[str, Command] = {
 }
 NAMES = (*LINTERS, *SUITES, "linters", "exhaustive")
 """The words that may stand before --."""
-JUDGES = NAMES
 ALONE = ("timed", "servers-timed")
 """Nothing runs beside these suites: the module promotes a replica itself only if it is not held up for a twentieth of a second."""
 WITHOUT_SERVERS = ("unit", "coverage")

@@ -31,7 +31,7 @@ def versions(session: nox.Session, case: Case) -> None:
     said = f"{outcome.ended}: {outcome.detail}"
     if outcome.ended == "passed":
         session.log(said)
-    elif outcome.ended != "failed" and os.environ.get("CI") != "true":
+    elif outcome.ended == "skipped" and os.environ.get("CI") != "true":
         session.skip(said)
     else:
         session.error(said)

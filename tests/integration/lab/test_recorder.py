@@ -277,6 +277,7 @@ def closed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Deploymen
 
 
 @pytest.mark.parametrize("client", CLIENTS)
+@pytest.mark.exhaustive
 def test_writers_log_in_and_speak_tls(closed: tuple[Deployment, Access], client: Client) -> None:
     deployment, access = closed
     with recorder_of(deployment, client=client, access=access) as recorder:
@@ -297,12 +298,13 @@ def test_the_recorder_ends_by_itself(shared: Deployment) -> None:
 def test_a_recorder_that_is_closed_before_its_end_writes_no_more(shared: Deployment) -> None:
     with recorder_of(shared, max_s=600) as recorder:
         recorder.wait_until_all_write()
-        writing = Path(f"/proc/{recorder._writing_pid}")
+        writing = Path(f"/proc/{recorder._process.pid}")
         assert writing.exists()
     shared.wait_for(lambda: not writing.exists(), 60, "the writing process to end")
 
 
 @pytest.mark.parametrize("client", CLIENTS)
+@pytest.mark.exhaustive
 def test_the_writers_end_with_the_process_that_started_them(shared: Deployment, tmp_path: Path, client: Client) -> None:
     master = shared.master()
     program = (

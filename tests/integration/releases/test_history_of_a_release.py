@@ -15,6 +15,7 @@ from lab.playbooks import Workspace
 from lab.releases import kept
 
 
+@pytest.mark.exhaustive
 def test_a_torn_line_hides_no_other_and_does_not_swallow_the_next(workspace: Workspace, tmp_path: Path) -> None:
     path = tmp_path / "moves.jsonl"
     path.write_text(kept("1d81442", "history.jsonl")[:-40], encoding="utf-8-sig", newline="\r\n")

@@ -7,12 +7,15 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from lab import Deployment
 from lab.playbooks import Workspace
 
 PROJECT = Path(__file__).parent / "project"
 
 
+@pytest.mark.exhaustive
 def test_nothing_is_moved_wherever_the_keyword_stands(workspace: Workspace) -> None:
     with Deployment(replicas=1, host=("127.0.0.2", "127.0.0.3")) as deployment:
         old = deployment.master()

@@ -189,7 +189,7 @@ def test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there(
     fleet.wait_ready()
 
 
-@pytest.mark.timeout(300)
+@pytest.mark.exhaustive
 def test_the_host_in_hand_is_cordoned_until_it_is_done(fleet: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     work = tmp_path / "work.yml"
     there = [node for name in NAMES for node in fleet.nodes(name) if node.host == HOSTS[0]]
