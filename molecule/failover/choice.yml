@@ -52,7 +52,7 @@
           - targeted.results | map(attribute='outcome') == ['switched', 'unchanged']
           - targeted.results | map(attribute='changed') == [true, false]
           - targeted.results | map(attribute='new_master.host') | unique == [hosts_of_nodes[1]]
-          # The program promotes the replica itself, so no priority has to be raised.
+          # The module promotes the replica itself, so no priority has to be raised.
           - targeted.results[0].plan.promotion == 'program'
           - targeted.results[0].plan.steering == {}
           - targeted.results[0].leader == sentinels[0]

@@ -33,7 +33,7 @@
     group/redis_ha.sentinel.all:
       sentinels: "{{ sentinels }}"
   tasks:
-    - name: Plan a move to a named replica, by the program and by Sentinel
+    - name: Plan a move to a named replica, by the module and by Sentinel
       redis_ha.sentinel.failover:
         master_name: "{{ master_name }}"
         target: "{{ target }}"

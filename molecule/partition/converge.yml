@@ -24,7 +24,7 @@
 - name: Cut the network in the course of a failover
   hosts: east[0]:south[0]:west[0]:north[0]
   tasks:
-    - name: Cut, mend, run again
+    - name: Cut, fix, run again
       ansible.builtin.command:
         argv: ["{{ ansible_playbook_python }}", -m, lab.cut_run]
         stdin: "{{ {'lab': lab, 'cases': cases | map(attribute='case')} | to_json }}"
@@ -41,7 +41,7 @@
           master_name: "{{ master_name }}"
           hosts: "{{ dict(deployment_hosts | map('extract', hostvars, 'container') | zip(deployment_hosts | map('extract', hostvars, 'address'))) }}"
 
-    - name: It was true what was said, no write is lost, and all is mended
+    - name: It was true what was said, no write is lost, and all is fixed
       ansible.builtin.assert:
         that:
           - said.wrong == []

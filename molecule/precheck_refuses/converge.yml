@@ -9,7 +9,7 @@
     redis_ha_connect_timeout: "{{ states[round].connect_timeout | default(2) }}"
     drives: "{{ inventory_hostname == first_host }}"
   tasks:
-    - name: Break, refuse, mend, be content
+    - name: Break, refuse, fix, be content
       ansible.builtin.include_tasks: tasks/refused.yml
       loop: [0, 1, 2]
       loop_control:

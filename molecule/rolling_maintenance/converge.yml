@@ -46,7 +46,7 @@
       vars:
         told: "{{ operated.stderr | regex_replace('\\s+', ' ') }}"
 
-- name: Mend it
+- name: Fix it
   hosts: rolling
   tasks:
     - name: Let the server start

@@ -100,7 +100,7 @@
       loop_control:
         label: "{{ item.name }}"
       loop:
-        - name: The authority is another one
+        - name: The CA is another one
           access: "{{ access | combine({'ca_certs': certificates ~ '/other-ca.crt'}) }}"
           error: sentinel_tls
           each: "{{ failed }} {{ unknown_authority }}"

@@ -15,7 +15,7 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     names: "{{ deployment_hosts | map('extract', hostvars, 'address') }}"
   tasks:
-    - name: Make an authority and what it signs, good and bad
+    - name: Make a CA and what it signs, good and bad
       ansible.builtin.command:
         argv: "{{ [ansible_playbook_python, '-m', 'lab.certificates', certificates] + names + ['127.0.0.1'] }}"
         creates: "{{ certificates }}"

@@ -21,7 +21,7 @@ class Case:
         name: What `--cases` calls it.
         title: What the page calls it.
         runs: How many moves are made of it, with each version of the collection.
-        strategy: One of `ways.STRATEGIES`.
+        strategy: One of `strategies.STRATEGIES`.
         compared: Whether the baseline is measured, too.
         round_trip_ms: The round trip of a proxy between the module and the servers; `None` for no proxy.
         idle_clients: How many further clients are connected to the old master.

@@ -57,7 +57,7 @@ class Drained:
         said_ms = f"{statistics.median(reported):.0f}/{max(reported):.0f}" if reported else "-"
         return (
             f"{self.seconds:6.2f} s  {self.result.get('counts')}  lost {self.lost} of {self.acknowledged}  gap median {statistics.median(gaps_ms):.0f} ms, "
-            f"99 of 100 {percentile(gaps_ms, 99):.0f} ms, longest {gaps_ms[-1]:.0f} ms (by the program, median/longest: {said_ms} ms)  "
+            f"99 of 100 {percentile(gaps_ms, 99):.0f} ms, longest {gaps_ms[-1]:.0f} ms (by the module, median/longest: {said_ms} ms)  "
             f"{self.processors_during}; before it, by servers and writers alone: {self.processors_before}"
         )
 

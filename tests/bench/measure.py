@@ -28,7 +28,7 @@ from typing import Any
 import redis
 
 from bench.cases import Turn
-from bench.ways import DOWN_AFTER_MS, MASTER, SWITCHED, Stage, stage
+from bench.strategies import DOWN_AFTER_MS, MASTER, SWITCHED, Stage, stage
 from lab import LabError
 from lab.modules import CHECKOUT
 from lab.recorder import Recorder

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Molecule's scenarios run side by side, so no two of them may share the name or the address of a host."""
+"""Molecule's scenarios run in parallel, so no two of them may share the name or the address of a host."""
 
 from __future__ import annotations
 

@@ -18,7 +18,7 @@ HERE = "tests/integration/"
 FOR_ANY_PROCESS = tuple(
     HERE + beginning
     for beginning in (
-        "ad_hoc/test_told_live.py",
+        "ad_hoc/test_progress.py",
         "bench/",
         "lab/test_demo.py::test_interrupted",
         "lab/test_deployment.py",
@@ -26,7 +26,7 @@ FOR_ANY_PROCESS = tuple(
         "modules/test_failover.py",
         "modules/test_failover_chains.py",
         "modules/test_failover_interrupted.py",
-        "modules/test_failover_news.py",
+        "modules/test_failover_hello.py",
         "modules/test_failover_states.py",
         "modules/test_health_check.py::test_nothing_is_wrong",
         "pages/test_emergency.py",

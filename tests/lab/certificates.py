@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A certificate authority for one test, and the certificates that the test needs, valid and invalid ones.
+"""A CA for one test, and the certificates that the test needs, valid and invalid ones.
 
 `python -m lab.certificates FOLDER NAME...` makes them for servers with these names and addresses.
 """
@@ -75,29 +75,29 @@ def make_certificates(
     *,
     auth_clients: bool = True,
 ) -> Certificates:
-    """Make a certificate authority and certificates in `folder`.
+    """Make a CA and certificates in `folder`.
 
     `server` is valid for `names`. `expired` was valid until yesterday, and `future` is valid from tomorrow on. `wrong_name` is
-    valid for another host. `other_ca` is an authority that has signed none of these certificates. `locked_client_key` is the
+    valid for another host. `other_ca` is a CA that has signed none of these certificates. `locked_client_key` is the
     key of `client`, protected by a passphrase.
     """
     folder.mkdir(parents=True, exist_ok=True)
-    authority = _Authority(folder, "ca", "Lab CA")
-    client = authority.issue("client", ())
+    ca = _Ca(folder, "ca", "Lab CA")
+    client = ca.issue("client", ())
     return Certificates(
-        ca=authority.cert,
-        server=authority.issue("server", names),
+        ca=ca.cert,
+        server=ca.issue("server", names),
         client=client,
-        expired=authority.issue("expired", names, valid_until=-_DAY),
-        future=authority.issue("future", names, valid_from=_DAY),
-        wrong_name=authority.issue("wrong-name", ("elsewhere.example",)),
-        other_ca=_Authority(folder, "other-ca", "Another lab CA").cert,
+        expired=ca.issue("expired", names, valid_until=-_DAY),
+        future=ca.issue("future", names, valid_from=_DAY),
+        wrong_name=ca.issue("wrong-name", ("elsewhere.example",)),
+        other_ca=_Ca(folder, "other-ca", "Another lab CA").cert,
         locked_client_key=_lock(client.key, folder / "client-locked.key"),
         auth_clients=auth_clients,
     )
 
 
-class _Authority:
+class _Ca:
     def __init__(self, folder: Path, file_name: str, common_name: str) -> None:
         self._folder = folder
         self._key = ec.generate_private_key(ec.SECP256R1())

@@ -4,7 +4,7 @@
 """Failovers during which the network is cut at a chosen step: `python -m lab.cut_run`, with the deployment and the cases as JSON on standard input.
 
 The cases run one after another. The hosts are containers. iptables in a container cuts it off from this program, or from other hosts of the
-deployment. The applications that write have a host of their own, which no cut affects. After each cut the network is mended, and the program runs
+deployment. The applications that write have a host of their own, which no cut affects. After each cut the network is fixed, and the module runs
 again. The output is a list as JSON. For each case it has how both runs ended, what became of the writes, and in `wrong` whatever contradicts what was
 promised or what redis-cli says.
 """
@@ -41,11 +41,11 @@ PAUSE_MS = 25.0
 """The pause of each writer after a write, also after one that failed."""
 HEALTHY_S = 60
 AGAIN_S = 45
-"""How long after the network was mended a second run may still be refused: Sentinels have to see each other again."""
+"""How long after the network was fixed a second run may still be refused: Sentinels have to see each other again."""
 RETRY_S = 0.5
 SENT_AGAIN_S = 30
 SPREAD_S = 3.0
-"""How long a Sentinel may need to name a new master that the program could not tell it. The others send it a hello every two seconds."""
+"""How long a Sentinel may need to name a new master that the module could not tell it. The others send it a hello every two seconds."""
 MOST_TRIES = 5
 LEFT_OVER = {"min-replicas-to-write": "0", "min-replicas-max-lag": "10", "replica-priority": "100"}
 _END = "-- end --"
@@ -54,7 +54,7 @@ _END = "-- end --"
 class NeverCameError(LabError):
     """The case did not come about, because the host is too slow.
 
-    If the program cannot promote in time, it leaves that to Sentinel. If a cut lasts too long, Sentinel fails over by itself.
+    If the module cannot promote in time, it leaves that to Sentinel. If a cut lasts too long, Sentinel fails over by itself.
     """
 
 
@@ -150,7 +150,7 @@ class Case:
         step: When the cut is made: at the beginning of the step of that name, or at the first entry of that kind.
         cut: The kind of the cut, see ``rules_of``.
         host: The host that drops packets: ``master``, ``target``, ``sibling`` or ``leader``.
-        heal_s: After how many seconds the network is mended. If it is ``None``, the cut lasts until the run has ended.
+        heal_s: After how many seconds the network is fixed. If it is ``None``, the cut lasts until the run has ended.
         options: Further options of the run.
     """
 
@@ -178,19 +178,19 @@ class Lab:
         return self
 
     def __exit__(self, *_error: object) -> None:
-        self.mend()
+        self.fix()
         for host in self.hosts:
             host.close()
 
     def cut(self, host: Host, kind: str) -> None:
-        """Drop packets on a host until `mend` is called."""
+        """Drop packets on a host until `fix` is called."""
         peers = [other.address for other in self.hosts if other is not host]
         rules = rules_of(kind, self.controller, peers)
         said = host.run("\n".join(f"iptables -w -I {rule} -j DROP 2>&1" for rule in rules))
         if said:
             raise LabError(f"iptables on {host.address}: {said}")
 
-    def mend(self) -> None:
+    def fix(self) -> None:
         """Stop dropping packets, and count those that were dropped."""
         for host in self.hosts:
             counted = host.run("iptables -w -nvxL | awk '$3 == \"DROP\" { print $1 }'")
@@ -350,7 +350,7 @@ def program(lab: Lab, options: Mapping[str, Any], actions: Mapping[str, Callable
 
 
 def disturbed(lab: Lab, case: Case, options: Mapping[str, Any], places: Mapping[str, Host]) -> dict[str, Any]:
-    """Run a failover, and cut the network during it. Mend the network during the run if the case says when."""
+    """Run a failover, and cut the network during it. Fix the network during the run if the case says when."""
     check_moment(case.step)
     made = threading.Event()
     timers: list[threading.Timer] = []
@@ -363,7 +363,7 @@ def disturbed(lab: Lab, case: Case, options: Mapping[str, Any], places: Mapping[
             host = next(host for host in lab.hosts if host.sentinel == str(leader))
         lab.cut(host, case.cut)
         if case.heal_s is not None:
-            timers.append(threading.Timer(case.heal_s, lab.mend))
+            timers.append(threading.Timer(case.heal_s, lab.fix))
             timers[0].start()
 
     result = program(lab, {**options, **case.options}, {case.step: disturb})
@@ -393,9 +393,9 @@ def again(lab: Lab, options: Mapping[str, Any]) -> tuple[dict[str, Any], list[st
 
 
 def sentinel_was_faster(result: Mapping[str, Any]) -> bool:
-    """Whether the leading Sentinel had already promoted another replica when the program told it of the new master.
+    """Whether the leading Sentinel had already promoted another replica when the module told it of the new master.
 
-    That can happen on a busy host. The other replica has every write, too. But for a moment the program's replica was a master as well. Nobody can
+    That can happen on a busy host. The other replica has every write, too. But for a moment the module's replica was a master as well. Nobody can
     show that nothing was written there, unless the run itself has made it a replica again.
     """
     promoted = any(note.startswith("Sentinel promoted ") and " instead of " in note for note in result["notes"])
@@ -456,7 +456,7 @@ def summary(result: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def cut_and_mend(lab: Lab, writers: Writers, case: Case) -> dict[str, Any]:
-    """Cut the network during a run, mend it, run again, and count the writes. Return the report on the case.
+    """Cut the network during a run, fix it, run again, and count the writes. Return the report on the case.
 
     Raises:
         LabError: The case did not come about.
@@ -466,7 +466,7 @@ def cut_and_mend(lab: Lab, writers: Writers, case: Case) -> dict[str, Any]:
     lab.dropped_packets = 0
     old = lab.by_node(next(iter(lab.named().values())))
     sibling, target = (host for host in lab.hosts if host is not old)
-    # The first Sentinel leads where the program promotes, the second one where Sentinel promotes.
+    # The first Sentinel leads where the module promotes, the second one where Sentinel promotes.
     sentinels = [sibling.sentinel, target.sentinel, old.sentinel]
     options = {"sentinels": sentinels, "target": target.node, "min_sentinels": 2, "timeout": 12}
     places = {"master": old, "target": target, "sibling": sibling}
@@ -475,12 +475,12 @@ def cut_and_mend(lab: Lab, writers: Writers, case: Case) -> dict[str, Any]:
     first = disturbed(lab, case, options, places)
     first_s = time.monotonic() - began_s
     wrong = [f"first run: {text}" for text in contradictions(lab, first, old)]
-    lab.mend()
+    lab.fix()
     wait_until_nothing_is_on_its_way(lab)
     second, errors = again(lab, options)
     if second["outcome"] not in ("switched", "unchanged"):
         if any(entry["kind"] == "+odown" for result in (first, second) for entry in result["timeline"]):
-            raise NeverCameError(f"Sentinel called the master down before the cut was mended: {second.get('msg')}")
+            raise NeverCameError(f"Sentinel called the master down before the cut was fixed: {second.get('msg')}")
         wrong.append(f"second run: {second['outcome']}, {second.get('msg')}")
     else:
         wrong += [f"second run: {text}" for text in contradictions(lab, second, old)]

@@ -25,7 +25,7 @@ _CHUNK_BYTES = 65_536
 _SEND_TIMEOUT_S = 30.0
 
 
-class Way:
+class Direction:
     """One direction of a connection. Pieces arrive in their order, and an empty one stands for the end of the connection."""
 
     def __init__(self, sink: socket.socket) -> None:
@@ -44,7 +44,7 @@ class Link:
 
     def __init__(self, server: str, near: socket.socket, far: socket.socket) -> None:
         self.server = server
-        self.to_server, self.to_client = Way(far), Way(near)
+        self.to_server, self.to_client = Direction(far), Direction(near)
         self.sources = {near: self.to_server, far: self.to_client}
         self.closed = False
 

@@ -47,8 +47,8 @@ class Disturbance:
 
     Attributes:
         step: The moment: the name of a step, for its beginning, or a kind of entry, for the first of that kind.
-        signal: The name of a signal, without ``SIG``. The program sends it to itself.
-        leader: The process id of each Sentinel, by its address. If given, the leading Sentinel gets the signal, and the program goes on.
+        signal: The name of a signal, without ``SIG``. The module sends it to itself.
+        leader: The process id of each Sentinel, by its address. If given, the leading Sentinel gets the signal, and the module goes on.
         rival: A Sentinel, as ``host:port``. It is told to fail over, as by an operator, and no signal is sent.
         misled: A Sentinel, as ``host:port``. It hears of another new master of the same epoch, as if a second failover had taken that epoch, too.
         led_away: Used with ``misled``: the two new masters also become replicas of each other, as both leaders would order. No node is a master then.
@@ -124,7 +124,7 @@ def _order(server: Address, *words: str) -> Any:
 
 
 def is_moment(entry: TimelineEntry, moment: str) -> bool:
-    """Whether an entry of the program marks the chosen moment: the beginning of the step of that name, or an entry of that kind."""
+    """Whether an entry of the module marks the chosen moment: the beginning of the step of that name, or an entry of that kind."""
     return entry.who == WHO_MODULE and moment in (entry.kind, entry.step if entry.kind == EntryKind.STEP_BEGINS else "")
 
 
@@ -141,7 +141,7 @@ def check_moment(moment: str) -> None:
 def main(disturbance: Disturbance, options: dict[str, Any]) -> None:
     """Run a failover, disturb it at the chosen moment, and print the result.
 
-    On a slow host the program may leave the promotion to Sentinel. Then the run skips some steps, or the disturbance comes too late. In that case the
+    On a slow host the module may leave the promotion to Sentinel. Then the run skips some steps, or the disturbance comes too late. In that case the
     master is moved again, unless 60 s have passed.
     """
     check_moment(disturbance.step)

@@ -13,7 +13,7 @@ from pathlib import Path
 HOST_TOO_SLOW = re.compile(
     "it was left to Sentinel: (this host did not promote within|each look at all Sentinels took longer|.* did not (say its epoch|take the news over))"
 )
-"""Matches what a result says if this machine was too slow for the program to promote in time. The scenario ``failover`` has the same words."""
+"""Matches what a result says if this machine was too slow for the module to promote in time. The scenario ``failover`` has the same words."""
 
 
 @dataclass(frozen=True)

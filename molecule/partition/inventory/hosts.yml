@@ -5,7 +5,7 @@
 all:
   vars:
     scenario_number: 11
-# Each case mostly waits. So four of them run side by side, on four deployments.
+# Each case mostly waits. So four of them run in parallel, on four deployments.
 east:
   hosts:
     east-1:

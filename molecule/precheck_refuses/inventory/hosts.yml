@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Four deployments, so that four states are tested side by side. group_vars has the states of each deployment.
+# Four deployments, so that four states are tested in parallel. group_vars has the states of each deployment.
 ---
 all:
   vars:

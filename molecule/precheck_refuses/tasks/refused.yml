@@ -66,8 +66,8 @@
     # The check of the files lets each node write its own file. Nothing else may have changed.
     asked_for: "{{ 'cmdstat_config.rewrite:calls=[0-9]+\\n?' if states[round].check_config_writable | default(false) else '^$' }}"
 
-- name: Mend it
-  ansible.builtin.raw: set -eu; {{ states[round].mended[inventory_hostname] | default(opened) }}
+- name: Fix it
+  ansible.builtin.raw: set -eu; {{ states[round].fixed[inventory_hostname] | default(opened) }}
   when: inventory_hostname in states[round].broken
   changed_when: true
 

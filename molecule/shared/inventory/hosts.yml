@@ -10,6 +10,6 @@ clients:
 # Hosts that carry a node of each of several masters, and a Sentinel that watches all of them.
 fleet:
   hosts: {}
-# The masters of the fleet. They are no hosts, but stand in the inventory so that a play can work on all of them side by side.
+# The masters of the fleet. They are no hosts, but stand in the inventory so that a play can work on all of them in parallel.
 masters:
   hosts: {}

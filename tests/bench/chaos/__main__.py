@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`make chaos`: makes the trials of many seeds side by side, and fails if one of them contradicts the promise."""
+"""`make chaos`: makes the trials of many seeds in parallel, and fails if one of them contradicts the promise."""
 
 from __future__ import annotations
 
@@ -136,7 +136,7 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("--fault", choices=FAULTS, metavar="NAME", help="only the trials that have this fault")
     parser.add_argument("--servers", type=lambda text: text.split(","), default=",".join(SERVERS), help="(%(default)s)")
     parser.add_argument(
-        "--jobs", type=int, choices=range(1, 65), metavar="1..64", default=12, help="trials side by side (%(default)s)"
+        "--jobs", type=int, choices=range(1, 65), metavar="1..64", default=12, help="trials in parallel (%(default)s)"
     )
     parser.add_argument("--commit", help="try the plugins of this commit (default: the working tree)")
     parser.add_argument(

@@ -21,7 +21,7 @@ from bench.chaos.plans import RECEIVER, Fault
 from bench.chaos.servers import Servers, saved_master
 from bench.chaos.wire import answer
 from bench.chaos.writers import Writers, held_by
-from bench.ways import MASTER
+from bench.strategies import MASTER
 from lab import LabError, Process
 from lab.distance import Distance, Link, Tap
 from lab.orders import Transactions, changes, commands_of

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from bench.chaos.oracle import LEFT_OVER, Finding, Look
 from bench.chaos.plans import NODES, SENTINELS, Plan
 from bench.chaos.wire import answer
-from bench.ways import MASTER
+from bench.strategies import MASTER
 from lab import Deployment, Process
 
 _FAILOVER_TIMEOUT_MS = 10_000

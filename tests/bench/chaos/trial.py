@@ -19,7 +19,7 @@ from bench.chaos.oracle import NEVER_EXCUSED, NOT_TRIED, STUCK, UNTRUE, Finding
 from bench.chaos.plans import Fault, Plan
 from bench.chaos.servers import Servers, saved_master, servers_of
 from bench.chaos.writers import Writers, held_by
-from bench.ways import MASTER
+from bench.strategies import MASTER
 from lab import LabError
 from lab.distance import Distance
 from lab.machine import times_slower

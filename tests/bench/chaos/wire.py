@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A client that costs next to no processor time, so that many trials can run side by side."""
+"""A client that costs next to no processor time, so that many trials can run in parallel."""
 
 from __future__ import annotations
 

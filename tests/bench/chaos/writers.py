@@ -15,7 +15,7 @@ from typing import Self
 
 from bench.chaos.oracle import Write
 from bench.chaos.wire import Wire, answer
-from bench.ways import MASTER
+from bench.strategies import MASTER
 
 KEY = "writes"
 """The set to which every write adds its number."""

@@ -22,7 +22,7 @@ from lab.make import REAL, checkout_for_make, environment_of_make
 from lab.recorder import Recording
 
 TOLD = "tells S1"
-"""The timeline has these words if the program itself told a Sentinel of the new master."""
+"""The timeline has these words if the module itself told a Sentinel of the new master."""
 FLAWLESS = Recording(
     client="redis-py",
     began_s=0.0,

@@ -17,7 +17,7 @@ from lab.modules import run_module
 from lab.servers import specs_to_test
 
 SERVERS = specs_to_test("redis-7.0")
-"""The versions to test. All of them report a cause alike, so one is enough as a rule."""
+"""The versions to test. All of them report a cause alike, so one is usually enough."""
 PASSWORDS: dict[str, Any] = {
     "node_config": ["requirepass of-the-nodes", "masterauth of-the-nodes"],
     "sentinel_master_config": ["sentinel auth-pass {name} of-the-nodes"],

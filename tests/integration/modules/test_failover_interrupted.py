@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The program, a server or the network fails half-way: no acknowledged write is lost, and the next run puts it right."""
+"""The module, a server or the network fails half-way: no acknowledged write is lost, and the next run puts it right."""
 
 from __future__ import annotations
 
@@ -118,7 +118,7 @@ def assert_nothing_left(deployment: Deployment) -> None:
         assert row_of(sentinel)["failover-timeout"] == str(FAILOVER_TIMEOUT_MS)
 
 
-# One step for each state in which the servers can be left. `make chaos CHAOS_ARGS=--kills` kills the program at every message that changes something.
+# One step for each state in which the servers can be left. `make chaos CHAOS_ARGS=--kills` kills the module at every message that changes something.
 @pytest.mark.parametrize("step", ["lock", "fence", "demote"])
 def test_killed_before_the_demotion_nothing_is_lost_and_the_next_run_cleans_up(
     deployment: Deployment, step: str
@@ -289,7 +289,7 @@ def test_killed_behind_a_fence_of_settings_the_next_run_lifts_it_and_moves(deplo
 
 
 def test_suspended_behind_the_fence_until_the_pause_has_ended(deployment: Deployment) -> None:
-    """The program is stopped for longer than the lease of the pause. Writes have gone on meanwhile, and the demotion must not lose them."""
+    """The module is stopped for longer than the lease of the pause. Writes have gone on meanwhile, and the demotion must not lose them."""
     with writers(deployment) as recorder:
         with disturbed_run(deployment, {"step": "demote", "signal": "STOP"}) as process:
             deployment.wait_for(lambda: _is_stopped(process.pid), 60, "the run to suspend itself")
@@ -385,7 +385,7 @@ def test_the_leading_sentinel_is_lost_before_it_has_heard(deployment: Deployment
 
 @pytest.mark.parametrize("name", ["KILL", "STOP"])
 def test_the_leading_sentinel_is_lost_once_it_has_heard(deployment: Deployment, name: str) -> None:
-    """The program tells the other Sentinels itself, so nothing waits for the leader."""
+    """The module tells the other Sentinels itself, so nothing waits for the leader."""
     leader = deployment.sentinels[0]
     disturbance = {"step": "announced", "signal": name, "leader": sentinels_by_pid(deployment)}
     with writers(deployment) as recorder:
@@ -558,7 +558,7 @@ def fails_over_beside_an_operator(deployment: Deployment, step: str) -> None:
 def test_sentinels_that_name_two_masters_of_one_epoch_are_brought_together(
     deployment: Deployment, led_away: bool
 ) -> None:
-    """One Sentinel hears of another new master, in the same epoch, before the program tells it of its own. By itself it would keep that other master.
+    """One Sentinel hears of another new master, in the same epoch, before the module tells it of its own. By itself it would keep that other master.
 
     With `led_away` each of the two new masters has become a replica of the other, so no node takes writes. Sentinel by itself would fail over again
     half a minute later.
@@ -642,7 +642,7 @@ def test_a_failover_that_sentinel_makes_by_itself_afterwards_is_not_called_lossl
     # Sentinel must not choose this replica in the second failover.
     other_replica.command("CONFIG", "SET", "replica-priority", "200")
     sentinels = deployment.sentinels
-    # The program is stopped before it has seen that all has settled, so it misses the second failover.
+    # The module is stopped before it has seen that all has settled, so it misses the second failover.
     with disturbed_run(deployment, {"step": "settle", "signal": "STOP"}, target=target.address) as process:
         deployment.wait_for(lambda: _is_stopped(process.pid), 60, "the run to suspend itself")
         deployment.wait_for(

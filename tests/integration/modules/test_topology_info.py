@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`topology_info` on real servers shows what each server says, side by side, also if some of them cannot be asked."""
+"""`topology_info` on real servers shows what each server says, in one result, also if some of them cannot be asked."""
 
 from __future__ import annotations
 

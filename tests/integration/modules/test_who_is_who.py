@@ -333,7 +333,7 @@ def test_a_hidden_replica_on_a_host_to_leave(deployment: Deployment) -> None:
     hide(deployment, hidden)
     result = refused(deployment, avoid=[deployment.master().host, hidden.host], promotion="sentinel")
     assert result["error"] == "hidden_replica"
-    # Here the program promotes the other replica itself, and the leading Sentinel accepts that.
+    # Here the module promotes the other replica itself, and the leading Sentinel accepts that.
     planned = module("failover", deployment, check_mode=True, avoid=[deployment.master().host, hidden.host])
     assert (planned["outcome"], planned["new_master"]["host"]) == ("planned", shown.host), str(planned)
     # A hidden replica that Sentinel never promotes is no obstacle.

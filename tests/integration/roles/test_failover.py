@@ -343,13 +343,11 @@ def test_check_mode_plans_and_reports_the_plan(deployment: Deployment, workspace
     assert (found["outcome"], found["old_master"]) == ("planned", old.address)
     assert found["new_master"] in {replica.address for replica in deployment.replicas()}
     assert found["new_master"] in report_of(run)
-    assert not any(task.startswith("Own task") for task in run.tasks()), "an operator's own tasks ran in check mode"
+    assert not any(task.startswith("Own task") for task in run.tasks()), "a hook ran in check mode"
 
 
 @pytest.mark.exhaustive
-def test_operators_own_tasks_find_plan_result_and_report(
-    deployment: Deployment, workspace: Workspace, tmp_path: Path
-) -> None:
+def test_hooks_find_plan_result_and_report(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     """Run the example of docs/maintenance-window.md, with a file of the folder `project` for each task file that it names."""
     old = deployment.master()
     (window,) = (block.text for block in blocks() if block.text.startswith("# window.yml\n"))
@@ -367,7 +365,7 @@ def test_operators_own_tasks_find_plan_result_and_report(
 
 
 @pytest.mark.exhaustive
-def test_operators_own_tasks_before_can_speak_against_it(deployment: Deployment, workspace: Workspace) -> None:
+def test_hooks_before_can_speak_against_it(deployment: Deployment, workspace: Workspace) -> None:
     old = deployment.master()
     run = workspace.run("failover.yml", {**answers(deployment), **handlers(veto=True), "failover_precheck": False})
     assert run.status == "failed"
@@ -525,13 +523,13 @@ def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
 
 
 @pytest.mark.exhaustive
-def test_hosts_that_stand_for_deployments_of_their_own_are_moved_side_by_side(workspace: Workspace) -> None:
+def test_hosts_that_stand_for_deployments_of_their_own_are_moved_in_parallel(workspace: Workspace) -> None:
     names = ("orders", "carts")
     with Deployment(masters=names, replicas=1, down_after_ms=2000) as deployment:
         old = {name: deployment.master(name) for name in names}
         inventory = "\n".join(f"{name} ansible_connection=local redis_ha_master_name={name}" for name in names)
         run = workspace.run(
-            "side_by_side.yml",
+            "in_parallel.yml",
             {
                 "redis_ha_sentinels": deployment.sentinel_addresses,
                 "redis_ha_run_once": False,

@@ -18,7 +18,7 @@ cases:
   - case: {name: master lost before the fence, step: fence, cut: controller, host: master, heal_s: 3}
     outcome: aborted
     error: fence_failed
-  # The run revokes a demotion that gets no answer, and begins again. How it ends depends on how far it is when the network is mended.
+  # The run revokes a demotion that gets no answer, and begins again. How it ends depends on how far it is when the network is fixed.
   - case: {name: master lost behind the fence, step: catch_up, cut: controller, host: master, heal_s: 2}
     outcome: switched
     or: [[aborted, demotion_lost], [aborted, fence_failed]]

@@ -25,10 +25,10 @@ cases:
   - case: {name: leader lost once it leads, step: promote, cut: controller_sentinel, host: leader, options: {timeout: 6}}
     outcome: incomplete
     error: left_to_do
-  - case: {name: leader lost before the news, step: announce, cut: controller_sentinel, host: leader, options: {timeout: 6}}
+  - case: {name: leader lost before the hello, step: announce, cut: controller_sentinel, host: leader, options: {timeout: 6}}
     outcome: incomplete
     error: left_to_do
-  - case: {name: leader lost for a moment before the news, step: announce, cut: controller_sentinel, host: leader, heal_s: 1}
+  - case: {name: leader lost for a moment before the hello, step: announce, cut: controller_sentinel, host: leader, heal_s: 1}
     outcome: switched
   - case: {name: leader lost once it has heard, step: announced, cut: controller_sentinel, host: leader, heal_s: 2}
     outcome: switched
@@ -47,7 +47,7 @@ cases:
     outcome: switched
   - case: {name: the leader without the others while Sentinel promotes, step: trigger, cut: sentinels, host: leader, heal_s: 4, options: {promotion: sentinel}}
     outcome: switched
-  - case: {name: the leader without the others at the news, step: announce, cut: sentinels, host: leader, heal_s: 4}
+  - case: {name: the leader without the others at the hello, step: announce, cut: sentinels, host: leader, heal_s: 4}
     outcome: switched
   - case: {name: the leader's host without the others, step: trigger, cut: peers, host: leader, heal_s: 2}
     outcome: switched

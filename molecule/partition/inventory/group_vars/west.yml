@@ -27,7 +27,7 @@ cases:
     # Sentinel fails over by itself about when the timeout ends. On a busy host the module has left the promotion to Sentinel from the start.
     or: [[unknown, promotion_in_doubt], [incomplete, left_to_do]]
     gap_s: 40
-  - case: {name: target lost before the news, step: announce, cut: controller, host: target, options: {timeout: 6}}
+  - case: {name: target lost before the hello, step: announce, cut: controller, host: target, options: {timeout: 6}}
     outcome: incomplete
     error: left_to_do
     # If the cut is made so quickly that the leader still gets the hello in time, it ends as the case before.

@@ -7,7 +7,7 @@ states:
   - name: the disk of a Sentinel is full
     broken:
       disk-2: head -c 200000 /dev/zero > /etc/redis/filler || true
-    mended:
+    fixed:
       disk-2: rm /etc/redis/filler
     check_config_writable: true
     said: >-

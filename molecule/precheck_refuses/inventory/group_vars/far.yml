@@ -49,7 +49,7 @@ states:
       far-1: >-
         tc qdisc add dev eth0 root tbf rate 8mbit burst 64k latency 200ms;
         head -c 40000000 /dev/urandom | redis-cli -x SET big
-    mended:
+    fixed:
       far-1: tc qdisc del dev eth0 root; redis-cli DEL big
     # The answers of the Sentinel on this host have to wait in the same queue.
     connect_timeout: 20

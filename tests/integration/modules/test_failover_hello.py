@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How the Sentinels hear of a new master: from the program, or from the leading Sentinel where the program cannot tell them."""
+"""How the Sentinels hear of a new master: from the module, or from the leading Sentinel where the module cannot tell them."""
 
 from __future__ import annotations
 
@@ -95,8 +95,8 @@ def test_no_sentinel_permits_publish() -> None:
 def test_one_sentinel_does_not_permit_publish(number: int) -> None:
     """A Sentinel that does not learn that the epoch is taken could begin a failover of the same epoch. So Sentinel promotes."""
     with Deployment(replicas=2, sentinels=3) as deployment:
-        deaf = deployment.sentinels[number]
-        login = mute(deployment, deaf)
+        muted = deployment.sentinels[number]
+        login = mute(deployment, muted)
         refused = fail_over(deployment, promotion="program", **login)
         assert (refused["outcome"], refused["error"], refused["changed"]) == ("refused", "news_closed", False)
         with load(deployment) as recorder:
@@ -104,7 +104,7 @@ def test_one_sentinel_does_not_permit_publish(number: int) -> None:
         assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "sentinel"), str(
             result
         )
-        assert deaf.address in result["promotion_reason"]
+        assert muted.address in result["promotion_reason"]
         assert (recorder.recording.writes_lost, recorder.recording.unknown) == (0, 0)
         assert recorder.stopped_s(result) < MOST_BY_SENTINEL_S * times_slower()
         assert_all_name_the_master(deployment)
@@ -221,8 +221,8 @@ def test_a_sentinel_that_cannot_look_up_the_new_master(server: str, tmp_path: Pa
         node_config=lambda place: [f"replica-announce-ip {NAMES[place.index]}"] if place.index else [],
         sentinel_config=["sentinel resolve-hostnames yes", "sentinel announce-hostnames yes"],
     ) as deployment:
-        blind, old = deployment.sentinels[2], deployment.master()
-        blind.restart(one)
+        unresolving, old = deployment.sentinels[2], deployment.master()
+        unresolving.restart(one)
         deployment.wait_ready()
         hosts_of_one.write_text("127.0.0.1 localhost\n")
         options: dict[str, Any] = {"address_map": dict.fromkeys(NAMES, "127.0.0.1")}
@@ -237,19 +237,19 @@ def test_a_sentinel_that_cannot_look_up_the_new_master(server: str, tmp_path: Pa
         )
         new = result["new_master"]["host"]
         assert new in NAMES
-        assert result["msg"].count(f"Sentinel {blind.address}") == 1
+        assert result["msg"].count(f"Sentinel {unresolving.address}") == 1
         assert f"its host cannot resolve {new}" in result["msg"]
         assert not [other for other in deployment.sentinels[:2] if other.address in result["msg"]]
         assert result["timeline"][-1]["at_ms"] < MOST_IN_VAIN_MS * times_slower()
         # This Sentinel still names the old master, and the next run says why.
-        assert names(blind, old)
+        assert names(unresolving, old)
         refused = fail_over(deployment, **options)
         assert (refused["outcome"], refused["error"]) == ("refused", "sentinels_disagree")
         assert f"its host cannot resolve {new}" in refused["remedy"]
         # The advice of the remedy helps.
         hosts_of_one.write_text(hosts.read_text())
-        blind.command("SENTINEL", "REMOVE", "mymaster")
-        blind.command("SENTINEL", "MONITOR", "mymaster", new, result["new_master"]["port"], 2)
+        unresolving.command("SENTINEL", "REMOVE", "mymaster")
+        unresolving.command("SENTINEL", "MONITOR", "mymaster", new, result["new_master"]["port"], 2)
         deployment.wait_ready()
 
 
