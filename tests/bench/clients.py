@@ -22,9 +22,9 @@ import redis
 
 from bench.clients_page import BY_SENTINEL, COME_BACK_S, filled_in, table
 from bench.measure import collections_folder, now, session
-from bench.ways import DOWN_AFTER_MS, MASTER, wait_ready
+from bench.strategies import DOWN_AFTER_MS, MASTER, wait_ready
 from lab import Deployment, LabError, clients
-from lab.modules import run_module
+from lab.modules import run_in_subprocess
 from lab.recorder import Recorder
 
 WRITERS = 4
@@ -103,7 +103,7 @@ def _measure(client: str, deployment: Deployment, collections: Path) -> dict[str
         ) as recorder:
             recorder.wait_for_writes(_WRITES, timeout_s=_WRITES_S)
             recorder.wait_for_every_writer(_WRITES_S)
-            result = run_module(
+            result = run_in_subprocess(
                 "failover",
                 timeout_s=_RUN_S,
                 collections=collections,

@@ -19,7 +19,7 @@ from collections.abc import Sequence
 
 from lab import Deployment, LabError
 from lab.haproxy import AS_IN_CHARTS, Haproxy, StayingClient
-from lab.modules import run_module
+from lab.modules import run_in_subprocess
 
 LIMIT_S = 2.5
 WATCHED_S = 15.0
@@ -45,7 +45,7 @@ def _pause_s(deployment: Deployment, proxy: Haproxy) -> float:
         # The pause depends on where in HAProxy's cycle of two seconds the move falls.
         time.sleep(random.uniform(0, 2))
         began_s = time.monotonic()
-        result = run_module("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
+        result = run_in_subprocess("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
         if result["outcome"] != "switched":
             raise LabError(f"the move failed: {result['msg']}")
         ended_s = time.monotonic()
