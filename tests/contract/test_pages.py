@@ -57,6 +57,8 @@ HANDED_ON = frozenset({"redis_ha_failover", "report_files"})
 MODULE = "redis_ha.sentinel."
 PLUGINS = "ansible_collections.redis_ha.sentinel.plugins"
 MODULES = frozenset(modules_that_run())
+WITH_A_ROLE_ALONE = {"replace_host_info", "watch_failover"}
+"""Modules that no command shows. They are steps of the roles `replace_host` and `drill`."""
 
 
 @functools.cache
@@ -181,6 +183,11 @@ def test_modules_are_called_with_options_that_they_have() -> None:
         assert required <= set(options), where
         for option, value in options.items():
             assert value in known[option].get("choices", [value]), (where, option)
+
+
+def test_a_command_shows_every_module() -> None:
+    shown = {name for _block, command in COMMANDS for name in re.findall(r" -m redis_ha\.sentinel\.(\w+)", command)}
+    assert shown == MODULES - WITH_A_ROLE_ALONE
 
 
 @functools.cache
