@@ -16,7 +16,8 @@ description:
     it is in sync and every Sentinel lists it. Until then Sentinel ranks it behind all other replicas.
   - It refuses a server that could not log in to the master or read what its version sends. Without O(accept_loss) it also refuses one
     that holds data, has replicas, or belongs to another deployment.
-  - With O(state=absent), sets the priority of a replica to 0, lets it follow itself, and does what M(redis_ha.sentinel.forget) does.
+  - With O(state=absent), sets the priority of a replica to 0, lets it follow itself (with TLS, port 1 of its own host), and
+    does what M(redis_ha.sentinel.forget) does.
     The node keeps its data and refuses writes; its clients are disconnected. It refuses the master, and a removal that leaves too few replicas.
   - The module starts and stops no server.
 author:

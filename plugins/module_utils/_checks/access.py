@@ -44,7 +44,7 @@ FORGET = "run redis_ha.sentinel.forget with its address in servers"
 """How to let the Sentinels forget a server that is gone for good. The module refuses whenever a reset would do harm."""
 
 FORGET_REPLACED = (
-    "Let the Sentinels forget the old run ids of those that came back: run redis_ha.sentinel.forget with dead_for=60."
+    "Let the Sentinels forget the old run ids of those that came back: run redis_ha.sentinel.forget, without servers."
 )
 """An old run id has no address that could be named."""
 

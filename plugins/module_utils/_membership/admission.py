@@ -53,7 +53,7 @@ def what_is_at_stake(snapshot: Snapshot, master: NodeView, node: NodeView) -> li
         found.append("it holds data")
     if replication.attached:
         found.append(f"it has replicas ({joined(it.address for it in replication.attached)})")
-    if replication.master is not None and not has_only_our_data and not snapshot.same(replication.master, node.address):
+    if replication.master is not None and not has_only_our_data:
         found.append(f"it follows {replication.master}")
     if node.watchers and not snapshot.rows(node.address):
         found.append("Sentinels monitor it for another master")

@@ -24,7 +24,7 @@ from .named_node import query_node, require_commands, with_node
 from .removal import leaving_nodes, require_enough_replicas
 from .stale_entries import ResetPlan, Selection, plan_reset
 
-COMMANDS = ("REPLICAOF", "CONFIG SET", "CLIENT KILL")
+COMMANDS = ("REPLICAOF", "CONFIG GET", "CONFIG SET", "CLIENT KILL")
 """What a removal sends to the node."""
 
 

@@ -16,6 +16,10 @@ from .._model.errors import LinkError
 from .._model.replies import parse_role
 from .job import Job
 
+CLOSED_PORT = 1
+"""With TLS a node follows this port of its own host. At its own port it would block on its own answer, for 5 s at each attempt
+(``syncWithMaster``; seen on Redis 7.0 and Valkey 9.1)."""
+
 
 def follow_itself(job: Job, address: Address, again: bool = False) -> None:
     """Let a node follow its own address, and save that. ``REPLICAOF NO ONE`` would let it take writes that nobody else gets.
@@ -30,7 +34,8 @@ def follow_itself(job: Job, address: Address, again: bool = False) -> None:
     """
     client = job.pool.node(address)
     with suppress(*([LinkError] if again else [])):
-        if again and parse_role(client.query("ROLE")).master in (address, None):
+        if again and parse_role(client.query("ROLE")).master in (address, Address(address.host, CLOSED_PORT), None):
             return
-        client.query("REPLICAOF", address.host, address.port)
+        uses_tls = "yes" in client.query("CONFIG", "GET", "tls-replication")
+        client.query("REPLICAOF", address.host, CLOSED_PORT if uses_tls else address.port)
         job.save(address)

@@ -12,7 +12,7 @@ from lab import Deployment
 from lab.background import Background
 from lab.modules import RunningModule, run_module
 from lab.servers import known_specs, specs_to_test
-from lab.spares import listed
+from lab.spares import Spares, listed
 
 A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 PATIENT = {"down_after_ms": 20000}
@@ -221,3 +221,27 @@ def test_the_remedy_promotes_a_replica_although_one_sentinel_knows_none():
         result = run_module("failover", **options)
         assert result["outcome"] == "switched", result
         assert replica.command("ROLE")[0] == "master"
+
+
+def test_a_node_of_another_deployment_is_forgotten_and_not_touched(quick):
+    with Spares(quick) as spares:
+        stranger, other_master = quick.replicas()[0], spares.node()
+        other_master.command("SET", "their", "data")
+        stranger.command("REPLICAOF", other_master.host, other_master.port)
+        quick.wait_for(lambda: stranger.command("ROLE")[3] == "connected", 30, "the link to the other master")
+        result = forget(quick, servers=[stranger.address])
+        assert [it["address"] for it in result["forgotten"]] == [stranger.address], result
+        assert (stranger.command("ROLE")[2], stranger.command("GET", "their")) == (other_master.port, "data")
+
+
+@pytest.mark.exhaustive
+def test_the_old_run_id_of_a_sentinel_is_forgotten():
+    with Deployment("redis-6.0", **PATIENT) as deployment:
+        *others, renewed = deployment.sentinels
+        renewed.kill()
+        renewed.config_path.write_text(re.sub(r"sentinel myid .*\n", "", renewed.config_path.read_text()))
+        renewed.start()
+        deployment.wait_for(lambda: all("127.0.0.1:0" in listed(it) for it in others), 30, "the old run id")
+        result = forget(deployment)
+        assert [it["address"] for it in result["forgotten"]] == ["127.0.0.1:0"], result
+        assert not any("127.0.0.1:0" in listed(it) for it in others)

@@ -4,11 +4,14 @@
 
 """`replica` attaches a real server and removes it again, and loses nobody's data by that."""
 
+import re
+
 import pytest
 import redis
 
 from lab import Deployment
-from lab.modules import RunningModule, run_module
+from lab.certificates import make_certificates
+from lab.modules import CHECKOUT, RunningModule, run_module
 from lab.servers import known_specs, specs_to_test
 from lab.spares import Spares, listed
 
@@ -138,3 +141,32 @@ def test_a_removal_is_finished_although_it_was_killed_and_sentinel_attaches_the_
         assert not result.get("failed"), result
         assert not any(old.address in listed(it) for it in deployment.sentinels)
         assert old.command("ROLE")[2] == old.port
+
+
+def test_the_documented_permissions_are_enough_over_tls(tmp_path):
+    page, certificates = (CHECKOUT / "docs/permissions.md").read_text(), make_certificates(tmp_path)
+    on_nodes, on_sentinels = re.findall(r"^user failover .+$", page, re.MULTILINE)
+    options = {
+        **dict.fromkeys(("redis_username", "sentinel_username"), "failover"),
+        **dict.fromkeys(("redis_password", "sentinel_password"), "PASSWORD"),
+        "tls": True,
+        "ca_certs": str(certificates.ca),
+        "client_cert_file": str(certificates.client.cert),
+        "client_key_file": str(certificates.client.key),
+    }
+    users = {"node_config": [on_nodes], "sentinel_config": [on_sentinels]}
+    with Deployment("redis-7.0", tls=certificates, **users, **PATIENT) as deployment:
+        deployment.ask_every_second()
+        node = deployment.replicas()[0]
+        refused(replica(deployment, node, state="absent", **options), "sentinel_not_permitted")
+        assert priority(node) == 100
+        for sentinel in deployment.sentinels:
+            sentinel.command("ACL", "SETUSER", "failover", "+sentinel|reset")
+        assert replica(deployment, node, state="absent", **options)["error"] is None
+        assert node.command("ROLE")[1:3] == [node.host, 1], "at its own port it would block on its own answer"
+
+        node.command("CONFIG", "SET", "tls-replication", "no")
+        assert "TLS" in refused(replica(deployment, node, **options), "replica_incompatible")
+        node.command("CONFIG", "SET", "tls-replication", "yes")
+        attached = replica(deployment, node, **options)
+        assert (attached["changed"], attached["error"]) == (True, None), attached

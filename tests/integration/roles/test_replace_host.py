@@ -122,6 +122,7 @@ def test_a_host_is_replaced_without_a_loss(kills, deployment, spares, workspace,
     assert f"No Sentinel lists a server on {OLD}." in again.stdout
 
 
+@pytest.mark.exhaustive
 @pytest.mark.timeout(900)
 def test_a_plan_changes_nothing_and_a_server_that_could_not_take_over_stops_the_run(deployment, spares, workspace):
     new = {name: spares.node(NEW) for name in NAMES}
