@@ -80,3 +80,10 @@ def test_every_page_that_a_message_or_a_comment_names_is_there() -> None:
     named = {found for file in files for found in re.findall(r"\b(docs/[\w/.-]+\.md)(?:#([\w-]+))?", file.read_text())}
     assert named
     assert dead(iter(sorted(named))) == []
+
+
+def test_every_file_that_contributing_names_is_there() -> None:
+    named = re.findall(r"`((?:_[a-z]+|plugins|tests)/[a-z_/.]+)`", read("CONTRIBUTING.md"))
+    assert named
+    folders = (CHECKOUT, CHECKOUT / "plugins/module_utils")
+    assert [path for path in named if not any((folder / path).exists() for folder in folders)] == []
