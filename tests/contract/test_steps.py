@@ -40,11 +40,11 @@ from unit.world import World
 PAGE = (Path(__file__).resolve().parents[2] / "docs/protocol.md").read_text()
 
 PLAN_LINES: dict[str, Step] = {
-    "put back on": REPAIR,
+    "restore on": REPAIR,
     "wait until the failover that is in progress has ended": JOIN,
     "check that every replica follows the new master": SETTLE,
     "raise replica-priority on": STEER,
-    "reach the master's offset while writes go on": PROBE,
+    "reach the master's offset before the fence": PROBE,
     "pause writes on": FENCE,
     "refuse writes on": FENCE,
     "apply everything that": CATCH_UP,
@@ -55,7 +55,7 @@ PLAN_LINES: dict[str, Step] = {
     "become the master, and every Sentinel name it": PROMOTE,
     "rewrite the configuration of": DISCONNECT,
     "see every replica follow": SETTLE,
-    "put the priorities back": SETTLE,
+    "restore the priorities": SETTLE,
 }
 """Words of a line of a plan -> the step in which a run does what that line says."""
 
@@ -94,7 +94,7 @@ def healthy(**options: Any) -> World:
     return World(3, **options)
 
 
-def steered() -> World:
+def overridden() -> World:
     """A deployment where Sentinel would choose the replica `S`, because of its `replica-priority`."""
     world = World(3)
     world.nodes[S].settings["replica-priority"] = "10"
@@ -113,7 +113,7 @@ CASES: dict[str, tuple[Callable[[], World], dict[str, Any]]] = {
     "the program promotes": (healthy, {}),
     "fenced by settings": (lambda: healthy(modern=False), {}),
     "Sentinel promotes": (healthy, {"promotion": "sentinel"}),
-    "a target that Sentinel would not choose": (steered, {"promotion": "sentinel", "target": R}),
+    "a target that Sentinel would not choose": (overridden, {"promotion": "sentinel", "target": R}),
     "coordinated": (of_valkey, {"strategy": "coordinated"}),
     "plain": (healthy, {"strategy": "plain", "accept_loss": True}),
     "one Sentinel alone": (lambda: healthy(sentinels=[L0], quorum=1), {}),

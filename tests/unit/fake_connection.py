@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The clients and the clock of the program, on top of the model. The connections can be told to fail in every way."""
+"""The clients and the clock of the module, on top of the model. The connections can be told to fail in every way."""
 
 from __future__ import annotations
 
@@ -83,7 +83,7 @@ class FakeConnection:
             raise Killed
         fault = next((fault for fault in world.faults if fault.strikes(self._address, commands)), None) or NO_FAULT
         if fault.kind == "kill_before":
-            world.kill_program()
+            world.kill_module()
         if fault.kind == "stall":
             world.advance(fault.delay_s)
         if fault.kind == "run" and fault.action:
@@ -107,7 +107,7 @@ class FakeConnection:
             self.lost = True
             return False
         if fault.kind == "late":
-            server.connections.append(self)  # It stays open at the server, whatever the program does with its end.
+            server.connections.append(self)  # It stays open at the server, whatever the module does with its end.
             world.at(world.now_s + fault.delay_s, lambda: None if self.lost else self._run(commands))
         if isinstance(server, FakeSentinel) and fault.kind == "freeze":
             server.frozen = True
@@ -118,7 +118,7 @@ class FakeConnection:
 
     def _strike_after(self, fault: Fault) -> None:
         if fault.kind == "kill_after":
-            self._world.kill_program()
+            self._world.kill_module()
         if fault.kind == "die_after":
             self._world.server(self._address).alive = False
         self.lost = self.lost or fault.kind in ("lose_after", "die_after")
@@ -205,8 +205,8 @@ class FakeConnection:
 class FakeClock(Clock):
     """The time of the model.
 
-    When the program has looked for something again and again for `LONG_WAIT_S`, each further sleep takes longer, as on a busy host. So the
-    program sees events a little later, and the tests save most of its looks.
+    When the module has looked for something again and again for `LONG_WAIT_S`, each further sleep takes longer, as on a busy host. So the
+    program sees events a little later, and the tests save most of its polls.
     """
 
     LONG_WAIT_S = 3.0
@@ -291,8 +291,8 @@ class FakePool(ConnectionPool):
             except ServerError as failure:
                 return failure
 
-        return self._world.side_by_side(keys, attempt)
+        return self._world.in_parallel(keys, attempt)
 
     def _read_each(self, keys: Iterable[Any], read: Callable[[Any], Any]) -> dict[Any, Any]:
-        """The clients of the model have no clock, so their deadlines must be made to run side by side."""
+        """The clients of the model have no clock, so their deadlines must be made to run in parallel."""
         return self.gather(keys, read)

@@ -76,7 +76,7 @@ class FakeSentinel:
         self.alive = True
         self.frozen = False
         self.tilt = False
-        self.deaf = False
+        self.drops_hellos = False
         """Whether the hellos of other Sentinels do not reach it."""
         self.cannot_resolve: set[str] = set()
         self.spelling: dict[Address, Address] = {}
@@ -159,7 +159,7 @@ class FakeSentinel:
     # -- messages between Sentinels --
 
     def receive(self, action: Callable[[], None]) -> None:
-        """Take a message that has arrived. A Sentinel that stands still reads it only when it goes on."""
+        """Take a message that has arrived. A Sentinel that stalls reads it only when it goes on."""
         if self.alive:
             if self.frozen:
                 self._inbox.append(action)
@@ -284,22 +284,22 @@ class FakeSentinel:
             self._say_hello()
         if self.tilt:
             return
-        self._look_at_master()
+        self._poll_master()
         self._judge_master()
         self._step()
         for address in list(self.seen):
-            self._look_if_due(address)
+            self._poll_if_due(address)
 
-    def _look_if_due(self, address: Address) -> None:
+    def _poll_if_due(self, address: Address) -> None:
         seen = self.seen.get(address)
         if seen is None:
             return
         busy = self.in_progress or not seen.linked or self.said_down[1]
         if self.world.now_s - seen.at_s > (BUSY_INFO_PERIOD_S if busy else INFO_PERIOD_S):
-            self.look(address)
+            self.refresh_info(address)
             self._judge_replica(address)
 
-    def _look_at_master(self) -> None:
+    def _poll_master(self) -> None:
         now_s, master = self.world.now_s, self.world.nodes[self.master]
         if not master.alive:
             return
@@ -339,7 +339,7 @@ class FakeSentinel:
             if other.awake and not other.tilt and other.master == self.master and other.thinks_master_down
         ]
 
-    def look(self, address: Address) -> None:
+    def refresh_info(self, address: Address) -> None:
         """Read the INFO of a replica."""
         node, now_s = self.world.nodes[address], self.world.now_s
         if not node.alive:

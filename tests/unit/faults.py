@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What can go wrong between the program and a server of the model."""
+"""What can go wrong between the module and a server of the model."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Command = tuple[Any, ...]
 
 
 class Killed(BaseException):
-    """The program was killed: from here on it sends nothing."""
+    """The module was killed: from here on it sends nothing."""
 
 
 @dataclass
@@ -28,10 +28,10 @@ class Fault:
     - ``lose_before``, ``lose_after``: the connection closes before or after the server has executed the exchange,
     - ``hang_before``, ``hang_after``: no answer comes; the exchange was not executed, or was executed,
     - ``late``: no answer comes, and the exchange is executed ``delay_s`` later,
-    - ``freeze``: the Sentinel stands still for ``delay_s``, and then executes the exchange,
+    - ``freeze``: the Sentinel stalls for ``delay_s``, and then executes the exchange,
     - ``die_before``, ``die_after``: the server dies,
-    - ``kill_before``, ``kill_after``: the program is killed,
-    - ``stall``: the program stands still for ``delay_s`` before it sends,
+    - ``kill_before``, ``kill_after``: the module is killed,
+    - ``stall``: the module stalls for ``delay_s`` before it sends,
     - ``run``: ``action`` is called before the exchange is executed; nothing is wrong by itself.
     """
 

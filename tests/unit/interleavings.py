@@ -3,15 +3,15 @@
 
 """Every order in which things can happen while the module publishes the hello and promotes a replica.
 
-A state holds three Sentinels, three nodes and the program, but only what makes a difference between harm and none. A move
-is one step of one of them. ``search`` takes every move in every state that can be reached, so the program may stand still
+A state holds three Sentinels, three nodes and the module, but only what makes a difference between harm and none. A move
+is one step of one of them. ``search`` takes every move in every state that can be reached, so the module may stall
 for any time between two steps. Time is counted in ticks of 52 ms, the shortest that Sentinel's timer has. A Sentinel ticks
 at most once in that time, and may be slower.
 
 A scene may allow more:
 
-- The program is killed between any two steps, and is run again or not.
-- A message to a Sentinel is lost before or after it was executed, waits in the socket of a Sentinel that stands still, or
+- The module is killed between any two steps, and is run again or not.
+- A message to a Sentinel is lost before or after it was executed, waits in the socket of a Sentinel that stalls, or
   comes twice.
 - The hellos of the Sentinels come at any time or never.
 - Each leader chooses any replica.
@@ -34,11 +34,11 @@ from typing import Any, NamedTuple
 from unit.untraced import untraced
 
 OM, R, C = 0, 1, 2
-"""The nodes: the old master, the replica that the program promotes, another replica."""
+"""The nodes: the old master, the replica that the module promotes, another replica."""
 MASTER = -1
 """The value of ``Node.master`` for a node that is a master itself."""
-LEADER, RIVAL, THIRD = 0, 1, 2
-"""The Sentinels: the one that the program tells to fail over, the one that somebody else may tell, and the third."""
+LEADER, CONCURRENT, THIRD = 0, 1, 2
+"""The Sentinels: the one that the module tells to fail over, the one that somebody else may tell, and the third."""
 
 BEFORE = 1
 WRITES = (0, 2, 4)
@@ -49,7 +49,7 @@ IDLE, BEGUN, ONE_TICK, TWO_TICKS, ORDERED, NAMED = range(6)
 TIMED = (BEGUN, ONE_TICK, TWO_TICKS)
 
 FRESH_TICKS = 1
-"""How many ticks old a look may be when the leader is told: less than the two ticks between the beginning of a failover and its promotion."""
+"""How many ticks old a poll may be when the leader is told: less than the two ticks between the beginning of a failover and its promotion."""
 
 
 class Hello(NamedTuple):
@@ -76,7 +76,7 @@ class Sentinel(NamedTuple):
     epoch: int = 0
     ticked: bool = False
     waiting: Hello | None = None
-    """The message in its socket while it stands still; ``None`` if it does not stand still."""
+    """The message in its socket while it stalls; ``None`` if it does not stall."""
     ghosts: bool = False
     """Whether it has added a Sentinel that does not exist."""
     ordered: int = R
@@ -98,16 +98,16 @@ class Node(NamedTuple):
     holds: int
 
 
-class Program(NamedTuple):
-    """How far the program has come."""
+class Module(NamedTuple):
+    """How far the module has come."""
 
-    at: str = "look"
+    at: str = "poll"
     epoch: int = 0
     master: int = R
     """The node that its hello names."""
-    taught_ahead: int = 0
+    reserved_ahead: int = 0
     """The epoch that all other Sentinels have learned before the demotion; 0 if one of them has not."""
-    look_age: int = 0
+    poll_age: int = 0
     call_failed: bool = False
     first_run: bool = True
 
@@ -117,8 +117,8 @@ class State(NamedTuple):
 
     sentinels: tuple[Sentinel, ...]
     nodes: tuple[Node, ...]
-    program: Program = Program()
-    rivals: int = 0
+    module: Module = Module()
+    concurrent_leaders: int = 0
     kills: int = 0
     faults: int = 0
     acknowledged: int = BEFORE
@@ -131,17 +131,17 @@ class State(NamedTuple):
 
 @dataclass(frozen=True)
 class Protocol:
-    """The steps of the program. By default they are as in the program. Each switch leaves a step out, or does it wrongly."""
+    """The steps of the module. By default they are as in the module. Each switch leaves a step out, or does it wrongly."""
 
-    looks_before_demotion: bool = True
-    steers_laggards: bool = True
-    teaches_leader: bool = True
+    polls_before_demotion: bool = True
+    overrides_laggards: bool = True
+    reserves_on_leader: bool = True
     """Whether a leader whose epoch is lower than the others' learns theirs before it is triggered."""
-    teaches_others: bool = True
+    reserves_on_others: bool = True
     """Whether the others learn the leader's epoch, and nothing else, before any Sentinel learns of R."""
-    compares_what_was_taught_ahead: bool = True
+    compares_reserved_epoch: bool = True
     """Whether an epoch that the others learned before the demotion counts only if the leader's epoch is not higher."""
-    looks_before_news: bool = True
+    polls_before_hello: bool = True
     leader_first: bool = True
     promotes_last: bool = True
     """Whether R is promoted only after the leader has accepted the hello."""
@@ -158,9 +158,9 @@ class Scene:
     """What may go wrong, and how often."""
 
     leader_chooses: tuple[int, ...] = (R, C)
-    rival_chooses: tuple[int, ...] = (R, C)
-    rivals: int = 0
-    rival_is_first: bool = False
+    concurrent_chooses: tuple[int, ...] = (R, C)
+    concurrent_leaders: int = 0
+    concurrent_is_first: bool = False
     kills: int = 0
     faults: int = 0
     laggard: bool = False
@@ -190,8 +190,8 @@ def follow(state: State, node: int, master: int) -> State:
 
 
 def at(state: State, place: str, **changes: Any) -> State:
-    """The state after the program has gone on to another place."""
-    return state._replace(program=state.program._replace(at=place, **changes))
+    """The state after the module has gone on to another place."""
+    return state._replace(module=state.module._replace(at=place, **changes))
 
 
 def flow(state: State) -> State:
@@ -228,14 +228,14 @@ def plain(state: State) -> State:
         if one.ticked and one.stage not in TIMED:
             state = state._replace(sentinels=tuple(map(_without_old_tick, state.sentinels)))
             break
-    program = state.program
-    if program.look_age and program.at != "tell leader":
-        program = program._replace(look_age=0)
-    if program.epoch and (program.at not in STEPS or program.at == "wait"):
-        program = program._replace(epoch=0, master=R, call_failed=False)
-    if program.taught_ahead and program.at not in BEFORE_RESERVATION:
-        program = program._replace(taught_ahead=0)
-    return state if program is state.program else state._replace(program=program)
+    module = state.module
+    if module.poll_age and module.at != "tell leader":
+        module = module._replace(poll_age=0)
+    if module.epoch and (module.at not in STEPS or module.at == "wait"):
+        module = module._replace(epoch=0, master=R, call_failed=False)
+    if module.reserved_ahead and module.at not in BEFORE_RESERVATION:
+        module = module._replace(reserved_ahead=0)
+    return state if module is state.module else state._replace(module=module)
 
 
 @functools.cache
@@ -278,7 +278,7 @@ def execute(state: State, index: int, message: Hello) -> State:
 
 def sentinel_moves(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     """The states after each step that a Sentinel may do next."""
-    chosen = (scene.leader_chooses, scene.rival_chooses, scene.laggard and protocol.steers_laggards)
+    chosen = (scene.leader_chooses, scene.concurrent_chooses, scene.laggard and protocol.overrides_laggards)
     for sentinels, nodes in _sentinel_moves(state.sentinels, state.nodes, *chosen):
         yield State(sentinels, nodes, *state[2:])
 
@@ -288,16 +288,16 @@ def _sentinel_moves(
     sentinels: tuple[Sentinel, ...],
     nodes: tuple[Node, ...],
     leader_chooses: tuple[int, ...],
-    rival_chooses: tuple[int, ...],
+    concurrent_chooses: tuple[int, ...],
     only_r: bool,
 ) -> tuple[tuple[tuple[Sentinel, ...], tuple[Node, ...]], ...]:
-    """The Sentinels and the nodes after each step. The place of the program makes no difference to them."""
+    """The Sentinels and the nodes after each step. The place of the module makes no difference to them."""
     state, after = State(sentinels, nodes), list[State]()
     for index, one in enumerate(sentinels):
         if one.waiting is not None:
             after.append(execute(with_sentinel(state, index, waiting=None), index, one.waiting))
         else:
-            after += lead(state, index, leader_chooses if index == LEADER else rival_chooses, only_r)
+            after += lead(state, index, leader_chooses if index == LEADER else concurrent_chooses, only_r)
             after += say_hello(state, index)
     return tuple((it.sentinels, it.nodes) for it in after)
 
@@ -330,13 +330,13 @@ def say_hello(state: State, index: int) -> Iterator[State]:
             yield hear(state, receiver, Hello(one.current, one.config, one.named))
 
 
-# ---- the program ---------------------------------------------------------------------------------------------------
+# ---- the module ---------------------------------------------------------------------------------------------------
 
 Step = Callable[[State, Scene, Protocol], Iterator[State]]
 
 
 def call(state: State, scene: Scene, index: int, message: Hello) -> Iterator[tuple[State, bool]]:
-    """Send a message to a Sentinel. Yield each state that may come of it, and whether the program has an answer."""
+    """Send a message to a Sentinel. Yield each state that may come of it, and whether the module has an answer."""
     if state.sentinels[index].waiting is not None:
         yield state, False
         return
@@ -357,31 +357,31 @@ def quiet(state: State, *indices: int) -> bool:
     return all(one.named == OM and not one.busy and one.waiting is None for one in asked)
 
 
-def look(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
-    calm = quiet(state, LEADER, RIVAL, THIRD) or not protocol.looks_before_demotion
-    yield at(state, "teach ahead" if calm else "lifted")
+def poll(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
+    calm = quiet(state, LEADER, CONCURRENT, THIRD) or not protocol.polls_before_demotion
+    yield at(state, "reserve ahead" if calm else "lifted")
 
 
 def next_epoch(state: State) -> int:
-    """The epoch of the next failover, as far as the program can know it."""
+    """The epoch of the next failover, as far as the module can know it."""
     return 1 + max(one.config for one in state.sentinels)
 
 
-def teach_ahead(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
+def reserve_ahead(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     """Tell the other Sentinels the next epoch. The third never leads, so it hears at once. Only the message to the rival can go wrong."""
     epoch = next_epoch(state)
     message = Hello(epoch, 0, OM)
-    for after, answered in call(hear(state, THIRD, message), scene, RIVAL, message):
-        yield at(after, "demote", taught_ahead=epoch if answered else 0)
+    for after, answered in call(hear(state, THIRD, message), scene, CONCURRENT, message):
+        yield at(after, "demote", reserved_ahead=epoch if answered else 0)
 
 
 def demote(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
-    yield at(follow(state, OM, R), "teach leader")
+    yield at(follow(state, OM, R), "reserve on leader")
 
 
-def teach_leader(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
+def reserve_on_leader(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     highest = max(one.config for one in state.sentinels)
-    if not protocol.teaches_leader or state.sentinels[LEADER].config >= highest:
+    if not protocol.reserves_on_leader or state.sentinels[LEADER].config >= highest:
         yield at(state, "trigger")
         return
     for after, answered in call(state, scene, LEADER, Hello(highest, 0, OM)):
@@ -403,44 +403,44 @@ def trigger(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
 
 
 def compare_epochs(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
-    ahead = state.program.taught_ahead
-    taught = ahead >= state.program.epoch or (ahead > 0 and not protocol.compares_what_was_taught_ahead)
+    ahead = state.module.reserved_ahead
+    reserved = ahead >= state.module.epoch or (ahead > 0 and not protocol.compares_reserved_epoch)
     state = state if protocol.promotes_last else follow(state, R, MASTER)
-    yield at(state, "look again" if taught or not protocol.teaches_others else "teach third")
+    yield at(state, "poll again" if reserved or not protocol.reserves_on_others else "reserve on third")
 
 
-def teach(index: int, then: str) -> Step:
+def reserve(index: int, then: str) -> Step:
     def step(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
-        for after, answered in call(state, scene, index, Hello(state.program.epoch, 0, OM)):
+        for after, answered in call(state, scene, index, Hello(state.module.epoch, 0, OM)):
             yield at(after, then if answered else "wait")
 
     return step
 
 
-def look_again(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
+def poll_again(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     leader = state.sentinels[LEADER]
-    then = "tell leader" if protocol.leader_first else "tell rival"
-    if not protocol.looks_before_news:
-        yield at(state, then, look_age=0)
-    elif not quiet(state, RIVAL, THIRD) or leader.waiting is not None:
+    then = "tell leader" if protocol.leader_first else "tell concurrent"
+    if not protocol.polls_before_hello:
+        yield at(state, then, poll_age=0)
+    elif not quiet(state, CONCURRENT, THIRD) or leader.waiting is not None:
         yield at(state, "wait")
     elif leader.named == R:
         yield at(state, "promote")
     elif leader.named == OM and leader.busy:
-        yield at(state, then, look_age=0)
+        yield at(state, then, poll_age=0)
     else:
         yield at(state, "wait")
 
 
-def news(state: State, protocol: Protocol) -> Hello:
-    return Hello(state.program.epoch, state.program.epoch, state.program.master, protocol.known_run_id)
+def hello(state: State, protocol: Protocol) -> Hello:
+    return Hello(state.module.epoch, state.module.epoch, state.module.master, protocol.known_run_id)
 
 
 def tell_leader(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
-    if state.program.look_age > FRESH_TICKS and protocol.looks_before_news and protocol.leader_first:
-        yield at(state, "look again")
+    if state.module.poll_age > FRESH_TICKS and protocol.polls_before_hello and protocol.leader_first:
+        yield at(state, "poll again")
         return
-    for after, answered in call(state, scene, LEADER, news(state, protocol)):
+    for after, answered in call(state, scene, LEADER, hello(state, protocol)):
         yield at(after, "check leader" if protocol.leader_first else "promote", call_failed=not answered)
 
 
@@ -448,60 +448,60 @@ def check_leader(state: State, scene: Scene, protocol: Protocol) -> Iterator[Sta
     leader = state.sentinels[LEADER]
     if not protocol.checks_leader or (leader.named == R and leader.waiting is None):
         yield at(state, "promote", call_failed=False)
-    elif state.program.call_failed and protocol.triggers_another:
-        for after, _answered in call(state, scene, RIVAL, FAILOVER):
+    elif state.module.call_failed and protocol.triggers_another:
+        for after, _answered in call(state, scene, CONCURRENT, FAILOVER):
             yield at(after, "wait", call_failed=False)
     else:
         again = leader.waiting is None and leader.named == OM
-        yield at(state, "look again" if again else "wait", call_failed=False)
+        yield at(state, "poll again" if again else "wait", call_failed=False)
 
 
 def promote(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     """Promote R, unless the leader has ordered the promotion of C. The next run has no events, and goes by the roles."""
-    ordered = state.sentinels[LEADER].ordered == C if state.program.first_run else state.nodes[C].master == MASTER
+    ordered = state.sentinels[LEADER].ordered == C if state.module.first_run else state.nodes[C].master == MASTER
     if ordered and protocol.reads_what_was_ordered and protocol.leader_first:
-        yield at(state, "reserve next", epoch=state.program.epoch + 1, master=C)
+        yield at(state, "reserve next", epoch=state.module.epoch + 1, master=C)
     else:
-        yield at(follow(state, R, MASTER), "tell rival" if protocol.leader_first else "check")
+        yield at(follow(state, R, MASTER), "tell concurrent" if protocol.leader_first else "check")
 
 
 def reserve_next(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     """Reserve the next epoch and poll in one write. The hello that corrects goes out only if no failover is seen."""
-    epoch = state.program.epoch
+    epoch = state.module.epoch
     message = Hello(epoch, 0, OM)
-    for after, _answered in call(hear(state, THIRD, message), scene, RIVAL, message):
+    for after, _answered in call(hear(state, THIRD, message), scene, CONCURRENT, message):
         objection = any(one.busy or one.config >= epoch for one in after.sentinels if one.waiting is None)
         yield at(after, "wait" if objection else "correct leader")
 
 
 def correct_leader(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
-    for after, _answered in call(state, scene, LEADER, news(state, protocol)):
-        yield at(after, "tell rival")
+    for after, _answered in call(state, scene, LEADER, hello(state, protocol)):
+        yield at(after, "tell concurrent")
 
 
-def tell_rival(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
-    for after, _answered in call(state, scene, RIVAL, news(state, protocol)):
+def tell_concurrent(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
+    for after, _answered in call(state, scene, CONCURRENT, hello(state, protocol)):
         yield at(after, "tell third")
 
 
 def tell_third(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
-    for after, _answered in call(state, scene, THIRD, news(state, protocol)):
+    for after, _answered in call(state, scene, THIRD, hello(state, protocol)):
         yield at(after, "check" if protocol.leader_first else "tell leader")
 
 
 def check(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     named = {one.named for one in state.sentinels}
-    if C in named and state.program.master != C:
+    if C in named and state.module.master != C:
         yield at(state, "unknown")
-    elif named != {state.program.master} or any(one.waiting for one in state.sentinels):
-        yield at(state, "tell rival")
+    elif named != {state.module.master} or any(one.waiting for one in state.sentinels):
+        yield at(state, "tell concurrent")
         yield at(state, "incomplete")
     else:
         yield at(state, "follow")
 
 
 def let_follow(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
-    master = state.program.master
+    master = state.module.master
     yield at(follow(follow(state, C if master == R else R, master), OM, master), "switched")
 
 
@@ -521,39 +521,39 @@ def next_run(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     """Let the next run go on with what a killed run has left."""
     named = {one.named for one in state.sentinels} - {OM}
     if protocol.guesses_epoch and not named and state.nodes[OM].master != MASTER:
-        yield at(follow(state, R, MASTER), "tell rival", epoch=1 + max(one.config for one in state.sentinels))
+        yield at(follow(state, R, MASTER), "tell concurrent", epoch=1 + max(one.config for one in state.sentinels))
     elif named - {R} or any(one.waiting or one.busy for one in state.sentinels):
         yield at(state, "wait")
     elif named:
         yield at(state, "promote", epoch=max(one.config for one in state.sentinels if one.named == R))
     else:
-        yield at(state, "teach leader" if state.nodes[OM].master != MASTER else "lifted")
+        yield at(state, "reserve on leader" if state.nodes[OM].master != MASTER else "lifted")
 
 
 STEPS: dict[str, Step] = {
-    "look": look,
-    "teach ahead": teach_ahead,
+    "poll": poll,
+    "reserve ahead": reserve_ahead,
     "demote": demote,
-    "teach leader": teach_leader,
+    "reserve on leader": reserve_on_leader,
     "trigger": trigger,
     "compare epochs": compare_epochs,
-    "teach third": teach(THIRD, "teach rival"),
-    "teach rival": teach(RIVAL, "look again"),
-    "look again": look_again,
+    "reserve on third": reserve(THIRD, "reserve on concurrent"),
+    "reserve on concurrent": reserve(CONCURRENT, "poll again"),
+    "poll again": poll_again,
     "tell leader": tell_leader,
     "check leader": check_leader,
     "promote": promote,
     "reserve next": reserve_next,
     "correct leader": correct_leader,
-    "tell rival": tell_rival,
+    "tell concurrent": tell_concurrent,
     "tell third": tell_third,
     "check": check,
     "follow": let_follow,
     "wait": wait,
     "next run": next_run,
 }
-"""What the program does at each place. Every other place is an end: the program was killed, or has reported an outcome."""
-BEFORE_TRIGGER = ("look", "teach ahead", "demote", "teach leader", "trigger")
+"""What the module does at each place. Every other place is an end: the module was killed, or has reported an outcome."""
+BEFORE_TRIGGER = ("poll", "reserve ahead", "demote", "reserve on leader", "trigger")
 BEFORE_RESERVATION = (*BEFORE_TRIGGER, "compare epochs")
 
 
@@ -567,37 +567,42 @@ def will_happen(state: State, scene: Scene, protocol: Protocol) -> Iterator[Stat
         index, message = state.copy
         if state.sentinels[index].waiting is None:
             yield execute(state._replace(copy=None), index, message)
-    if state.program.at in STEPS:
-        yield from STEPS[state.program.at](state, scene, protocol)
+    if state.module.at in STEPS:
+        yield from STEPS[state.module.at](state, scene, protocol)
     if any(one.ticked for one in state.sentinels):
         yield tick(state)
 
 
 def may_happen(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     """The states after each event that may never happen."""
-    place = state.program.at
+    place = state.module.at
     if place in STEPS and state.kills < scene.kills:
         yield at(state._replace(kills=state.kills + 1), "dead")
-    if place == "dead" and state.program.first_run:
+    if place == "dead" and state.module.first_run:
         yield at(state, "next run", first_run=False)
-    if place == "tell leader" and state.program.look_age <= FRESH_TICKS:
+    if place == "tell leader" and state.module.poll_age <= FRESH_TICKS:
         yield tick(state)
-    rival = state.sentinels[RIVAL]
-    if state.rivals < scene.rivals and rival.master == OM and not rival.busy and rival.waiting is None:
-        yield trigger_rival(state)
+    concurrent = state.sentinels[CONCURRENT]
+    if (
+        state.concurrent_leaders < scene.concurrent_leaders
+        and concurrent.master == OM
+        and not concurrent.busy
+        and concurrent.waiting is None
+    ):
+        yield trigger_concurrent(state)
 
 
 def tick(state: State) -> State:
     """Let 52 ms pass."""
     sentinels = tuple(one._replace(ticked=False) for one in state.sentinels)
-    age = min(state.program.look_age + 1, FRESH_TICKS + 1)
-    return state._replace(sentinels=sentinels, program=state.program._replace(look_age=age))
+    age = min(state.module.poll_age + 1, FRESH_TICKS + 1)
+    return state._replace(sentinels=sentinels, module=state.module._replace(poll_age=age))
 
 
-def trigger_rival(state: State) -> State:
-    begun = begin(state._replace(rivals=state.rivals + 1), RIVAL)
-    triggered = state.program.at not in BEFORE_TRIGGER and state.sentinels[LEADER].current > 1
-    later = begun.sentinels[RIVAL].epoch > state.sentinels[LEADER].current
+def trigger_concurrent(state: State) -> State:
+    begun = begin(state._replace(concurrent_leaders=state.concurrent_leaders + 1), CONCURRENT)
+    triggered = state.module.at not in BEFORE_TRIGGER and state.sentinels[LEADER].current > 1
+    later = begun.sentinels[CONCURRENT].epoch > state.sentinels[LEADER].current
     return begun._replace(moved_by_others=triggered and later)
 
 
@@ -605,7 +610,7 @@ def harm(state: State, scene: Scene, protocol: Protocol) -> str:
     """The lasting harm in a state where nothing is left to happen: ``ghost``, ``split``, ``loss``, or an empty text."""
     if any(one.ghosts for one in state.sentinels):
         return "ghost"
-    if state.program.at == "lifted":
+    if state.module.at == "lifted":
         return ""
     named = {one.named for one in state.sentinels}
     if len(named) > 1:
@@ -613,7 +618,7 @@ def harm(state: State, scene: Scene, protocol: Protocol) -> str:
     winners = list(named)
     if state.nodes[winners[0]].master != MASTER:
         # Sentinel finds that the node it names is a replica. So it will fail over, to any replica that it may choose.
-        fit = (R,) if scene.laggard and protocol.steers_laggards else (R, C)
+        fit = (R,) if scene.laggard and protocol.overrides_laggards else (R, C)
         winners = [node for node in fit if node not in named]
     missing = any(state.acknowledged & ~state.nodes[node].holds for node in winners)
     return "loss" if missing and not state.moved_by_others else ""
@@ -625,9 +630,9 @@ class Found:
 
     states: int = 0
     ends: set[str] = field(default_factory=set)
-    """The places at which the program stood when nothing was left to happen."""
+    """The places at which the module stood when nothing was left to happen."""
     harms: dict[tuple[str, str], list[State]] = field(default_factory=dict)
-    """One way to each kind of harm, for each end of the program."""
+    """One way to each kind of harm, for each end of the module."""
 
     @property
     def kinds(self) -> set[str]:
@@ -640,8 +645,8 @@ def start(scene: Scene) -> State:
     others = Sentinel(epoch, epoch)
     nodes = (Node(MASTER, BEFORE), Node(OM, BEFORE), Node(OM, 0 if scene.laggard else BEFORE))
     leader = Sentinel(current=2) if scene.leader_ahead else Sentinel()
-    state = State((leader, others, others), nodes, direct_clients=not scene.rivals)
-    return trigger_rival(state) if scene.rival_is_first else state
+    state = State((leader, others, others), nodes, direct_clients=not scene.concurrent_leaders)
+    return trigger_concurrent(state) if scene.concurrent_is_first else state
 
 
 @functools.cache
@@ -662,10 +667,10 @@ def _search(scene: Scene, protocol: Protocol, first_only: bool) -> Found:
         # A state that was reached before is settled already. Most are such.
         new = [settled(after) for after in will if after not in came_from]
         if len(new) == len(will) and all(after == state for after in new):
-            found.ends.add(state.program.at)
+            found.ends.add(state.module.at)
             kind = harm(state, scene, protocol)
-            if kind and (kind, state.program.at) not in found.harms:
-                found.harms[kind, state.program.at] = way(state, came_from)
+            if kind and (kind, state.module.at) not in found.harms:
+                found.harms[kind, state.module.at] = way(state, came_from)
         for after in (*new, *map(settled, may_happen(state, scene, protocol))):
             if after not in came_from:
                 came_from[after] = state

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whole runs of the program in the model of a deployment, and checks of what must hold after every run."""
+"""Whole runs of the module in the model of a deployment, and checks of what must hold after every run."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ LONG_ENOUGH_S = 45.0
 
 
 def run(world: World, check_mode: bool = False, **request: Any) -> dict[str, Any]:
-    """Run the program once. The program itself must have no fault."""
+    """Run the module once. The module itself must have no fault."""
     result = attempt(world, check_mode, **request)
     assert result.get("error") != "program_failed", result["msg"]
     return result
 
 
 def attempt(world: World, check_mode: bool = False, **request: Any) -> dict[str, Any]:
-    """Run the program once, whatever comes of it."""
+    """Run the module once, whatever comes of it."""
     world.killed = False
     wanted = Request(NAME, **{"timeout_s": LONG_ENOUGH_S, **request})
     clock = FakeClock(world)
@@ -53,7 +53,7 @@ def assert_plain(value: Any) -> None:
 
 
 def killed(world: World, **request: Any) -> None:
-    """Run the program until a fault of the model kills it."""
+    """Run the module until a fault of the model kills it."""
     with pytest.raises(Killed):
         run(world, **request)
 
@@ -74,7 +74,7 @@ def prefer(world: World, replica: Address) -> None:
 
 
 def late(world: World, then: Callable[[], None] = lambda: None) -> None:
-    """Let this host stand still at its trigger until the leader promotes, and let the leader prefer another replica than the target."""
+    """Let this host stall at its trigger until the leader promotes, and let the leader prefer another replica than the target."""
 
     def be_late() -> None:
         prefer(world, S)

@@ -49,7 +49,7 @@ class ScriptedClient(Client):
 
 
 class ScriptedFleet(ConnectionPool):
-    """A fleet of servers that are functions.
+    """A pool of servers that are functions.
 
     Args:
         given: The Sentinels that the caller names.

@@ -46,7 +46,7 @@ class Node:
     alive: bool = True
     stuck: bool = False
     data: list[tuple[str, float]] = field(default_factory=list)
-    """The histories (replid) that it holds, each with the offset that it reaches. The last history is the one that grows."""
+    """The replids (replid) that it holds, each with the offset that it reaches. The last replid is the one that grows."""
     delay_s: float = 0.0005
     linked: bool = True
     linked_until_s: float = 0.0
@@ -75,7 +75,7 @@ class Node:
     backlog_from: float = 0.0
     """The offset of its last full synchronisation."""
     copied_replid: str = ""
-    """The history of its last full synchronisation. It does not remember the one before that."""
+    """The replid of its last full synchronisation. It does not remember the one before that."""
     was_told_to_follow: bool = False
     sync_full: int = 0
     sync_partial: int = 0
@@ -150,7 +150,7 @@ class World:
         self._histories = itertools.count(1)
         self.acknowledged: dict[str, float] = {}
         self.began: dict[str, float] = {}
-        """The offset at which each history began, except for the first one."""
+        """The offset at which each replid began, except for the first one."""
         self.faults: list[Fault] = []
         self.exchanges: list[tuple[float, Address, list[Command]]] = []
         self.violations: list[str] = []
@@ -159,7 +159,7 @@ class World:
         self.listeners: list[tuple[Address, Callable[[Address, float, Event], None]]] = []
         self.killed = False
         self.cut_off: set[Address] = set()
-        """Servers that the program does not reach. They still reach each other."""
+        """Servers that the module does not reach. They still reach each other."""
         self.unheard: set[Address] = set()
         """Sentinels whose hellos get lost."""
         self.announced: dict[Address, Address] = {}
@@ -196,7 +196,7 @@ class World:
             sentinel.master_info_at_s = self.now_s - self.random.uniform(0, 9)
             for address in self.nodes:
                 if address != OM:
-                    sentinel.look(address)
+                    sentinel.refresh_info(address)
                     sentinel.seen[address].at_s = self.now_s - self.random.uniform(0, 9.9)
             self.at(self.now_s + self.random.uniform(0, 0.1), sentinel.tick)
 
@@ -223,7 +223,7 @@ class World:
     def clock_s(self) -> float:
         return self.now_s + (self._behind_s or 0.0)
 
-    def side_by_side(self, keys: Iterable[Key], ask: Callable[[Key], Value]) -> dict[Key, Value]:
+    def in_parallel(self, keys: Iterable[Key], ask: Callable[[Key], Value]) -> dict[Key, Value]:
         """Ask several servers at one moment. It takes as long as the slowest answer."""
         answers, longest_s = {}, 0.0
         for key in keys:
@@ -279,7 +279,7 @@ class World:
         if not node.alive or master is None or not master.alive:
             node.linked = False
             return
-        # A replica passes on what it gets. So the other replicas get the history of a new master through the demoted one.
+        # A replica passes on what it gets. So the other replicas get the replid of a new master through the demoted one.
         serves = master.is_master or master.linked
         if serves and not node.linked and not node.stuck:
             self._synchronise(node, master)
@@ -289,7 +289,7 @@ class World:
                 node.data = _up_to(master.data, offset)
 
     def _synchronise(self, node: Node, master: Node) -> None:
-        # A master can continue its own history and the one before it. Any other history needs a full synchronisation.
+        # A master can continue its own replid and the one before it. Any other replid needs a full synchronisation.
         held = dict(master.data[-2:]).get(node.replid, -1.0)
         if node.offset <= held:
             master.sync_partial += 1
@@ -389,7 +389,7 @@ class World:
         self.at(self.now_s + self.latency_s, lambda: receiver.receive(action))
 
     def send_hello(self, sender: FakeSentinel, receiver: FakeSentinel, text: str) -> None:
-        if not receiver.deaf and sender.address not in self.unheard:
+        if not receiver.drops_hellos and sender.address not in self.unheard:
             self.send(receiver, lambda: receiver.hear(text))
 
     def real(self, address: Address) -> Address:
@@ -403,8 +403,8 @@ class World:
         node.connections = [spare] if spare is not None else []
         node.has_writers = False
 
-    def kill_program(self) -> NoReturn:
-        """End the program. The kernel closes its connections."""
+    def kill_module(self) -> NoReturn:
+        """End the module. The kernel closes its connections."""
         self.killed = True
         self.listeners.clear()
         for node in self.nodes.values():

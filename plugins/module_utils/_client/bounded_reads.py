@@ -170,7 +170,7 @@ class Reader:
             raise redis_errors.TimeoutError("the reply was not read in time")
 
     def _left_s(self) -> float:
-        # What has arrived is read even after the deadline: this host may have stood still.
+        # What has arrived is read even after the deadline: this host may have stalled.
         return max(0.0, self._deadline_s - time.monotonic())
 
     def _receive_in_time(self) -> None:

@@ -31,7 +31,7 @@ with contextlib.suppress(ImportError):
     from redis import exceptions as redis_errors
 
 SHORTEST_WAIT_S = 0.001
-"""How long a read waits at least, in seconds. So an answer that has arrived is read even if this host stood still until the time was up."""
+"""How long a read waits at least, in seconds. So an answer that has arrived is read even if this host stalled until the time was up."""
 
 Key = TypeVar("Key", bound=Hashable)
 Value = TypeVar("Value")

@@ -45,14 +45,14 @@ class _FullError(LinkError):
 
 
 def is_refused(error: LinkError) -> bool:
-    """Whether nobody listens at the address: the process of the server has ended. A host that is gone, or stands still, does not answer at all."""
+    """Whether nobody listens at the address: the server has crashed or was stopped. A host that is gone, or stalls, does not answer at all."""
     return any(isinstance(cause, ConnectionRefusedError) for cause in _causes(error))
 
 
 def reply_error(address: Address, user: str, error: BaseException) -> ReplyError:
     """The error of a server as a ``ReplyError``.
 
-    redis-py removes the first word of the errors that it knows; it is put back here. Servers before 7.2 do not name the user,
+    redis-py removes the first word of the errors that it knows; it is restored here. Servers before 7.2 do not name the user,
     so the name is filled in.
     """
     text = str(error).replace("this user has no permissions", f"user {user} has no permissions")
@@ -84,12 +84,12 @@ def link_error(address: Address, access: Access, error: BaseException, sent: boo
     )
     if known is not None:
         return known
-    said = next((cause.strerror for cause in causes if isinstance(cause, OSError) and cause.strerror), str(error))
+    text = next((cause.strerror for cause in causes if isinstance(cause, OSError) and cause.strerror), str(error))
     if not answered and _is_closed(causes):
         if handshake:
             return TlsError(name, f"the TLS handshake failed: {refusal(error)}", sent)
-        said = f"it closes the connection without an answer ({said}); if it speaks TLS only, set tls"
-    return (ClosedError if sent else LinkError)(name, said, sent)
+        text = f"it closes the connection without an answer ({text}); if it speaks TLS only, set tls"
+    return (ClosedError if sent else LinkError)(name, text, sent)
 
 
 def _causes(error: BaseException | None) -> Iterable[BaseException]:

@@ -74,11 +74,11 @@ class ConnectionPool:
         self._pool = ThreadPoolExecutor(max_workers=16, thread_name_prefix="asks")
 
     def with_node_access(self, access: Access) -> ConnectionPool:
-        """A second fleet for the same deployment that logs in to the nodes with another ``Access``. It needs its own ``close``."""
+        """A second pool for the same deployment that logs in to the nodes with another ``Access``. It needs its own ``close``."""
         return ConnectionPool(replace(self.options, node_access=access))
 
     def another(self) -> ConnectionPool:
-        """A second fleet with its own connections, for another thread. It shares the resolved names, and needs its own ``close``."""
+        """A second pool with its own connections, for another thread. It shares the resolved names, and needs its own ``close``."""
         pool = ConnectionPool(self.options)
         pool._resolved = self._resolved
         return pool
@@ -114,7 +114,7 @@ class ConnectionPool:
         return self._clients[kind, address]
 
     def listen(self, address: Address, on_event: Callable[[Address, float, Event], None]) -> None:
-        """Pass every event of a Sentinel to ``on_event`` until the fleet is closed.
+        """Pass every event of a Sentinel to ``on_event`` until the pool is closed.
 
         Raises:
             LinkError: The Sentinel cannot be reached, or does not permit the subscription.
@@ -177,7 +177,7 @@ class ConnectionPool:
         return self._resolved[host]
 
     def gather(self, keys: Iterable[Key], ask: Callable[[Key], Value]) -> dict[Key, Value | ServerError]:
-        """Ask several servers side by side. Return the answer or the error of each."""
+        """Ask several servers in parallel. Return the answer or the error of each."""
         asked = list(keys)
         if len(asked) == 1:
             return {asked[0]: _attempt(ask, asked[0])}

@@ -180,7 +180,7 @@ def ask_sentinels(
     asked: dict[str, set[Address]] = {name: set() for name in views}
     to_ask = {address: list(views) for address in _first_of_each(pool, pool.options.sentinels)}
     while views and to_ask:
-        for address, answer in _ask_side_by_side(pool, to_ask, probe).items():
+        for address, answer in _ask_in_parallel(pool, to_ask, probe).items():
             for name in to_ask[address]:
                 asked[name].add(pool.endpoint(address))
                 _add_view(views[name], _view_of(address, answer, name))
@@ -193,7 +193,7 @@ def ask_sentinels(
     return {name: tuple(of_master) for name, of_master in views.items()}
 
 
-def _ask_side_by_side(
+def _ask_in_parallel(
     pool: ConnectionPool, to_ask: Mapping[Address, Sequence[str]], probe: bool
 ) -> dict[Address, dict[str, SentinelView] | ServerError]:
     return pool.gather(to_ask, lambda address: ask_about(pool.sentinel(address), to_ask[address], probe))
@@ -278,7 +278,7 @@ def _endpoints(pool: ConnectionPool, addresses: Iterable[Address]) -> list[Addre
 
 
 def _resolve(pool: ConnectionPool, hosts: Iterable[str]) -> None:
-    """Resolve hosts side by side, because a name server may be slow. The fleet remembers the results."""
+    """Resolve hosts in parallel, because a name server may be slow. The pool remembers the results."""
     pool.gather({pool.options.reachable(Address(host, 1)).host for host in hosts}, pool.resolve)
 
 
@@ -337,7 +337,7 @@ def _attached(pool: ConnectionPool, views: Iterable[SentinelView], asked: Mappin
 def with_settings(
     pool: ConnectionPool, snapshots: Mapping[str, Snapshot], probe: Mapping[str, tuple[object, ...]] | None = None
 ) -> dict[str, Snapshot]:
-    """The snapshots with the further answers of ``ask_settings``, for the nodes of each deployment. All nodes are asked side by side.
+    """The snapshots with the further answers of ``ask_settings``, for the nodes of each deployment. All nodes are asked in parallel.
 
     Args:
         pool: The clients.

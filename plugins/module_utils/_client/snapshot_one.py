@@ -94,13 +94,13 @@ def ask_sentinel(client: Client, master_name: str, probe: bool = False) -> Senti
         questions += PROBES
     info_reply, my_id, *replies = client.query_many(questions, keep_errors=True)
     own = sentinel_of(client.address, info_reply, my_id)
-    told, probes = about_master(replies[: len(QUESTIONS)]), replies[len(QUESTIONS) :]
+    fields, probes = about_master(replies[: len(QUESTIONS)]), replies[len(QUESTIONS) :]
     # The other masters are asked for only if INFO says that there are any.
     several = parse_info(info_reply)["sentinel_masters"] not in ("0", "1")
     masters = client.query_many([("SENTINEL", "MASTERS")], keep_errors=True)[0] if several else []
     return replace(
         own,
-        **told,
+        **fields,
         **permitted(probes),
         masters=() if isinstance(masters, ReplyError) else tuple(parse_master_entry(row) for row in masters),
     )
@@ -169,7 +169,7 @@ def _probe_refusal(answer: Any) -> str:
 
 
 def ask_node(client: Client) -> NodeView:
-    """What one data node is: its role, its replication history, and its replicas.
+    """What one data node is: its role, its replid, and its replicas.
 
     Raises:
         LinkError: The node cannot be asked.

@@ -51,7 +51,7 @@ class TimelineEntry:
 
 
 class Timeline:
-    """The entries of one run, from the program and from the Sentinels. The threads that listen to the Sentinels add theirs.
+    """The entries of one run, from the module and from the Sentinels. The threads that listen to the Sentinels add theirs.
 
     Args:
         clock: The clock of the run.
@@ -67,7 +67,7 @@ class Timeline:
         self._entries: list[TimelineEntry] = []
         self._events: list[tuple[Address, float, Event]] = []
         self._lock = threading.Lock()
-        self._news = threading.Event()
+        self._event_came = threading.Event()
 
     def begin(self, step: str, at_s: float | None = None) -> None:
         """Note that a step of the run begins."""
@@ -82,7 +82,7 @@ class Timeline:
         at_s: float | None = None,
         kept: bool = True,
     ) -> None:
-        """Add an entry of the program.
+        """Add an entry of the module.
 
         Args:
             kind: One of ``ENTRY_KINDS``.
@@ -101,13 +101,13 @@ class Timeline:
     def add_event(self, sentinel: Address, at_s: float, event: Event) -> None:
         """Add an event that a Sentinel published. A Sentinel may repeat an event at each of its ticks; the timeline shows it once."""
         with self._lock:
-            last = next((said for who, _at_s, said in reversed(self._events) if who == sentinel), None)
+            last = next((earlier for who, _at_s, earlier in reversed(self._events) if who == sentinel), None)
             self._events.append((sentinel, at_s, event))
         if event == last:
             return
         subject = str(event.instance) if event.instance else ""
         self._put(f"sentinel {sentinel}", event.channel, subject, event.payload, at_s)
-        self._news.set()
+        self._event_came.set()
 
     def _put(self, who: str, kind: str, subject: str, detail: str, at_s: float | None, kept: bool = True) -> None:
         entry = TimelineEntry(self.since_start_ms(at_s), who, kind, self._step, subject, detail)
@@ -139,10 +139,10 @@ class Timeline:
         with self._lock:
             return [event for who, at_s, event in self._events if who == sentinel and at_s >= since_s]
 
-    def wait_for_news(self, seconds: float) -> None:
+    def wait_for_event(self, seconds: float) -> None:
         """Wait for the next event of any Sentinel, at most ``seconds``."""
-        self._clock.wait_for(self._news, seconds)
-        self._news.clear()
+        self._clock.wait_for(self._event_came, seconds)
+        self._event_came.clear()
 
     def as_result(self) -> list[dict[str, Any]]:
         """All entries as plain data, sorted by time."""

@@ -15,7 +15,7 @@ _EXPIRED = 10
 _NOT_YET_VALID = 9
 _WRONG_HOST = (62, 64)
 """X509_V_ERR_HOSTNAME_MISMATCH and X509_V_ERR_IP_ADDRESS_MISMATCH (``x509_vfy.h``)."""
-_UNKNOWN_AUTHORITY = (2, 18, 19, 20, 21)
+_UNKNOWN_CA = (2, 18, 19, 20, 21)
 """The issuer is missing, or the certificate is self-signed and not trusted."""
 
 _NO_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE", "HTTP_REQUEST", "UNKNOWN_PROTOCOL")
@@ -50,22 +50,22 @@ def refusal(error: BaseException) -> str:
     return str(error)
 
 
-def _distrust(code: int, said: str) -> str:
+def _distrust(code: int, text: str) -> str:
     """What is wrong with the server's certificate.
 
     Args:
         code: OpenSSL's error code (``x509_vfy.h``).
-        said: OpenSSL's message for it.
+        text: OpenSSL's message for it.
     """
     if code == _EXPIRED:
         return "its certificate has expired"
     if code == _NOT_YET_VALID:
         return "its certificate is not valid yet"
     if code in _WRONG_HOST:
-        return f"its certificate is for another host ({said.rstrip('.')})"
-    if code in _UNKNOWN_AUTHORITY:
-        return f"its certificate is signed by no authority that is trusted here ({said})"
-    return f"its certificate does not hold ({said})"
+        return f"its certificate is for another host ({text.rstrip('.')})"
+    if code in _UNKNOWN_CA:
+        return f"its certificate is signed by no CA that is trusted here ({text})"
+    return f"its certificate does not hold ({text})"
 
 
 def unusable_file(ca_certs: str | None, client_cert_file: str | None, client_key_file: str | None) -> str:

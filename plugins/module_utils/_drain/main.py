@@ -43,7 +43,7 @@ SNAPSHOT_IS_GOOD_S = 20.0
 CHANGED_SINCE = ("master_changed", "failover_started", "target_cordoned")
 """Errors that show that the shared snapshot is out of date: the master was moved, or a replica cordoned. The move is tried again with a new one."""
 
-EVENTS_LOST = "events-lost"
+EVENTS_LOST_CHANNEL = "events-lost"
 """The channel of the event that says that a Sentinel has closed the connection."""
 
 OnEvent = Callable[[Address, float, Event], None]
@@ -82,7 +82,7 @@ def drain(
     if check_mode or (refused and request.stop_on_failure):
         return plan, {}
     moves = Moves(pool, request, clock, stop_requested, snapshots, asked_at_s, began_s, on_ended)
-    # Interrupted moves come first: they may have left no master, and then writes stand still until they are finished.
+    # Interrupted moves come first: they may have left no master, and then writes are refused until they are finished.
     to_do = sorted((row for row in plan.rows if row.is_to_do), key=lambda row: row.moves)
     return plan, moves.make(to_do)
 
@@ -104,7 +104,7 @@ class Events:
     """Receives the events of each Sentinel over one connection, and passes them to the runs whose masters they are about."""
 
     def __init__(self, pool: ConnectionPool) -> None:
-        self._fleet = pool
+        self._pool = pool
         self._lock = threading.Lock()
         self._heard: dict[Address, str] = {}
         self._runs: dict[str, dict[Address, OnEvent]] = {}
@@ -113,7 +113,7 @@ class Events:
         """Pass to a run the events of a Sentinel about one master, and those about no master.
 
         Raises:
-            LinkError: The Sentinel sends no events to this program.
+            LinkError: The Sentinel sends no events to the module.
         """
         with self._lock:
             if sentinel not in self._heard:
@@ -125,7 +125,7 @@ class Events:
     def _begin(self, sentinel: Address) -> str:
         """Listen to a Sentinel, once for all runs. Return why that is not possible, or an empty text."""
         try:
-            self._fleet.listen(sentinel, self._hand_on)
+            self._pool.listen(sentinel, self._pass_on)
         except LinkError as error:
             return error.message
         return ""
@@ -135,8 +135,8 @@ class Events:
         with self._lock:
             self._runs = {name: them for name, them in self._runs.items() if name != master_name}
 
-    def _hand_on(self, sentinel: Address, at_s: float, event: Event) -> None:
-        if event.channel == EVENTS_LOST:
+    def _pass_on(self, sentinel: Address, at_s: float, event: Event) -> None:
+        if event.channel == EVENTS_LOST_CHANNEL:
             with self._lock:
                 self._heard.pop(sentinel, None)
         runs = self._runs
@@ -175,7 +175,7 @@ class Moves:
     def make(self, rows: Sequence[Row]) -> dict[str, dict[str, Any]]:
         """Make the moves. Return the result of each, by the name of the master. A move that did not begin has no result."""
         self._events = Events(self.pool)
-        self._write_stop = threading.Lock()
+        self._write_pause = threading.Lock()
         self._failed = threading.Event()
         self._turn = threading.Condition()
         self._under_way, self._at_once = 0, self.request.max_parallel
@@ -210,7 +210,7 @@ class Moves:
             pool.close()
 
     def _work_on_next(self, pool: ConnectionPool, waiting: queue.SimpleQueue[Row]) -> bool:
-        """Wait for a turn, and move one master. Return whether to go on with another one."""
+        """Wait for a turn, and move one master. Return whether to continue with another one."""
         with self._turn:
             self._turn.wait_for(lambda: self._under_way < self._at_once)
             self._under_way += 1
@@ -220,7 +220,7 @@ class Moves:
                 return False
             row = waiting.get_nowait()
             result = self._move(pool, row)
-            self._put_down(row, result)
+            self._record(row, result)
             recheck_ms = result["phases_ms"].get("recheck")
             if result.get("failed"):
                 self._failed.set()
@@ -233,7 +233,7 @@ class Moves:
                 self._at_once = pace(self._at_once, self.request.max_parallel, recheck_ms)
                 self._turn.notify_all()
 
-    def _put_down(self, row: Row, result: dict[str, Any]) -> None:
+    def _record(self, row: Row, result: dict[str, Any]) -> None:
         with self._turn:
             self.results[row.name] = result
             at_ms = 1000 * (self.clock.now_s() - self.began_s)
@@ -251,7 +251,7 @@ class Moves:
         shared = Shared(
             snapshot=snapshot,
             listen=lambda sentinel, on_event: self._events.subscribe(row.name, sentinel, on_event),
-            write_stop=lambda: self._write_stop,
+            write_pause=lambda: self._write_pause,
             take_over=lambda stranded: self._take_over(row.name, stranded),
         )
         run = Run(pool, row.request, self.clock, timeline, self.stop_requested, record=Record(), shared=shared)

@@ -112,8 +112,8 @@ def headline(counts: Mapping[str, int], hosts: Sequence[str]) -> str:
         Outcome.UNCHANGED: "not on these hosts",
         NOT_BEGUN: "not begun",
     }
-    told = [f"{counts[outcome]} {words.get(outcome, outcome)}" for outcome in DRAIN_OUTCOMES if counts.get(outcome)]
-    return f"Masters on {', '.join(hosts)}: {', '.join(told) or 'none'}."
+    parts = [f"{counts[outcome]} {words.get(outcome, outcome)}" for outcome in DRAIN_OUTCOMES if counts.get(outcome)]
+    return f"Masters on {', '.join(hosts)}: {', '.join(parts) or 'none'}."
 
 
 def _failure(msg: str, failed: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
@@ -163,18 +163,18 @@ def _without_a_move(row: Row, plan: Plan | None, check_mode: bool) -> dict[str, 
             "msg": refused.sentence,
             "remedy": refused.remedy,
         }
-    told = {"phase": "plan", "strategy": text_or_none(plan.strategy), "promotion": text_or_none(plan.promotion)}
+    planned = {"phase": "plan", "strategy": text_or_none(plan.strategy), "promotion": text_or_none(plan.promotion)}
     notes = list(plan.notes)
     if not row.is_to_do:
-        return {**told, "outcome": str(Outcome.UNCHANGED), "notes": notes}
+        return {**planned, "outcome": str(Outcome.UNCHANGED), "notes": notes}
     if check_mode:
-        return {**told, "outcome": str(Outcome.PLANNED), "changed": True, "notes": notes}
+        return {**planned, "outcome": str(Outcome.PLANNED), "changed": True, "notes": notes}
     return {
-        **told,
+        **planned,
         "outcome": NOT_BEGUN,
         "error": "not_begun",
         "msg": "It was not begun: another master had failed and stop_on_failure is set, or the run was asked to end.",
-        "remedy": "Run again when the cause is mended.",
+        "remedy": "Run again when the cause is fixed.",
     }
 
 

@@ -49,9 +49,9 @@ class EntryKind(TextEnum):
 
 ENTRY_KINDS: dict[str, str] = {
     EntryKind.STEP_BEGINS: "a step of the run begins",
-    EntryKind.REPAIRED: "what an interrupted run left on the subject was put back",
+    EntryKind.REPAIRED: "what an interrupted run left on the subject was restored",
     EntryKind.PRIORITY_RAISED: "the replica-priority of the subject was raised, so that Sentinel does not choose it",
-    EntryKind.PRIORITY_RESTORED: "the replica-priority of the subject was put back",
+    EntryKind.PRIORITY_RESTORED: "the replica-priority of the subject was restored",
     EntryKind.FENCE_RAISED: "the subject acknowledges no more writes",
     EntryKind.FENCE_LIFTED: "the subject takes writes again; nothing was moved",
     EntryKind.LATE_WRITES: "the subject had acknowledged more than a candidate has",
@@ -77,5 +77,5 @@ ENTRY_KINDS: dict[str, str] = {
     EntryKind.EVENTS_LOST: "the subject, a Sentinel, sends no events any more",
     EntryKind.WAITING: "the run has waited for more than two seconds; the detail says for what",
 }
-"""Kind of a timeline entry of the program -> what it means. An entry for an event of a Sentinel has the event's channel as its kind, for example
+"""Kind of a timeline entry of the module -> what it means. An entry for an event of a Sentinel has the event's channel as its kind, for example
 ``+switch-master``."""

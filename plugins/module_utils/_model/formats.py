@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The formats of what the collection stores and reads again later: history, state file and baseline.
+"""The formats of what the collection stores and reads again later: move log, state file and baseline.
 
 Raise a number only if an earlier release would misread the new format. A new key needs no new number. Pure. This module is private to the
 collection redis_ha.sentinel.

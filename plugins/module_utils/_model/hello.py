@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The news of a promotion, as one Sentinel tells it to another: what the message says, in whose name, and who can be told.
+"""The hello that one Sentinel publishes to another after a promotion: what the message says, in whose name, and who can be told.
 
 A Sentinel that has promoted a replica publishes a hello with a higher configuration epoch to the others, and they change their master at once
-(``sentinelProcessHelloMessage`` in ``sentinel.c``). The program sends the very message that the leading Sentinel would send a quarter of a second
+(``sentinelProcessHelloMessage`` in ``sentinel.c``). The module sends the very message that the leading Sentinel would send
 later.
 
 Pure. This module is private to the collection redis_ha.sentinel.
@@ -25,8 +25,8 @@ FIRST_ORDER_MS = 104
 """How long after the beginning of its failover a Sentinel orders the promotion, at the earliest: on the third tick, and ticks are at least
 52 ms apart (``sentinelTimer``)."""
 POLL_FRESH_MS = FIRST_ORDER_MS - 44.0
-"""How old a look at all Sentinels may be when the program acts on it. A failover that begins after the look orders no promotion before
-``FIRST_ORDER_MS``. The program must be done by then, so a good part of that time is kept for the action."""
+"""How old a poll of all Sentinels may be when the module acts on it. A failover that begins after the poll orders no promotion before
+``FIRST_ORDER_MS``. The module must be done by then, so a good part of that time is kept for the action."""
 
 
 @dataclass(frozen=True)
@@ -81,7 +81,9 @@ Routes = Mapping[Address, Union[Route, NoRoute]]
 """The route to each of some Sentinels."""
 
 
-def route(snapshot: Snapshot, view: SentinelView, candidate: Address, leader: Address | None = None) -> Route | NoRoute:
+def route_to(
+    snapshot: Snapshot, view: SentinelView, candidate: Address, leader: Address | None = None
+) -> Route | NoRoute:
     """How a Sentinel can be told of a new master, or why it cannot.
 
     Args:
@@ -109,9 +111,9 @@ def route(snapshot: Snapshot, view: SentinelView, candidate: Address, leader: Ad
     )
 
 
-def routes(snapshot: Snapshot, candidate: Address, leader: Address | None = None) -> Routes:
+def routes_to(snapshot: Snapshot, candidate: Address, leader: Address | None = None) -> Routes:
     """How each Sentinel that answers can be told, or why it cannot."""
-    return {view.address: route(snapshot, view, candidate, leader) for view in snapshot.informed_sentinels}
+    return {view.address: route_to(snapshot, view, candidate, leader) for view in snapshot.informed_sentinels}
 
 
 def epoch_of(events: Sequence[Event], master_name: str) -> int | None:
@@ -133,3 +135,4 @@ def epoch_of(events: Sequence[Event], master_name: str) -> int | None:
 PROGRAM = former_strategy.PromotedBy.MODULE.value
 SENTINEL = former_strategy.PromotedBy.SENTINEL.value
 Promoter = former_strategy.Promoter
+routes = routes_to

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds out who is who in a snapshot. A run id identifies a server, and a replication history identifies a deployment.
+"""Finds out who is who in a snapshot. A run id identifies a server, and a replid identifies a deployment.
 
 Sentinel lists servers by address, under one name of the master. Its tables may lack a server, or list a wrong one. What the servers say of
-themselves shows that: another history of writes, a hidden replica, a Sentinel that watches under another name.
+themselves shows that: another replid, a hidden replica, a Sentinel that watches under another name.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -21,7 +21,7 @@ from .replies import MasterEntry, Replication
 from .snapshot import NodeView, SentinelView, Snapshot, once_per_snapshot
 
 NO_REPLID = "0" * 40
-"""``master_replid2`` of a server without an earlier history."""
+"""``master_replid2`` of a server without an earlier replid."""
 
 ID_DIGITS = 8
 """How many digits of its run id a Sentinel shows in the name of a connection."""
@@ -45,14 +45,14 @@ def one_server_once(nodes: Iterable[NodeView]) -> tuple[tuple[NodeView, ...], di
 
 
 @dataclass(frozen=True)
-class Twins:
+class DuplicateAddresses:
     """One server that a Sentinel lists at several addresses."""
 
     sentinel: Address
     addresses: tuple[Address, ...]
 
 
-def duplicate_addresses(snapshot: Snapshot) -> list[Twins]:
+def duplicate_addresses(snapshot: Snapshot) -> list[DuplicateAddresses]:
     """Servers that a Sentinel takes for several. It has several rows with the same run id, and sees more than one of them up."""
     found = []
     for view in snapshot.informed_sentinels:
@@ -62,19 +62,21 @@ def duplicate_addresses(snapshot: Snapshot) -> list[Twins]:
         for entry in view.replicas:
             if entry.run_id and not entry.down:
                 rows.setdefault(entry.run_id, []).append(entry.address)
-        found += [Twins(view.address, tuple(addresses)) for addresses in rows.values() if len(set(addresses)) > 1]
+        found += [
+            DuplicateAddresses(view.address, tuple(addresses)) for addresses in rows.values() if len(set(addresses)) > 1
+        ]
     return found
 
 
-# ---- one deployment, one history --------------------------------------------------------------------------------------
+# ---- one deployment, one replid --------------------------------------------------------------------------------------
 
 
 @once_per_snapshot
 def foreign_nodes(snapshot: Snapshot) -> tuple[NodeView, ...]:
     """Nodes that our Sentinels list, but that belong to another deployment.
 
-    A node belongs to this deployment if it follows another node of it, at whatever address, or shares the history of writes. That may be an
-    earlier part of the history, if the node is a master that came back or a replica that lost its link. An empty node that has neither a link to
+    A node belongs to this deployment if it follows another node of it, at whatever address, or shares its replid. That may be an
+    earlier part of the replid, if the node is a master that came back or a replica that lost its link. An empty node that has neither a link to
     a master nor replicas counts as ours: nothing shows where it belongs, and it has nothing to lose.
     """
     ours, live, past = _known_by_following(snapshot)
@@ -82,7 +84,7 @@ def foreign_nodes(snapshot: Snapshot) -> tuple[NodeView, ...]:
 
 
 def _known_by_following(snapshot: Snapshot) -> tuple[set[Address], set[str], set[str]]:
-    """Return the masters that the Sentinels name with all direct and indirect followers, their present histories, and the earlier ones."""
+    """Return the masters that the Sentinels name with all direct and indirect followers, their present replids, and the earlier ones."""
     roots = {snapshot.identity(address) for view in snapshot.informed_sentinels for address in _named(view)}
     ours = set(roots)
     followers = {
@@ -97,7 +99,7 @@ def _known_by_following(snapshot: Snapshot) -> tuple[set[Address], set[str], set
         for node in snapshot.nodes
         if node.replication is not None and snapshot.identity(node.address) in ours
     }
-    # Right after a failover some followers still have the old history.
+    # Right after a failover some followers still have the old replid.
     named = {identity for identity in members if identity in roots} or members.keys()
     live = {members[identity].replid for identity in named}
     past = {replid for it in members.values() for replid in (it.replid, it.replid2)}
@@ -155,7 +157,7 @@ def own_nodes(snapshot: Snapshot) -> tuple[NodeView, ...]:
 
 
 def written_apart(master: Replication | None, other: Replication) -> int | None:
-    """How many bytes ``other``, a second master, has written since ``master`` took over its history; ``None`` if that is not known."""
+    """How many bytes ``other``, a second master, has written since ``master`` took over its replid; ``None`` if that is not known."""
     if master is None or other.replid != master.replid2 or master.second_offset < 0:
         return None
     return max(0, other.offset - (master.second_offset - 1))
@@ -164,14 +166,14 @@ def written_apart(master: Replication | None, other: Replication) -> int | None:
 def has_copied(old_master: Replication, backlog_first_offset: int = 1) -> bool:
     """Whether a demoted master has had a full synchronisation. Then its offset no longer shows where it had ended.
 
-    A full synchronisation makes a node forget its earlier history, and begins its backlog anew. Otherwise the beginning moves only in a full backlog.
+    A full synchronisation makes a node forget its earlier replid, and begins its backlog anew. Otherwise the beginning moves only in a full backlog.
 
     Args:
         old_master: What it says now.
         backlog_first_offset: Where its backlog began before. If that is not known, a backlog that was enlarged lately looks like a copy, too.
     """
     begins_later = old_master.backlog_first_offset > backlog_first_offset
-    # If the replica was promoted after the copy, there is an earlier history again. The backlog holds nothing of it.
+    # If the replica was promoted after the copy, there is an earlier replid again. The backlog holds nothing of it.
     has_forgotten = old_master.replid2 == NO_REPLID or old_master.backlog_first_offset >= old_master.second_offset
     return has_forgotten and begins_later and old_master.backlog_bytes < old_master.backlog_size
 
@@ -259,7 +261,7 @@ def other_names(snapshot: Snapshot) -> list[OtherName]:
         for entry in view.masters
         if entry.name != snapshot.master_name and (server := _server_of(snapshot, entry)) is not None
     }
-    return sorted(found | _said_on_nodes(snapshot))
+    return sorted(found | _hellos_on_nodes(snapshot))
 
 
 def _server_of(snapshot: Snapshot, entry: MasterEntry) -> NodeView | None:
@@ -274,7 +276,7 @@ def _own_servers(snapshot: Snapshot) -> dict[Address | str, NodeView]:
     return {key: node for node in nodes for key in (node.run_id, snapshot.identity(node.address)) if key}
 
 
-def _said_on_nodes(snapshot: Snapshot) -> set[OtherName]:
+def _hellos_on_nodes(snapshot: Snapshot) -> set[OtherName]:
     known = _known_ids(snapshot)
     found = set()
     for address, strangers in unexplained_watchers(snapshot).items():

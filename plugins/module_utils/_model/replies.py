@@ -229,7 +229,7 @@ class AttachedReplica:
 
 @dataclass(frozen=True)
 class Position:
-    """A place in the history of writes that ``replid`` names. Offsets of different histories cannot be compared."""
+    """A place in the replication stream that ``replid`` names. Offsets of different replids cannot be compared."""
 
     replid: str
     offset: int
@@ -275,32 +275,32 @@ class Replication:
         return self.replid == wanted.replid and self.applied_offset >= wanted.offset
 
     def continues(self, wanted: Position) -> bool:
-        """Whether the present history of this node began at this position of the earlier history, or later."""
+        """Whether the present replid of this node began at this position of the earlier replid, or later."""
         return self.replid2 == wanted.replid and self.second_offset > wanted.offset
 
     def holds(self, wanted: Position) -> bool:
-        """Whether this node has everything up to a position, in its present history or in the one before."""
+        """Whether this node has everything up to a position, in its present replid or in the one before."""
         return self.has_applied(wanted) or self.continues(wanted)
 
     @property
     def began_at_offset(self) -> int:
-        """The offset at which the present history of this node began. If it does not show that, its present offset, which is not lower."""
+        """The offset at which the present replid of this node began. If it does not show that, its present offset, which is not lower."""
         return self.second_offset - 1 if self.second_offset > 0 else self.offset
 
     def began_behind(self, other: Replication) -> bool:
-        """Whether this node has another history than the other one, and began it before the offset that the other one has reached."""
+        """Whether this node has another replid than the other one, and began it before the offset that the other one has reached."""
         return self.replid != other.replid and self.began_at_offset < other.offset
 
     def has_broken_with(self, old_master: Replication) -> bool:
-        """Whether this master does not go on from what the old master had, because it has restarted, or has copied a node that has.
+        """Whether this master does not continue what the old master had, because it has restarted, or has copied a node that has.
 
-        A server remembers two histories only. But offsets go on over every promotion, and fall back only in a restart.
+        A server remembers two replids only. But offsets go on over every promotion, and fall back only in a restart.
 
         Args:
             old_master: What the old master said earlier. It may have been a replica by then.
         """
         if self.second_offset > 0 and self.replid2 in (old_master.replid, old_master.replid2):
-            # From Redis 7.0 on, a master that loads a dump file goes on with the history of that file. A replica that only lags keeps its backlog.
+            # From Redis 7.0 on, a master that loads a dump file goes on with the replid of that file. A replica that only lags keeps its backlog.
             ended_at = old_master.offset if self.replid2 == old_master.replid else old_master.began_at_offset
             has_new_backlog = not self.backlog_active or self.backlog_first_offset == self.second_offset
             return not old_master.is_master and has_new_backlog and self.began_at_offset < ended_at

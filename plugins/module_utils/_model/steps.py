@@ -21,7 +21,7 @@ class Step:
         name: Its name in results, messages and pages.
         purpose: What the step is for.
         effect: What clients feel of it.
-        if_killed: What happens if the program is killed during this step.
+        if_killed: What happens if the module is killed during this step.
     """
 
     name: str

@@ -28,7 +28,7 @@ from .._model.steps import Step
 from .record import Record
 from .stranded import Stranded
 
-TELL_EVERY_S = 2.0
+REPORT_EVERY_S = 2.0
 """How often a run that waits reports what it waits for."""
 
 
@@ -42,14 +42,14 @@ class Shared:
     Attributes:
         snapshot: A recent snapshot, so that nobody has to be asked again.
         listen: Subscribes to a Sentinel over a connection that all runs share. ``None`` if the run opens its own.
-        write_stop: A context for the time in which writes are stopped and the program moves the master. Only one run at a time is
-            inside it, so each write stop is as short as that of a single run.
+        write_pause: A context for the time in which writes are stopped and the module moves the master. Only one run at a time is
+            inside it, so each write pause is as short as that of a single run.
         take_over: Takes over the waiting for clients that come back to the old master. ``None`` if the run waits itself.
     """
 
     snapshot: Snapshot | None = None
     listen: Subscribe | None = None
-    write_stop: Callable[[], AbstractContextManager[object]] = nullcontext
+    write_pause: Callable[[], AbstractContextManager[object]] = nullcontext
     take_over: Callable[[Stranded], None] | None = None
 
     @property
@@ -71,10 +71,10 @@ class Run:
         snapshot: What everybody said when the run began.
         record: What the result is made from.
         shared: What this run shares with runs that move other masters.
-        deaf: The Sentinels that send no events. ``None`` before the run has subscribed.
+        unsubscribed: The Sentinels that send no events. ``None`` before the run has subscribed.
         stranded: The clients that may come back to the old master. ``None`` before its connections are closed.
         run_ids: The run id of each candidate when it was seen to have caught up. A restart before that has cost it nothing.
-        named_in_vain: A replica that a hello of this move named, and that was not promoted. Sentinel's ``+switch-master`` to it shows no master.
+        announced_in_vain: A replica that a hello of this move named, and that was not promoted. Sentinel's ``+switch-master`` to it shows no master.
     """
 
     pool: ConnectionPool
@@ -85,10 +85,10 @@ class Run:
     snapshot: Snapshot = field(default_factory=lambda: Snapshot("", (), ()))
     record: Record = field(default_factory=Record)
     shared: Shared = field(default_factory=Shared)
-    deaf: tuple[Address, ...] | None = None
+    unsubscribed: tuple[Address, ...] | None = None
     stranded: Stranded | None = None
     run_ids: dict[Address, str] = field(default_factory=dict)
-    named_in_vain: Address | None = None
+    announced_in_vain: Address | None = None
 
     @contextmanager
     def step(self, step: Step) -> Iterator[None]:
@@ -171,8 +171,8 @@ class Wait:
         self.is_retry = False
         self._run = run
         self._began_s = run.clock.now_s()
-        self._report_at_s = self._began_s + TELL_EVERY_S
-        self._keep_after_s = TELL_EVERY_S
+        self._report_at_s = self._began_s + REPORT_EVERY_S
+        self._keep_after_s = REPORT_EVERY_S
 
     @property
     def waited_s(self) -> float:
@@ -183,7 +183,7 @@ class Wait:
         now_s = self._run.clock.now_s()
         if not self.pending or now_s < self._report_at_s:
             return
-        self._report_at_s = now_s + TELL_EVERY_S
+        self._report_at_s = now_s + REPORT_EVERY_S
         waited_s = now_s - self._began_s
         kept = waited_s >= self._keep_after_s
         if kept:

@@ -3,7 +3,12 @@
 
 """Carries out one run, from the first question to the result.
 
-The one rule: the old master stops being a master before the new one becomes one. This module is private to the collection redis_ha.sentinel.
+The one rule: the old master stops being a master before the new one becomes one.
+
+From the top: ``strategies/`` put the ``steps/`` in order. A step handles ``faults/``, changes servers through ``commands/``, and asks them through
+``queries/``. Steps share the types of ``values.py``, and write what they find into the ``Record``.
+
+This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations

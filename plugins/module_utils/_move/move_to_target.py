@@ -22,7 +22,7 @@ from .._plan.decide import decide
 from .._plan.plan import Action, Plan
 from .._plan.recovery import begun_by_a_run
 from .context import Run
-from .faults.concurrent_failover import decided_look
+from .faults.concurrent_failover import poll_until_decided
 from .faults.later_failover import moved_on_since
 from .record import Record
 from .result import result_of_both_moves
@@ -30,16 +30,16 @@ from .single_move import result_of_error, result_of_move, revert_command, target
 from .steps.discover import ask_everybody
 from .strategies.preparation import prepare
 
-GO_ON_WAIT_S = 15.0
-"""Sentinel looks at a replica every ten seconds. If the link of the replica was down, Sentinel sees it up only at the next look."""
-GO_ON_POLL_S = 0.5
+SECOND_MOVE_WAIT_S = 15.0
+"""Sentinel polls a replica every ten seconds. If the link of the replica was down, Sentinel sees it up only at the next poll."""
+SECOND_MOVE_POLL_S = 0.5
 
 MOVED_SINCE = ("master_changed", "expected_master_mismatch", "failover_started")
 """Errors of a second move right after the first. They may mean that somebody else has moved the master in between."""
 
 
 def needs_second_move(run: Run, ended: Mapping[str, Any]) -> bool:
-    """Whether a move of this program has ended well, but at another node than was asked for.
+    """Whether a move of the module has ended well, but at another node than was asked for.
 
     If somebody else began the failover and this run joined it, the master stays where that failover led it.
     """
@@ -75,7 +75,7 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
         stranded=None,
         shared=replace(run.shared, snapshot=None),
         run_ids={},
-        named_in_vain=None,
+        announced_in_vain=None,
     )
     second = result_of_move(further, lambda: _decided_anew(further))
     if _was_too_slow(run.record):
@@ -84,7 +84,7 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
     moved_since = None
     if here is not None and second["error"] in MOVED_SINCE:
         # A failover without a fence leaves two masters, unless this run demotes the one that it replaces.
-        decided_look(run, here)
+        poll_until_decided(run, here)
         moved_since = moved_on_since(run, here)
     both = result_of_both_moves(ended if moved_since is None else result_of_error(run, moved_since), second)
     if further.record.moved:
@@ -93,7 +93,7 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
 
 
 def _was_too_slow(record: Record) -> bool:
-    """Whether the program was to promote, and Sentinel did.
+    """Whether the module was to promote, and Sentinel did.
 
     This host would probably be too slow for the next move, too. Sentinel is slower, but it promotes the target for certain: the priorities of all
     other replicas are raised first.
@@ -109,11 +109,11 @@ def _decided_anew(run: Run) -> Plan:
     """The plan of a second move right after the first. The Sentinels may not know the replicas of the new master yet, so they are waited for.
 
     Raises:
-        RefusedError: Something still speaks against the move after ``GO_ON_WAIT_S``.
+        RefusedError: Something still speaks against the move after ``SECOND_MOVE_WAIT_S``.
     """
     with run.step(DISCOVER):
-        for wait in run.polling_loop(GO_ON_POLL_S, GO_ON_WAIT_S):
-            if (refused := _objection(run)) is None:
+        for wait in run.polling_loop(SECOND_MOVE_POLL_S, SECOND_MOVE_WAIT_S):
+            if (refused := _refusal(run)) is None:
                 break
             run.stop_if_requested()
             if refused.code in MOVED_SINCE:
@@ -124,11 +124,11 @@ def _decided_anew(run: Run) -> Plan:
     return prepare(run, listen=True)
 
 
-def _objection(run: Run) -> FailoverError | None:
+def _refusal(run: Run) -> FailoverError | None:
     """What speaks against a move now. If nothing does, return ``None``, and keep the snapshot for the plan."""
     snapshot = ask_everybody(run)
     try:
-        plan = decide(snapshot, run.request, run.deaf or ())
+        plan = decide(snapshot, run.request, run.unsubscribed or ())
     except RefusedError as refused:
         return refused
     if plan.action != Action.MOVE:

@@ -46,11 +46,11 @@ class Record:
         stage: How far the run has come.
         step: The step that the run is in.
         asked: The options that the caller gave, as plain data.
-        promotion: Who promotes: ``program`` or ``sentinel``; ``None`` if no replica is promoted.
-        promotion_reason: Why the program or Sentinel promotes.
+        promotion: Who promotes; ``None`` if no replica is promoted.
+        promotion_reason: Why the module or Sentinel promotes.
         was_fenced: Whether this run has stopped writes.
         fenced_at_s: When writes stopped, in monotonic seconds. If the move was rolled back and repeated, for the last time.
-        earlier_stop_ms: The longest write stop of an attempt that was rolled back.
+        earlier_pause_ms: The longest write pause of an attempt that was rolled back.
         agreed_at_s: When every Sentinel named the new master, and it was a master.
         refusal: Why the new master refuses writes, if it did when it was last asked.
         writable_at_s: When a new master that had refused writes was first seen to take them.
@@ -58,14 +58,14 @@ class Record:
         saved: The nodes whose configuration files this run has rewritten.
         unwritable: The nodes that have refused to rewrite their files. A retry does not help there.
         demoted_first: Whether the old master was demoted before any replica was promoted. It has acknowledged nothing since.
-        healed: Whether Sentinels that named two masters were told of one. Their failovers have ended then, and no Sentinel leads the replicas.
+        split_was_resolved: Whether Sentinels that named two masters were told of one. Their failovers have ended then, and no Sentinel leads the replicas.
         restarted: Whether the new master has restarted, or has copied a node that has. It may have lost all data.
         lossless: Whether the new master is shown to have every acknowledged write.
         loss: Why acknowledged writes may be lost although this run has not moved the master. Empty if nothing points to that.
-        beside: A replica that this run or an earlier one promoted, and that did not stay the master. It is removed once it is shown that nothing was
+        second_master: A replica that this run or an earlier one promoted, and that did not stay the master. It is removed once it is shown that nothing was
             written there.
-        repaired: What an interrupted run had left and this run put back.
-        altered: Whether a setting may still have the value that this run gave it, because it could not be put back.
+        repaired: What an interrupted run had left and this run restored.
+        altered: Whether a setting may still have the value that this run gave it, because it could not be restored.
         notes: What the caller should know.
         left: What is left to do.
         promotion_failures: Those of the notes that say why a Sentinel has not promoted.
@@ -88,7 +88,7 @@ class Record:
     server_versions: dict[str, str] = field(default_factory=dict)
     was_fenced: bool = False
     fenced_at_s: float | None = None
-    earlier_stop_ms: float = 0.0
+    earlier_pause_ms: float = 0.0
     agreed_at_s: float | None = None
     refusal: Outage | None = None
     writable_at_s: float | None = None
@@ -96,12 +96,12 @@ class Record:
     saved: set[Address] = field(default_factory=set)
     unwritable: set[Address] = field(default_factory=set)
     demoted_first: bool = False
-    healed: bool = False
+    split_was_resolved: bool = False
     restarted: bool = False
     lossless: bool = False
     lossless_reason: str = ""
     loss: str = ""
-    beside: Address | None = None
+    second_master: Address | None = None
     repaired: list[str] = field(default_factory=list)
     altered: bool = False
     notes: list[str] = field(default_factory=list)
@@ -159,7 +159,7 @@ class Record:
 
     def paused_in_vain(self, pause_ms: float) -> None:
         """Record the write pause of an attempt that moved nothing."""
-        self.earlier_stop_ms = max(self.earlier_stop_ms, pause_ms)
+        self.earlier_pause_ms = max(self.earlier_pause_ms, pause_ms)
 
     def explain_promotion(self, reason: str) -> None:
         self.promotion_reason = reason
@@ -171,7 +171,7 @@ class Record:
         """Record the new master. ``demoted_first`` says that the old one was a replica before."""
         self.moved_to(promotion.master)
         self.leader, self.promotion = promotion.leader, promotion.by
-        self.demoted_first, self.beside = demoted_first, promotion.beside
+        self.demoted_first, self.second_master = demoted_first, promotion.second_master
 
     def master_is(self, master: Address | None) -> None:
         """Record where the master is, although this run has not moved it there. ``None`` if there is none."""
@@ -182,7 +182,7 @@ class Record:
         self.new_master, self.promotion = master, PromotedBy.SENTINEL
 
     def split_resolved(self) -> None:
-        self.healed = True
+        self.split_was_resolved = True
 
     def agreed(self, at_s: float) -> None:
         """Record when every Sentinel reported the new master, in monotonic seconds."""
@@ -210,7 +210,7 @@ class Record:
         self.deny_lossless(why)
 
     def second_master_demoted(self) -> None:
-        self.beside = None
+        self.second_master = None
 
     # ---- outages ----
 
@@ -292,8 +292,8 @@ class Record:
             return None, "nothing was moved"
         if self.plan is not None and (known_loss := self.plan.known_loss(self.new_master)):
             return False, known_loss
-        if self.lossless and self.beside is not None:
-            return False, second_master(self.beside)
+        if self.lossless and self.second_master is not None:
+            return False, why_two_masters(self.second_master)
         return self.lossless, self.lossless_reason
 
     @property
@@ -305,9 +305,9 @@ class Record:
         if self.fenced_at_s is None or self.agreed_at_s is None or self.refusal or self.stuck:
             return None
         ended_s = max(self.agreed_at_s, self.writable_at_s or self.agreed_at_s)
-        return max(self.earlier_stop_ms, round((ended_s - self.fenced_at_s) * 1000, 1))
+        return max(self.earlier_pause_ms, round((ended_s - self.fenced_at_s) * 1000, 1))
 
 
-def second_master(other: Address) -> str:
+def why_two_masters(other: Address) -> str:
     """Say why writes may be lost if another replica was a master, too."""
     return f"{other} was made a master too: writes that it took before it became a replica again may be lost"

@@ -111,7 +111,7 @@ def _with_causes(record: Record, error: FailoverError) -> FailoverError:
 
 
 def result_of_both_moves(first: Mapping[str, Any], second: Mapping[str, Any]) -> dict[str, Any]:
-    """Join the results of two moves. The first one ended well but in the wrong place, and the second one went on from there.
+    """Join the results of two moves. The first one ended well but in the wrong place, and the second one began there.
 
     Args:
         first: The result of the first move.
@@ -131,8 +131,8 @@ def result_of_both_moves(first: Mapping[str, Any], second: Mapping[str, Any]) ->
         "repaired": [*first["repaired"], *second["repaired"]],
         "fenced_at": first["fenced_at"] or second["fenced_at"],
     }
-    both["write_gap_ms"], told = _gap_of_both(first, second)
-    notes = [*first["notes"], *second["notes"], *told]
+    both["write_gap_ms"], pause_notes = _gap_of_both(first, second)
+    notes = [*first["notes"], *second["notes"], *pause_notes]
     if second["outcome"] in (Outcome.REFUSED, Outcome.ABORTED):
         notes.append(f"the master was not moved on: {_why_not(second)}")
         return {**first, **both, "notes": list(dict.fromkeys(notes))}
@@ -157,7 +157,7 @@ def _why_not(second: Mapping[str, Any]) -> str:
 
 
 def _gap_of_both(first: Mapping[str, Any], second: Mapping[str, Any]) -> tuple[float | None, list[str]]:
-    """Return the longer of two write stops, or ``None`` if one of them is not known, and a note if there were two."""
+    """Return the longer of two write pauses, or ``None`` if one of them is not known, and a note if there were two."""
     stops_ms = [first["write_gap_ms"]]
     if second["outcome"] == Outcome.ABORTED:
         stops_ms.append(second["seen"].get("stood_ms"))
@@ -165,9 +165,9 @@ def _gap_of_both(first: Mapping[str, Any], second: Mapping[str, Any]) -> tuple[f
         stops_ms.append(second["write_gap_ms"])
     if len(stops_ms) < 2:
         return stops_ms[0], []
-    told = " and ".join("a time that is not known" if stop_ms is None else f"{stop_ms:g} ms" for stop_ms in stops_ms)
+    pauses = " and ".join("a time that is not known" if stop_ms is None else f"{stop_ms:g} ms" for stop_ms in stops_ms)
     longest_ms = None if None in stops_ms else max(stops_ms)
-    return longest_ms, [f"the run went on from there, so writes stood still twice: {told}"]
+    return longest_ms, [f"the run made a second move, so writes were paused twice: {pauses}"]
 
 
 def _proof_of_both(first: Mapping[str, Any], second: Mapping[str, Any]) -> dict[str, Any]:

@@ -55,7 +55,7 @@ def result_of_move(run: Run, planned: Callable[[], Plan], check_mode: bool = Fal
 
 
 def _fault(error: Exception) -> str:
-    """The text of an unexpected exception, with the place in the program where it was raised."""
+    """The text of an unexpected exception, with the place in the module where it was raised."""
     last = traceback.extract_tb(error.__traceback__)[-1]
     return f"{type(error).__name__} in {last.name}, {os.path.basename(last.filename)} line {last.lineno}: {error}"
 

@@ -100,17 +100,17 @@ class Stranded:
         self._latest_s = self._began_s + min(longest_s, LONGEST_S)
         self.closed = self._unexplained = 0
         self._last: Sequence[ClientRow] = ()
-        self._is_refusing = self._is_master = self._has_ended = False
+        self._is_refusing = self._is_master = self._is_over = False
 
     @property
     def is_pending(self) -> bool:
         """Whether a client may still come back."""
-        return not self._has_ended and self._polled_at_s < self._quiet_at_s
+        return not self._is_over and self._polled_at_s < self._quiet_at_s
 
     def poll_if_due(self, client: Client) -> None:
         """Close the connections of the clients that were refused since the last poll, if it is time. It never waits, and raises no error."""
         now_s = self._clock.now_s()
-        if self._has_ended or now_s < self._poll_at_s:
+        if self._is_over or now_s < self._poll_at_s:
             return
         self._polled_at_s = now_s
         self._poll_at_s = now_s + (POLL_S if now_s - self._began_s < SLOW_POLL_AFTER_S else SLOW_POLL_S)
@@ -119,7 +119,7 @@ class Stranded:
         except ServerError:
             # The run reports a node that does not answer. It refuses nobody meanwhile.
             self._is_refusing = False
-        self._has_ended = self._is_master or now_s >= self._latest_s
+        self._is_over = self._is_master or now_s >= self._latest_s
 
     def wait(self, client: Client, stop_requested: Callable[[], bool], meanwhile: Callable[[], None]) -> str:
         """Poll until nobody is refused any more, or the time is over. Return a note for the caller, or an empty text if nobody came back."""

@@ -23,39 +23,39 @@ HAS_PROMOTED = frozenset({"reconf_slaves", "update_config"})
 
 
 @dataclass(frozen=True)
-class SentinelSaid:
-    """What one Sentinel said in a look.
+class SentinelReply:
+    """What one Sentinel said in a poll.
 
-    ``named`` is the master that it names to clients. The leader names the new master as soon as it has seen the promotion. Its ``entry``
+    ``reported`` is the master that it names to clients. The leader names the new master as soon as it has seen the promotion. Its ``entry``
     shows the old master until its failover is over.
     """
 
     entry: MasterEntry
-    named: Address | None
+    reported: Address | None
     tilt: bool = False
 
 
 @dataclass(frozen=True)
-class Look:
+class SentinelPoll:
     """What every Sentinel said at about one moment.
 
     Attributes:
         sent_at_s: When the questions were sent, in monotonic seconds. The answers show every failover that had begun by then.
-        said: The answer of each Sentinel that answered.
-        silent: For each other Sentinel, why it did not answer.
+        replies: The answer of each Sentinel that answered.
+        unreachable: For each other Sentinel, why it did not answer.
     """
 
     sent_at_s: float
-    said: Mapping[Address, SentinelSaid]
-    silent: Mapping[Address, str]
+    replies: Mapping[Address, SentinelReply]
+    unreachable: Mapping[Address, str]
 
     def in_progress(self) -> list[Address]:
         """Sentinels that lead a failover."""
-        return [address for address, said in self.said.items() if said.entry.failover_in_progress]
+        return [address for address, reply in self.replies.items() if reply.entry.failover_in_progress]
 
     def undecided(self) -> list[Address]:
         """Sentinels that lead a failover and have not seen a promotion yet. After it, a leader only makes replicas follow the node that it names."""
-        return [it for it in self.in_progress() if self.said[it].entry.failover_state not in HAS_PROMOTED]
+        return [it for it in self.in_progress() if self.replies[it].entry.failover_state not in HAS_PROMOTED]
 
 
 @dataclass(frozen=True)
@@ -64,21 +64,21 @@ class Demotion:
 
     Attributes:
         final: The last position that the old master reached as a master.
-        holders: Candidates that were seen to have every acknowledged write. Whichever of them is promoted, nothing is lost.
+        caught_up: Candidates that were seen to have every acknowledged write. Whichever of them is promoted, nothing is lost.
         proof: Why no acknowledged write can be missing there, in words.
-        seen: The last look at the Sentinels before the demotion.
+        poll: The last poll of the Sentinels before the demotion.
         candidate_is_master: Whether the replica to promote is a master already. Perhaps no Sentinel knows it.
     """
 
     final: Position
-    holders: tuple[Address, ...]
+    caught_up: tuple[Address, ...]
     proof: str
-    seen: Look
+    poll: SentinelPoll
     candidate_is_master: bool = False
 
 
 @dataclass(frozen=True)
-class Taught:
+class ReservedEpoch:
     """Every Sentinel but the leader knows that an epoch is taken. A failover that one of them begins from now on gets a higher epoch.
 
     Attributes:
@@ -117,16 +117,16 @@ class Promotion:
         master: Its address.
         by: Who promoted it.
         leader: The Sentinel that led the failover. ``None`` if no Sentinel did.
-        epoch: The configuration epoch of the news that the program carried.
-        named_by: The Sentinels that were seen to name the new master.
-        beside: A replica that was a master already when the run began, if a Sentinel then chose another one.
-        for_leader: Whether the leader did not manage to promote its choice, and the program did it instead.
+        epoch: The configuration epoch of the hello that the module published.
+        reported_by: The Sentinels that were seen to name the new master.
+        second_master: A replica that was a master already when the run began, if a Sentinel then chose another one.
+        for_leader: Whether the leader did not manage to promote its choice, and the module did it instead.
     """
 
     master: Address
     by: PromotedBy
     leader: Address | None
     epoch: int | None = None
-    named_by: tuple[Address, ...] = ()
-    beside: Address | None = None
+    reported_by: tuple[Address, ...] = ()
+    second_master: Address | None = None
     for_leader: bool = False

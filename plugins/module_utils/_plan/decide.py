@@ -28,23 +28,23 @@ from .recovery import find_repairs, is_fence, plan_to_finish_announcing, plan_to
 from .strategies import is_down, plan_move
 
 
-def decide(snapshot: Snapshot, request: Request, deaf: Collection[Address] = ()) -> Plan:
+def decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Address] = ()) -> Plan:
     """Decide what to do.
 
     Args:
         snapshot: What all Sentinels and nodes say.
         request: What the caller asks for.
-        deaf: Sentinels that send us no events.
+        unsubscribed: Sentinels that send us no events.
 
     Raises:
         RefusedError: Something speaks against the move; the error names every reason.
     """
     if request.rewrite_config:
-        return _decide(snapshot, request, deaf)
-    return replace(_decide(_without_need_to_rewrite(snapshot), request, deaf), rewrites=False)
+        return _decide(snapshot, request, unsubscribed)
+    return replace(_decide(_without_need_to_rewrite(snapshot), request, unsubscribed), rewrites=False)
 
 
-def _decide(snapshot: Snapshot, request: Request, deaf: Collection[Address]) -> Plan:
+def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Address]) -> Plan:
     reachable = check_sentinels_reachable(snapshot, request.min_sentinels)
     if critical(reachable):
         # A Sentinel that has taken the run id of another one is missed under its old run id.
@@ -57,7 +57,7 @@ def _decide(snapshot: Snapshot, request: Request, deaf: Collection[Address]) -> 
         return joined
     old_master = _agreed_master(snapshot, request)
     repairs = find_repairs(snapshot)
-    settled = plan_to_finish_move(snapshot, request, old_master, repairs, deaf)
+    settled = plan_to_finish_move(snapshot, request, old_master, repairs, unsubscribed)
     if settled is not None:
         return settled
     stays = _plan_to_stay(snapshot, request, old_master, repairs, notes)
@@ -72,7 +72,7 @@ def _decide(snapshot: Snapshot, request: Request, deaf: Collection[Address]) -> 
         _require(check_last_copies(snapshot))
     hard = [Required.TO_MOVE] if lossy else [Required.TO_MOVE, Required.FOR_NO_LOSS]
     _require(unmet(snapshot, *hard))
-    plan = plan_move(choose_move(snapshot, request, old_master, deaf), repairs)
+    plan = plan_move(choose_move(snapshot, request, old_master, unsubscribed), repairs)
     return replace(plan, notes=(*notes, *plan.notes))
 
 
@@ -97,10 +97,10 @@ def _require(checks: Sequence[Check]) -> None:
 
 
 def _agreed_master(snapshot: Snapshot, request: Request) -> Address:
-    """The master that all Sentinels name, if they are fit to move it.
+    """The master that all Sentinels name, if they are eligible to move it.
 
     Raises:
-        RefusedError: The Sentinels are not fit to move it, or name no master.
+        RefusedError: The Sentinels are not eligible to move it, or name no master.
     """
     _require([*unmet(snapshot, Required.ALWAYS), *check_replicas_exist(snapshot)])
     if snapshot.master_address is None:
@@ -137,7 +137,7 @@ def _plan_to_stay(
     on_nodes = [repair for repair in repairs if not repair.on_sentinel]
     if on_nodes and unasked and not fenced_master:
         note = (
-            f"an interrupted run left its settings, and may have moved the master already. This run only puts the settings back: the master stays "
+            f"an interrupted run left its settings, and may have moved the master already. This run only restores the settings: the master stays "
             f"{old_master}. To move it, run again, or set expected_master."
         )
         return Plan(Action.REPAIR, old_master, repairs=repairs, notes=(*notes, note))

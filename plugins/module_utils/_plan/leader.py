@@ -14,7 +14,7 @@ from . import promoter as former_promoter
 
 
 def eligible_leaders(snapshot: Snapshot, target: Address) -> list[SentinelView]:
-    """Sentinels fit to lead, in the order in which they were given. Clients ask them in this order, and the leader knows the new master first."""
+    """Sentinels eligible to lead, in the order in which they were given. Clients ask them in this order, and the leader knows the new master first."""
     eligible = []
     for view in snapshot.informed_sentinels:
         entry = view.replica(snapshot.aliases(target))

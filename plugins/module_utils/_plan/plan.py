@@ -19,12 +19,12 @@ from .._model.text_enum import TextEnum, text_or_none
 from . import fence as former_fence
 from .fence import FenceKind
 
-SENTINEL_WRITE_STOP_MS = 1_400
-"""How long writes may stand still if Sentinel promotes. It looks at the promoted replica only once a second, and needs some ticks."""
-SENTINEL_HEALS_MS = 30_000
+SENTINEL_WRITE_PAUSE_MS = 1_400
+"""How long the write pause may last if Sentinel promotes. It polls the promoted replica only once a second, and needs some ticks."""
+SENTINEL_RECOVERS_MS = 30_000
 """How long Sentinel takes, beyond down-after, to replace a master that has become a replica: 10 s until INFO shows the new role, and 20 s until
 Sentinel calls that master down (``sentinel.c``)."""
-LEAST_HEALING_DOWN_AFTER_MS = 4_000
+LEAST_RECOVERING_DOWN_AFTER_MS = 4_000
 """Before Redis 7.0, a master that is demoted drops its replicas. Sentinel promotes no replica whose link went down more than ten times down-after before
 it called the master down (``sentinelSelectSlave``). With a down-after below this value, that may be true of every replica."""
 
@@ -53,7 +53,7 @@ class PriorityOverride:
 
 @dataclass(frozen=True)
 class Repair:
-    """What to repair after an interrupted run: settings to put back, or a new master that a node was not told to follow.
+    """What to repair after an interrupted run: settings to restore, or a new master that a node was not told to follow.
 
     ``on_sentinel`` says that the settings are those of a Sentinel, for this master.
     """
@@ -66,7 +66,7 @@ class Repair:
     def __str__(self) -> str:
         if self.follow is not None:
             return f"let {self.address} follow {self.follow}"
-        return f"put back on {self.address}: " + ", ".join(f"{name} {value}" for name, value in self.settings)
+        return f"restore on {self.address}: " + ", ".join(f"{name} {value}" for name, value in self.settings)
 
 
 @dataclass(frozen=True)
@@ -86,13 +86,13 @@ class Plan:
         any_candidate: Whether Sentinel may choose any of the candidates. Each of them has every write.
         leaders: Sentinels that could lead, the best first.
         promotion: Who promotes; ``None`` if no replica is promoted.
-        promotion_reason: Why the program or Sentinel promotes.
+        promotion_reason: Why the module or Sentinel promotes.
         promoted: Whether an interrupted run has already made the new master a master.
         epoch: The epoch in which some Sentinels already name the new master of an interrupted run.
         fence: How writes are stopped; ``None`` without a fence.
         lease_ms: How long a pause lasts if it is not renewed.
         fence_budget_ms: How long the fence may stand before it is given up.
-        heals_ms: When Sentinel promotes a replica by itself if nobody goes on after the demotion. ``None`` if it may never do so.
+        heals_ms: When Sentinel promotes a replica by itself if no run continues after the demotion. ``None`` if it may never do so.
         repairs: What to repair after an interrupted run.
         notes: What the caller should know.
         known_losses: The replicas that are known to lack data, each with what shows it. A move to one of them is never lossless.
@@ -119,7 +119,7 @@ class Plan:
     fence_budget_ms: int = 0
     down_after_ms: int = 0
     heals_ms: int | None = None
-    write_stop_ms: int = 0
+    write_pause_ms: int = 0
     repairs: tuple[Repair, ...] = ()
     notes: tuple[str, ...] = ()
     master_reachable: bool = True
@@ -146,9 +146,9 @@ class Plan:
 
     @property
     def if_left_alone(self) -> str:
-        """What Sentinel does if nobody goes on after the demotion, as a part of a sentence."""
+        """What Sentinel does if no run continues after the demotion, as a part of a sentence."""
         if self.heals_ms is None:
-            return "writes may stand still for good: Sentinel may or may not promote a replica"
+            return "the write pause may never end: Sentinel may or may not promote a replica"
         return f"Sentinel promotes a replica by itself within {self.heals_ms // 1000} s of the demotion"
 
     def as_result(self) -> dict[str, Any]:
@@ -163,9 +163,7 @@ class Plan:
             "leaders": [str(address) for address in self.leaders],
             "promotion": text_or_none(self.promotion),
             "promotion_reason": self.promotion_reason or None,
-            "steering": {
-                str(steer.address): {"from": steer.priority, "to": steer.raised} for steer in self.priority_overrides
-            },
+            "steering": {str(it.address): {"from": it.priority, "to": it.raised} for it in self.priority_overrides},
             "repairs": [str(repair) for repair in self.repairs],
             "notes": list(self.notes),
             "steps": steps(self),
@@ -174,8 +172,8 @@ class Plan:
             result.update(
                 fence=str(self.fence or ""),
                 lease_ms=self.lease_ms,
-                expected_write_stop_ms=self.write_stop_ms,
-                worst_case_write_stop_ms=self.fence_budget_ms + SENTINEL_WRITE_STOP_MS
+                expected_write_stop_ms=self.write_pause_ms,
+                worst_case_write_stop_ms=self.fence_budget_ms + SENTINEL_WRITE_PAUSE_MS
                 if self.strategy == Strategy.FENCED
                 else None,
                 # A fence by settings does not end by itself.
@@ -186,30 +184,30 @@ class Plan:
 
 def heals_after_ms(old_master: NodeView, down_after_ms: int) -> int | None:
     """How long after its demotion Sentinel replaces a master by itself, in milliseconds at most. ``None`` if Sentinel may never do so."""
-    if old_master.compatible_version < (7, 0, 0) and down_after_ms < LEAST_HEALING_DOWN_AFTER_MS:
+    if old_master.compatible_version < (7, 0, 0) and down_after_ms < LEAST_RECOVERING_DOWN_AFTER_MS:
         return None
-    return down_after_ms + SENTINEL_HEALS_MS
+    return down_after_ms + SENTINEL_RECOVERS_MS
 
 
 def steps(plan: Plan) -> list[str]:
     """What a run would do, one line for each step."""
-    put_back = [str(repair) for repair in plan.repairs]
+    repairs = [str(repair) for repair in plan.repairs]
     if plan.action == Action.JOIN:
         return [
             "wait until the failover that is in progress has ended",
             "check that every replica follows the new master",
-            *put_back,
+            *repairs,
         ]
     if plan.action in (Action.NOTHING, Action.REPAIR) or plan.new_master is None:
-        return put_back
+        return repairs
     raised = [
         f"raise replica-priority on {it.address} from {it.priority} to {it.raised}" for it in plan.priority_overrides
     ]
-    lowered = ["put the priorities back"] if plan.priority_overrides else []
+    lowered = ["restore the priorities"] if plan.priority_overrides else []
     before = (
         _steps_of_the_fence(plan, raised) if plan.strategy == Strategy.FENCED and plan.action == Action.MOVE else raised
     )
-    return [*put_back, *before, *_steps_of_the_promotion(plan), *lowered]
+    return [*repairs, *before, *_steps_of_the_promotion(plan), *lowered]
 
 
 def _steps_of_the_fence(plan: Plan, raised: list[str]) -> list[str]:
@@ -219,7 +217,7 @@ def _steps_of_the_fence(plan: Plan, raised: list[str]) -> list[str]:
         fence = f"refuse writes on {plan.old_master} by min-replicas-to-write"
     waited = ", ".join(str(address) for address in (plan.new_master, *plan.other_candidates))
     return [
-        f"see {waited} reach the master's offset while writes go on",
+        f"see {waited} reach the master's offset before the fence",
         *raised,
         fence,
         f"see {waited} apply everything that {plan.old_master} acknowledged",

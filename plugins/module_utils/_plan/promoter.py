@@ -12,41 +12,49 @@ from collections.abc import Collection, Sequence
 
 from .._model.address import Address
 from .._model.errors import failure
-from .._model.hello import NoRoute, routes
+from .._model.hello import NoRoute, routes_to
 from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Promoter
 
 
 def find_promoter(
-    snapshot: Snapshot, request: Request, candidate: Address, leaders: list[SentinelView], deaf: Collection[Address]
+    snapshot: Snapshot,
+    request: Request,
+    candidate: Address,
+    leaders: list[SentinelView],
+    unsubscribed: Collection[Address],
 ) -> Promoter:
     """Decide who promotes.
 
     Raises:
-        RefusedError: The caller wants the program to promote, and the program cannot.
+        RefusedError: The caller wants the module to promote, and the module cannot.
     """
     addresses = [view.address for view in leaders]
-    promoter = choose_promoter(snapshot, candidate, addresses, request.promotion, deaf)
+    promoter = choose_promoter(snapshot, candidate, addresses, request.promotion, unsubscribed)
     if request.promotion == PromotedBy.MODULE and promoter.by != PromotedBy.MODULE:
-        raise failure("news_closed", f"the program cannot tell the Sentinels of a promotion: {promoter.reason}")
+        raise failure("news_closed", f"the module cannot tell the Sentinels of a promotion: {promoter.reason}")
     return promoter
 
 
 def choose_promoter(
-    snapshot: Snapshot, candidate: Address, leaders: Sequence[Address], wish: str, deaf: Collection[Address] = ()
+    snapshot: Snapshot,
+    candidate: Address,
+    leaders: Sequence[Address],
+    wish: str,
+    unsubscribed: Collection[Address] = (),
 ) -> Promoter:
-    """Decide whether the program promotes and carries the news, or Sentinel promotes in its own time.
+    """Decide whether the module promotes and publishes the hello, or Sentinel promotes in its own time.
 
     Args:
         snapshot: What all Sentinels and nodes say.
         candidate: The replica to promote.
         leaders: The Sentinels that could lead, in the order in which they were given.
         wish: ``auto``, ``program`` or ``sentinel``.
-        deaf: Sentinels that send us no events. The epoch of their failover could not be read.
+        unsubscribed: Sentinels that send us no events. The epoch of their failover could not be read.
 
     Returns:
-        Who promotes. If the wish is ``program`` and the program cannot do it, this is ``sentinel`` with the reason, which the caller refuses.
+        Who promotes. If the wish is ``program`` and the module cannot do it, this is ``sentinel`` with the reason, which the caller refuses.
     """
     # The first Sentinel leads last: redis-py asks it for SENTINEL MASTERS, where a leader shows the old address until its failover is over.
     by_sentinel = (*leaders[1:], *leaders[:1]) if leaders[:1] == [snapshot.sentinels[0].address] else tuple(leaders)
@@ -60,17 +68,17 @@ def choose_promoter(
         return Promoter(PromotedBy.SENTINEL, reason, by_sentinel)
     closed = ""
     for leader in leaders:
-        closed = _closed(snapshot, candidate, leader, deaf)
+        closed = _closed(snapshot, candidate, leader, unsubscribed)
         if not closed:
             first = [leader, *(other for other in leaders if other != leader)]
-            fit = tuple(other for other in first if not _closed(snapshot, candidate, other, deaf))
-            return Promoter(PromotedBy.MODULE, f"Sentinel {leader} and the others can be told", fit)
-    return Promoter(PromotedBy.SENTINEL, closed or "no Sentinel is fit to lead", by_sentinel)
+            eligible = tuple(other for other in first if not _closed(snapshot, candidate, other, unsubscribed))
+            return Promoter(PromotedBy.MODULE, f"Sentinel {leader} and the others can be told", eligible)
+    return Promoter(PromotedBy.SENTINEL, closed or "no Sentinel is eligible to lead", by_sentinel)
 
 
-def _closed(snapshot: Snapshot, candidate: Address, leader: Address, deaf: Collection[Address]) -> str:
-    """Why the news could not be carried if this Sentinel led; empty if it could. Every Sentinel that answers has to hear the news."""
-    if leader in deaf:
+def _closed(snapshot: Snapshot, candidate: Address, leader: Address, unsubscribed: Collection[Address]) -> str:
+    """Why the hello could not be published if this Sentinel led; empty if it could. Every Sentinel that answers has to hear the hello."""
+    if leader in unsubscribed:
         return f"Sentinel {leader} sends us no events, which tell the epoch of its failover"
-    ways = routes(snapshot, candidate, leader)
-    return next((way.message for way in ways.values() if isinstance(way, NoRoute)), "")
+    routes = routes_to(snapshot, candidate, leader)
+    return next((route.message for route in routes.values() if isinstance(route, NoRoute)), "")

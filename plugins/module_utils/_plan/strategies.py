@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The strategies to move a master: what stands in the way of each, and its plan. A new strategy is one more entry of ``WAYS``.
+"""The strategies to move a master: what stands in the way of each, and its plan. A new strategy is one more entry of ``PLANNERS``.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -31,7 +31,7 @@ from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .candidate import Move
 from .fence import fence_budget_ms, fence_kind, lease_ms
-from .plan import SENTINEL_WRITE_STOP_MS, Action, Plan, PriorityOverride, Repair, heals_after_ms
+from .plan import SENTINEL_WRITE_PAUSE_MS, Action, Plan, PriorityOverride, Repair, heals_after_ms
 
 OUT_OF_OUR_REACH = (
     "node_unreachable",
@@ -41,11 +41,11 @@ OUT_OF_OUR_REACH = (
     "node_clients",
     "command_unavailable",
 )
-"""Codes of obstacles that keep only this program from fencing. The servers can still hand over by themselves."""
-PROGRAM_WRITE_STOP_MS = 20
-"""The gap between durable writes if the program promotes and carries the news (docs/benchmarks.md)."""
-COORDINATED_WRITE_STOP_MS = 2_000
-PLAIN_WRITE_STOP_MS = 11_000
+"""Codes of obstacles that keep only the module from fencing. The servers can still hand over by themselves."""
+MODULE_WRITE_PAUSE_MS = 20
+"""The gap between durable writes if the module promotes and publishes the hello (docs/benchmarks.md)."""
+COORDINATED_WRITE_PAUSE_MS = 2_000
+PLAIN_WRITE_PAUSE_MS = 11_000
 NO_GOOD_REPLICA_YET_MS = 1_200
 """Before 6.2 a replica may need a second to connect to its new master. Until then a master with ``min-replicas-to-write`` refuses writes."""
 DEAD_AFTER_MS = 3_000
@@ -69,8 +69,8 @@ def plan_move(move: Move, repairs: tuple[Repair, ...]) -> Plan:
     if asked == Strategy.FENCED and blockers:
         raise refuse(blockers)
     if asked != Strategy.FENCED:
-        _require_way_without_fence(move, asked, blockers)
-    plan = WAYS[asked](move, blockers)
+        _require_unfenced_strategy(move, asked, blockers)
+    plan = PLANNERS[asked](move, blockers)
     return replace(plan, repairs=repairs, notes=(*move.notes, *plan.notes), known_losses=move.known_losses)
 
 
@@ -102,7 +102,7 @@ def _automatic(move: Move) -> Strategy:
     )
 
 
-def _require_way_without_fence(move: Move, asked: Strategy, blockers: list[Check]) -> None:
+def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check]) -> None:
     """Check what the strategies without a fence require.
 
     Raises:
@@ -110,9 +110,9 @@ def _require_way_without_fence(move: Move, asked: Strategy, blockers: list[Check
     """
     if asked != Strategy.PLAIN and any(check.name not in OUT_OF_OUR_REACH for check in blockers):
         raise refuse(blockers)
-    unsteerable = _unsteerable(move)
-    if unsteerable and move.chosen_by_caller:
-        named = ", ".join(map(str, unsteerable))
+    not_overridable = _not_overridable(move)
+    if not_overridable and move.chosen_by_caller:
+        named = ", ".join(map(str, not_overridable))
         raise refuse(
             [
                 refusal(
@@ -125,7 +125,7 @@ def _require_way_without_fence(move: Move, asked: Strategy, blockers: list[Check
         )
 
 
-def _unsteerable(move: Move) -> list[Address]:
+def _not_overridable(move: Move) -> list[Address]:
     nodes = ((it.address, move.snapshot.node(it.address)) for it in move.priority_overrides)
     return [address for address, node in nodes if not may(node, SETTING_COMMANDS)]
 
@@ -134,12 +134,12 @@ def _unsteerable(move: Move) -> list[Address]:
 
 
 def any_candidate_will_do(move: Move) -> bool:
-    """Whether Sentinel may choose any replica that has every write. It may if the program promotes, or if no particular replica is wanted."""
+    """Whether Sentinel may choose any replica that has every write. It may if the module promotes, or if no particular replica is wanted."""
     return move.promoter.by == PromotedBy.MODULE or not move.wanted
 
 
-def fenced_steering(move: Move) -> tuple[PriorityOverride, ...]:
-    """The priorities that a fenced move has to raise: those of lagging rivals, or of all rivals if Sentinel must choose a particular replica."""
+def fenced_overrides(move: Move) -> tuple[PriorityOverride, ...]:
+    """The priorities that a fenced move has to raise: those of lagging replicas, or of all other candidates if Sentinel must choose a particular replica."""
     will_do = any_candidate_will_do(move)
     return tuple(it for it in move.priority_overrides if it.address in move.lagging or not will_do)
 
@@ -150,9 +150,9 @@ def fenced_blockers(move: Move) -> list[Check]:
     master, candidate = snapshot.node(snapshot.master_address), snapshot.node(move.target.address)
     blockers = critical(check_master_node(snapshot)) + _master_blockers(master)
     blockers += _candidate_blockers(move, master, candidate)
-    for steer in fenced_steering(move):
-        node = snapshot.node(steer.address)
-        blockers += _unasked(steer.address, node) or command_checks(
+    for override in fenced_overrides(move):
+        node = snapshot.node(override.address)
+        blockers += _unasked(override.address, node) or command_checks(
             _known(node), SETTING_COMMANDS, "a replica that must not be chosen"
         )
     blockers += critical(check_hidden_replicas(snapshot, move.request.max_lag_bytes))
@@ -224,7 +224,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         other_candidates=tuple(it.address for it in move.waited),
         others=move.others,
         lagging=move.lagging,
-        priority_overrides=fenced_steering(move),
+        priority_overrides=fenced_overrides(move),
         priorities=((target.address, target.priority), *((it.address, it.priority) for it in move.electable)),
         any_candidate=any_candidate_will_do(move),
         leaders=promoter.leaders,
@@ -235,7 +235,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         fence_budget_ms=fence_budget_ms(move.request.catch_up_timeout_s, snapshot.down_after_ms),
         down_after_ms=snapshot.down_after_ms,
         heals_ms=heals_after_ms(node, snapshot.down_after_ms),
-        write_stop_ms=_write_stop_ms(snapshot, target.address, promoter.by),
+        write_pause_ms=_write_pause_ms(snapshot, target.address, promoter.by),
         notes=(*_fence_notes(node), *not_waited),
     )
 
@@ -246,14 +246,14 @@ def _fence_notes(master: NodeView) -> list[str]:
     return [f"writes on {master.address} are refused, not paused: it has run VADD, with which a pause can crash it"]
 
 
-def _write_stop_ms(snapshot: Snapshot, candidate: Address, promotion: PromotedBy) -> int:
-    """How long writes are expected to stand still."""
+def _write_pause_ms(snapshot: Snapshot, candidate: Address, promotion: PromotedBy) -> int:
+    """The expected write pause."""
     if promotion == PromotedBy.SENTINEL:
-        return SENTINEL_WRITE_STOP_MS
+        return SENTINEL_WRITE_PAUSE_MS
     node = snapshot.node(candidate)
     demands = node is not None and (node.number("min-replicas-to-write") or 0) > 0
     old = node is not None and node.compatible_version < (6, 2, 0)
-    return NO_GOOD_REPLICA_YET_MS if demands and old else PROGRAM_WRITE_STOP_MS
+    return NO_GOOD_REPLICA_YET_MS if demands and old else MODULE_WRITE_PAUSE_MS
 
 
 # ---- by Sentinel itself ------------------------------------------------------------------------------------------------
@@ -261,7 +261,7 @@ def _write_stop_ms(snapshot: Snapshot, candidate: Address, promotion: PromotedBy
 
 def _by_sentinel(move: Move, strategy: Strategy, leaders: list[SentinelView], blockers: list[Check]) -> Plan:
     """The part of the plan that both strategies without a fence share."""
-    steerable = move.wanted and not _unsteerable(move)
+    overridable = move.wanted and not _not_overridable(move)
     node = move.snapshot.node(move.old_master)
     return Plan(
         Action.MOVE,
@@ -270,10 +270,10 @@ def _by_sentinel(move: Move, strategy: Strategy, leaders: list[SentinelView], bl
         new_master=move.target.address,
         others=move.others,
         lagging=move.lagging,
-        priority_overrides=move.priority_overrides if steerable else (),
+        priority_overrides=move.priority_overrides if overridable else (),
         leaders=_last_asked_first(move.snapshot, leaders),
         promotion=PromotedBy.SENTINEL,
-        promotion_reason="this is Sentinel's own way",
+        promotion_reason="Sentinel promotes in this strategy",
         down_after_ms=move.snapshot.down_after_ms,
         master_reachable=node is not None and node.reachable,
         notes=tuple(f"not fenced: {check.detail}" for check in blockers),
@@ -288,12 +288,14 @@ def _coordinated(move: Move, blockers: list[Check]) -> Plan:
             [
                 refusal(
                     "strategy_unavailable",
-                    f"no fit Sentinel knows COORDINATED ({versions}); Valkey 9 does",
+                    f"no eligible Sentinel knows COORDINATED ({versions}); Valkey 9 does",
                     "Use strategy=fenced.",
                 )
             ]
         )
-    return replace(_by_sentinel(move, Strategy.COORDINATED, capable, blockers), write_stop_ms=COORDINATED_WRITE_STOP_MS)
+    return replace(
+        _by_sentinel(move, Strategy.COORDINATED, capable, blockers), write_pause_ms=COORDINATED_WRITE_PAUSE_MS
+    )
 
 
 def _plain(move: Move, blockers: list[Check]) -> Plan:
@@ -304,7 +306,7 @@ def _plain(move: Move, blockers: list[Check]) -> Plan:
         else "writes that the old master acknowledges meanwhile are lost"
     )
     plan = _by_sentinel(move, Strategy.PLAIN, list(move.leaders), blockers)
-    return replace(plan, write_stop_ms=PLAIN_WRITE_STOP_MS, notes=(*plan.notes, loss))
+    return replace(plan, write_pause_ms=PLAIN_WRITE_PAUSE_MS, notes=(*plan.notes, loss))
 
 
 def _require_acceptance(move: Move) -> None:
@@ -323,7 +325,7 @@ def _require_acceptance(move: Move) -> None:
             [
                 refusal(
                     "loss_not_accepted",
-                    f"the master {address} is up: with strategy plain, what it acknowledges in the next eleven seconds would be lost",
+                    f"the master {address} is up: with strategy plain, what it acknowledges until Sentinel demotes it would be lost",
                     "Use strategy=fenced, which loses nothing. Only if these writes do not matter, set accept_loss to true.",
                 )
             ]
@@ -351,15 +353,15 @@ def _last_asked_first(snapshot: Snapshot, leaders: list[SentinelView]) -> tuple[
 def _instead_of_losing(snapshot: Snapshot) -> str:
     master = snapshot.node(snapshot.master_address)
     if master is not None and (master.reachable or master.error_code != "unreachable"):
-        return "Mend what is named: the master is up, and SENTINEL FAILOVER alone would throw away what it acknowledges meanwhile."
+        return "Fix what is named: the master is up, and SENTINEL FAILOVER alone would throw away what it acknowledges meanwhile."
     return (
-        f"If the master is up, mend the way from here to it. If it is down, wait, and look with topology_info: "
+        f"If the master is up, make it reachable from here. If it is down, wait, and look with topology_info: "
         f"Sentinel notices that {snapshot.down_after_ms // 1000} s "
         "after the last answer, and then moves the master by itself within some seconds."
     )
 
 
-WAYS: dict[Strategy, Callable[[Move, list[Check]], Plan]] = {
+PLANNERS: dict[Strategy, Callable[[Move, list[Check]], Plan]] = {
     Strategy.FENCED: _fenced,
     Strategy.COORDINATED: _coordinated,
     Strategy.PLAIN: _plain,

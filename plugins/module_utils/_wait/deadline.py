@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decides how long a module waits for something that it looks at again and again.
+"""Decides how long a module waits for something that it polls.
 
 Pure: no sockets, no clock. This module is private to the collection redis_ha.sentinel.
 """
@@ -27,7 +27,7 @@ _WHY: dict[str, str] = {Verdict.STALLED: "nothing has changed for too long", Ver
 
 
 class Deadline:
-    """Decides after each look whether to wait on.
+    """Decides after each poll whether to wait on.
 
     Args:
         timeout_s: The longest time to wait in all.
@@ -42,7 +42,7 @@ class Deadline:
         self._progress_token = ""
 
     def verdict(self, now_s: float, result: Mapping[str, Any]) -> Verdict:
-        """Take the result of one look, with ``mark`` and ``settled``, and return ``settled``, ``wait``, ``stalled`` or ``timed_out``."""
+        """Take the result of one poll, with ``mark`` and ``settled``, and return ``settled``, ``wait``, ``stalled`` or ``timed_out``."""
         if self._began_s is None:
             self._began_s = self._moved_s = now_s
         if result["mark"] != self._progress_token:
@@ -54,7 +54,7 @@ class Deadline:
         return Verdict.STALLED if now_s - self._moved_s >= self._stall_timeout_s else Verdict.WAIT
 
     def waited_s(self, now_s: float) -> float:
-        """Seconds since the first look."""
+        """Seconds since the first poll."""
         return 0.0 if self._began_s is None else now_s - self._began_s
 
 

@@ -41,15 +41,15 @@ _WAITS_FOR_SNAPSHOT = {"wait_bgsave"}
 """The states that a master shows for a replica while it is still saving the data for it."""
 
 _REMEDIES = {
-    UNREACHABLE: f"Start it, or mend the way to it; it then follows by itself. If it is gone for good, let Sentinel forget it ({FORGET}).",
+    UNREACHABLE: f"Start it, or make it reachable; it then follows by itself. If it is gone for good, let Sentinel forget it ({FORGET}).",
     IS_MASTER: "Sentinel makes it a replica within half a minute, and then the writes that only it has are lost: save them first if they may matter. "
     "If Sentinel does not: "
     "REPLICAOF {master} and CONFIG REWRITE on this node.",
     FOLLOWS_ANOTHER: "Sentinel reconfigures it when it has been up for failover-timeout. If it does not, and no write that only it has is needed: "
     "REPLICAOF {master} "
     "and CONFIG REWRITE on this node.",
-    LINK_DOWN: "Read its log and the master's: most often masterauth or masteruser is wrong, or the way to {master} is blocked.",
-    CONNECTING: "Read its log and the master's: most often masterauth or masteruser is wrong, or the way to {master} is blocked.",
+    LINK_DOWN: "Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to {master} is blocked.",
+    CONNECTING: "Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to {master} is blocked.",
     WAITING_FOR_SNAPSHOT: "It needs nothing but time. If the master's save fails again and again, its log says why (memory, disk).",
     FULL_SYNC: "It needs nothing but time. If it begins again and again, raise client-output-buffer-limit for replicas and repl-backlog-size "
     "on the master.",
@@ -173,7 +173,7 @@ def _unsettled_master(snapshot: Snapshot, address: Address | None, master: NodeV
             remedy = "Sentinels agree by themselves within seconds when they can reach each other and the master."
     elif master is None or not master.reachable:
         what = f"master {address} cannot be asked: {master.error if master else 'nobody asked it'}"
-        remedy = f"Mend the way to it. {DEAD_MASTER}"
+        remedy = f"Make it reachable. {DEAD_MASTER}"
     elif not master.is_master:
         what = f"the Sentinels name {address} as the master, and it says that it is a replica"
         remedy = "Sentinel puts this right within half a minute; if it does not, move the master again."
@@ -185,7 +185,7 @@ def _unsettled_master(snapshot: Snapshot, address: Address | None, master: NodeV
 def _sentinel(snapshot: Snapshot, view: SentinelView) -> dict[str, Any]:
     state, detail, remedy = AGREED, f"names {view.current}", ""
     if not view.reachable:
-        state, detail, remedy = UNREACHABLE, view.error, "Start it, or mend the way to it."
+        state, detail, remedy = UNREACHABLE, view.error, "Start it, or make it reachable."
     elif view.master is None or view.current is None:
         state, detail, remedy = NAMES_ANOTHER, "does not know this master", "Configure it there (SENTINEL MONITOR)."
     elif view.master.failover_in_progress:
@@ -317,7 +317,7 @@ def _amount(numbers: Mapping[str, int]) -> str:
 
 
 class ReplicasWait(Deadline):
-    """Decides after each look whether to wait on, and what to tell a person.
+    """Decides after each poll whether to wait on, and what to tell a person.
 
     Args:
         timeout_s: The longest time to wait in all.
@@ -328,10 +328,10 @@ class ReplicasWait(Deadline):
     def __init__(self, timeout_s: float, stall_timeout_s: float, report_interval_s: float = 2.0) -> None:
         super().__init__(timeout_s, stall_timeout_s)
         self._report_interval_s = report_interval_s
-        self._told: dict[str, tuple[str, float]] = {}
+        self._shown: dict[str, tuple[str, float]] = {}
 
     def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[Verdict, list[str]]:
-        """Take the result of one look, as ``wait_for_replicas`` returns it.
+        """Take the result of one poll, as ``wait_for_replicas`` returns it.
 
         Returns:
             ``settled``, ``wait``, ``stalled`` or ``timed_out``; and the lines to show.
@@ -349,10 +349,10 @@ class ReplicasWait(Deadline):
         lines = []
         for who, state, detail in rows:
             key = who or detail
-            told_state, told_s = self._told.get(key, ("", now_s))
-            silent_s = 0.0 if state == IN_SYNC else now_s - told_s
-            if state != told_state or silent_s >= self._report_interval_s:
-                self._told[key] = (state, now_s)
+            shown_state, shown_s = self._shown.get(key, ("", now_s))
+            silent_s = 0.0 if state == IN_SYNC else now_s - shown_s
+            if state != shown_state or silent_s >= self._report_interval_s:
+                self._shown[key] = (state, now_s)
                 lines.append(f"{self.waited_s(now_s):7.1f} s  {who:<22} {state:<20} {detail}")
         return lines
 

@@ -25,7 +25,7 @@ def second_masters(snapshot: Snapshot, expected: Iterable[Address]) -> dict[Addr
     if named is None or master is None or not master.is_master:
         return {}
     nodes = (snapshot.node(address) for address in expected)
-    return {node.address: named for node in nodes if node is not None and _came_back_beside(node, master)}
+    return {node.address: named for node in nodes if node is not None and _came_back_as_second_master(node, master)}
 
 
 def _master_of_the_majority(snapshot: Snapshot) -> Address | None:
@@ -39,7 +39,7 @@ def _master_of_the_majority(snapshot: Snapshot) -> Address | None:
     return named[0] if agree and 2 * len(named) > len(snapshot.present_sentinels) else None
 
 
-def _came_back_beside(node: NodeView, master: NodeView) -> bool:
+def _came_back_as_second_master(node: NodeView, master: NodeView) -> bool:
     """Whether a node is a master that nobody follows, and the real one has run since before its start. Otherwise it may have the last copy."""
     if node is master or not node.is_master or not node.was_never_followed:
         return False

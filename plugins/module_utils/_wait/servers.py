@@ -26,8 +26,8 @@ ERRORS: dict[str, str] = {Verdict.STALLED: "servers_stalled", Verdict.TIMED_OUT:
 SHOWN = 3
 """How many of the missing things one line shows."""
 
-SILENT = "Start it, or mend the way to it. What the maintenance did to it is the first thing to look at."
-SILENT_MASTER = f"Mend the way to it. {DEAD_MASTER}"
+SILENT = "Start it, or make it reachable. What the maintenance did to it is the first thing to look at."
+SILENT_MASTER = f"Make it reachable. {DEAD_MASTER}"
 TIME = "It needs nothing but time. If it stays so, read its log and the master's."
 AGREE = "The Sentinels level that out by themselves within half a minute. If they do not, look with topology_info."
 
@@ -149,11 +149,11 @@ def _of_sentinel(snapshot: Snapshot, expected: Expected, address: Address) -> tu
 
 def _unseen_by(snapshot: Snapshot, view: SentinelView, expected: Expected) -> list[Address]:
     """The expected servers that a Sentinel does not list, or does not see up."""
-    fit = [entry.address for entry in view.replicas if _is_up(entry)]
+    up = [entry.address for entry in view.replicas if _is_up(entry)]
     others = [entry.address for entry in view.peers if not entry.down]
     replicas = [address for address in expected.nodes if not snapshot.same(address, snapshot.master_address)]
     sentinels = [address for address in expected.sentinels if not snapshot.same(address, view.address)]
-    return [address for address in replicas if not _among(snapshot, address, fit)] + [
+    return [address for address in replicas if not _among(snapshot, address, up)] + [
         address for address in sentinels if not _among(snapshot, address, others)
     ]
 
@@ -181,7 +181,7 @@ def progress_token(snapshots: Mapping[str, Snapshot], rows: Iterable[Missing]) -
 
 
 class ServersWait(Deadline):
-    """Decides after each look whether to wait on, and what to tell a person.
+    """Decides after each poll whether to wait on, and what to tell a person.
 
     Args:
         timeout_s: The longest time to wait in all.
@@ -192,10 +192,10 @@ class ServersWait(Deadline):
     def __init__(self, timeout_s: float, stall_timeout_s: float, report_interval_s: float = 10.0) -> None:
         super().__init__(timeout_s, stall_timeout_s)
         self._report_interval_s = report_interval_s
-        self._told: tuple[str, float] = ("", 0.0)
+        self._shown: tuple[str, float] = ("", 0.0)
 
     def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[Verdict, list[str]]:
-        """Take the result of one look, as ``wait_for_servers`` returns it.
+        """Take the result of one poll, as ``wait_for_servers`` returns it.
 
         Returns:
             ``settled``, ``wait``, ``stalled`` or ``timed_out``; and the line to show, if there is one.
@@ -206,10 +206,10 @@ class ServersWait(Deadline):
 
     def _lines(self, now_s: float, result: Mapping[str, Any]) -> list[str]:
         text = short(result["missing"]) if result["missing"] else "everything is back"
-        told, told_s = self._told
-        if text == told and now_s - told_s < self._report_interval_s:
+        shown, shown_s = self._shown
+        if text == shown and now_s - shown_s < self._report_interval_s:
             return []
-        self._told = (text, now_s)
+        self._shown = (text, now_s)
         return [f"{self.waited_s(now_s):7.1f} s  {'waits: ' if result['missing'] else ''}{text}"]
 
 

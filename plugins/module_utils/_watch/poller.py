@@ -19,7 +19,7 @@ from .._model.replies import Event, parse_info, parse_replication
 from .._model.snapshot import Snapshot
 from .timing import SILENT_S, LastAnswer, NodeState, Watched, replicas_to_wait_for
 
-LOOK_EVERY_S = 0.02
+POLL_EVERY_S = 0.02
 ANSWER_WITHIN_S = 0.5
 """How long an answer may take. A master whose process is stopped accepts a question and never answers it."""
 
@@ -50,10 +50,10 @@ class Poller:
         self.unsubscribed: dict[Address, str] = {}
         nodes = [node.address for node in snapshot.nodes if node.reachable]
         self._sentinels = [view.address for view in snapshot.informed_sentinels]
-        looks: list[tuple[Callable[[Address], None], Address]] = [(self._look_at_node, address) for address in nodes]
-        looks += [(self._look_at_sentinel, address) for address in self._sentinels]
+        polls: list[tuple[Callable[[Address], None], Address]] = [(self._poll_node, address) for address in nodes]
+        polls += [(self._poll_sentinel, address) for address in self._sentinels]
         self._threads = [
-            threading.Thread(target=self._look_until_over, args=(look, address), daemon=True) for look, address in looks
+            threading.Thread(target=self._poll_until_over, args=(poll, address), daemon=True) for poll, address in polls
         ]
 
     def __enter__(self) -> Poller:
@@ -84,7 +84,7 @@ class Poller:
                 last_answers=dict(self._last),
                 named={address: tuple(rows) for address, rows in self._named.items()},
                 events=tuple(self._events),
-                history_ended_at=self._ended_at.get(masters[0]) if len(masters) == 1 else None,
+                replid_ended_at=self._ended_at.get(masters[0]) if len(masters) == 1 else None,
                 waited_for=replicas_to_wait_for(
                     ((node.address, node.reachable) for node in self._snapshot.nodes), self._old
                 ),
@@ -99,11 +99,11 @@ class Poller:
         with self._lock:
             self._events.append((sentinel, at_s, event))
 
-    def _look_until_over(self, look: Callable[[Address], None], address: Address) -> None:
-        while not self._over.wait(LOOK_EVERY_S):
-            look(address)
+    def _poll_until_over(self, poll: Callable[[Address], None], address: Address) -> None:
+        while not self._over.wait(POLL_EVERY_S):
+            poll(address)
 
-    def _look_at_node(self, address: Address) -> None:
+    def _poll_node(self, address: Address) -> None:
         try:
             reply: Any = self._pool.node(address).query("INFO", "replication", timeout_s=ANSWER_WITHIN_S)
         except ServerError:
@@ -118,7 +118,7 @@ class Poller:
             if all(state.answers for state in self._states.get(address, ())):
                 self._last[address] = LastAnswer(answered_s, found.offset)
             if found.is_master and found.second_offset >= 0:
-                # ``second_offset`` is the first offset of the new history.
+                # ``second_offset`` is the first offset of the new replid.
                 self._ended_at[address] = found.second_offset - 1
         self._note_node(address, NodeState(answered_s, True, found.is_master, self._known(found.master), found.link_up))
 
@@ -137,7 +137,7 @@ class Poller:
             if not rows or _differ(rows[-1], state):
                 rows.append(state)
 
-    def _look_at_sentinel(self, address: Address) -> None:
+    def _poll_sentinel(self, address: Address) -> None:
         try:
             reply: Any = self._pool.sentinel(address).query(
                 "SENTINEL", "GET-MASTER-ADDR-BY-NAME", self._snapshot.master_name, timeout_s=ANSWER_WITHIN_S

@@ -31,7 +31,7 @@ STAGES: dict[str, str] = {
 
 _FIRST_EVENTS = {"detected": "+sdown", "agreed": "+odown", "elected": "+elected-leader"}
 
-TOLD = frozenset(
+SHOWN_EVENTS = frozenset(
     {
         *("+sdown", "-sdown", "+odown", "-odown", "+try-failover", "+new-epoch", "+vote-for-leader", "+elected-leader"),
         *("+selected-slave", "+promoted-slave", "+slave-reconf-sent", "+slave-reconf-done", "+failover-end"),
@@ -82,7 +82,7 @@ class Watched:
         last_answers: The last answer of each node before it fell silent for the first time.
         named: The master that each Sentinel named: one entry for each change, in the order of time.
         events: What the Sentinels published, with the time of arrival in monotonic seconds.
-        history_ended_at: The offset at which the history of the old master ends on the new one; ``None`` if it is not known.
+        replid_ended_at: The offset at which the replid of the old master ends on the new one; ``None`` if it is not known.
         waited_for: The nodes that are to follow the new master.
         asked: The Sentinels that are to name the new master.
     """
@@ -94,75 +94,77 @@ class Watched:
     last_answers: Mapping[Address, LastAnswer] = field(default_factory=dict)
     named: Mapping[Address, tuple[tuple[float, Address | None], ...]] = field(default_factory=dict)
     events: tuple[tuple[Address, float, Event], ...] = ()
-    history_ended_at: int | None = None
+    replid_ended_at: int | None = None
     waited_for: frozenset[Address] = frozenset()
     asked: frozenset[Address] = frozenset()
 
 
-def stopped_s(seen: Watched) -> float | None:
+def stopped_s(watched: Watched) -> float | None:
     """When the old master gave its last answer before it fell silent, in monotonic seconds; ``None`` if it has not fallen silent.
 
     It may come back as a replica, and fall silent once more. Only the first silence is that of a master.
     """
-    return next((state.at_s for state in seen.states.get(seen.old_master, ()) if not state.answers), None)
+    return next((state.at_s for state in watched.states.get(watched.old_master, ()) if not state.answers), None)
 
 
-def new_master(seen: Watched) -> Address | None:
+def new_master(watched: Watched) -> Address | None:
     """The new master that all answering Sentinels name now; ``None`` if they disagree or still name the old one."""
-    names = {rows[-1][1] for address, rows in seen.named.items() if address in seen.asked and rows}
+    names = {rows[-1][1] for address, rows in watched.named.items() if address in watched.asked and rows}
     names.discard(None)
-    return names.pop() if len(names) == 1 and seen.old_master not in names else None
+    return names.pop() if len(names) == 1 and watched.old_master not in names else None
 
 
-def verdict(seen: Watched, now_s: float, stop_timeout_s: float, timeout_s: float) -> WatchState:
+def verdict(watched: Watched, now_s: float, stop_timeout_s: float, timeout_s: float) -> WatchState:
     """Decide whether the watch is over, and how it ended.
 
     Args:
-        seen: What was seen.
+        watched: What was seen.
         now_s: The present time, in monotonic seconds.
         stop_timeout_s: How long it may take until the master falls silent.
         timeout_s: How long it may take from then until every replica follows.
     """
-    at_s = stopped_s(seen)
+    at_s = stopped_s(watched)
     if at_s is None:
-        return WatchState.NOT_STOPPED if now_s - seen.began_s > stop_timeout_s else WatchState.WAIT
-    if "followed" in figures_ms(seen, at_s):
+        return WatchState.NOT_STOPPED if now_s - watched.began_s > stop_timeout_s else WatchState.WAIT
+    if "followed" in figures_ms(watched, at_s):
         return WatchState.DONE
-    if seen.states[seen.old_master][-1].answers and new_master(seen) is None:
+    if watched.states[watched.old_master][-1].answers and new_master(watched) is None:
         return WatchState.CAME_BACK
     return WatchState.TIMED_OUT if now_s - at_s > timeout_s else WatchState.WAIT
 
 
-def figures_ms(seen: Watched, since_s: float) -> dict[str, float]:
+def figures_ms(watched: Watched, since_s: float) -> dict[str, float]:
     """Milliseconds from the old master's last answer to each of ``STAGES`` that has come about.
 
     Args:
-        seen: What was seen.
+        watched: What was seen.
         since_s: When the old master gave its last answer, in monotonic seconds.
     """
     at_s: dict[str, float] = {}
     for stage, channel in _FIRST_EVENTS.items():
-        found = [when for _who, when, event in seen.events if event.channel == channel and _is_ours(seen, event)]
+        found = [when for _who, when, event in watched.events if event.channel == channel and _is_ours(watched, event)]
         if any(when >= since_s for when in found):
             at_s[stage] = min(when for when in found if when >= since_s)
-    at_s.update(_aftermath_s(seen))
+    at_s.update(_aftermath_s(watched))
     return {stage: round((at_s[stage] - since_s) * 1000, 1) for stage in STAGES if stage in at_s}
 
 
-def _aftermath_s(seen: Watched) -> dict[str, float]:
-    new = new_master(seen)
+def _aftermath_s(watched: Watched) -> dict[str, float]:
+    new = new_master(watched)
     if new is None:
         return {}
     found = {}
-    promoted = next((state.at_s for state in seen.states.get(new, ()) if state.is_master), None)
+    promoted = next((state.at_s for state in watched.states.get(new, ()) if state.is_master), None)
     if promoted is not None:
         found["promoted"] = promoted
-    named = [_since_s(rows, lambda row: row[1] == new) for address, rows in seen.named.items() if address in seen.asked]
+    named = [
+        _since_s(rows, lambda row: row[1] == new) for address, rows in watched.named.items() if address in watched.asked
+    ]
     known = [row_s for row_s in named if row_s is not None]
     if known and len(known) == len(named):
         found["named"] = max(known)
     if len(found) == 2:
-        followed = [_follows_since_s(seen, node, new) for node in seen.waited_for - {new}]
+        followed = [_follows_since_s(watched, node, new) for node in watched.waited_for - {new}]
         if None not in followed:
             found["followed"] = max([when for when in followed if when is not None] + list(found.values()))
     return found
@@ -176,45 +178,45 @@ def _since_s(rows: tuple[Any, ...], holds: Any) -> float | None:
     return since
 
 
-def _follows_since_s(seen: Watched, node: Address, new: Address) -> float | None:
-    rows = tuple((state.at_s, state) for state in seen.states.get(node, ()))
+def _follows_since_s(watched: Watched, node: Address, new: Address) -> float | None:
+    rows = tuple((state.at_s, state) for state in watched.states.get(node, ()))
     return _since_s(rows, lambda row: row[1].answers and row[1].follows == new and row[1].link_up)
 
 
-def _is_ours(seen: Watched, event: Event) -> bool:
+def _is_ours(watched: Watched, event: Event) -> bool:
     """Whether an event is about this master itself. +sdown also comes for a replica or a Sentinel, but then its text begins with another word."""
-    return event.master_name == seen.master_name and (
+    return event.master_name == watched.master_name and (
         event.payload.startswith("master ") or event.channel == "+switch-master"
     )
 
 
 def write_gap_ms(figures: Mapping[str, float]) -> float | None:
-    """How long writes stood still, as clients feel it: until the replica is promoted and every Sentinel names it."""
+    """The write pause, as clients feel it: until the replica is promoted and every Sentinel names it."""
     ends = [figures.get(stage) for stage in ("promoted", "named")]
     return None if None in ends else max(end for end in ends if end is not None)
 
 
-def missing_bytes(seen: Watched) -> int | None:
+def missing_bytes(watched: Watched) -> int | None:
     """How many bytes of the old master's writes the new one never got, at least; ``None`` if that is not known.
 
     The last offset that was seen is some milliseconds old when the master stops, so more may be missing.
     """
-    last = seen.last_answers.get(seen.old_master)
-    if last is None or seen.history_ended_at is None:
+    last = watched.last_answers.get(watched.old_master)
+    if last is None or watched.replid_ended_at is None:
         return None
-    return max(0, last.offset - seen.history_ended_at)
+    return max(0, last.offset - watched.replid_ended_at)
 
 
-def story(seen: Watched, since_s: float) -> list[dict[str, Any]]:
+def story(watched: Watched, since_s: float) -> list[dict[str, Any]]:
     """What happened, in the order of time: ``at_ms`` since the last answer, ``who``, ``what``."""
     rows = [
         (at_s, f"sentinel {who}", f"{event.channel} {event.payload}".strip())
-        for who, at_s, event in seen.events
-        if event.channel in TOLD and (event.master_name in ("", seen.master_name))
+        for who, at_s, event in watched.events
+        if event.channel in SHOWN_EVENTS and (event.master_name in ("", watched.master_name))
     ]
-    for node, states in seen.states.items():
+    for node, states in watched.states.items():
         # The first state is no change: the node was in it when the watch began.
-        rows += [(state.at_s, f"node {node}", _told(state)) for state in states[1:]]
+        rows += [(state.at_s, f"node {node}", _state_text(state)) for state in states[1:]]
     return [
         {"at_ms": round((at_s - since_s) * 1000, 1), "who": who, "what": what}
         for at_s, who, what in sorted(rows)
@@ -222,7 +224,7 @@ def story(seen: Watched, since_s: float) -> list[dict[str, Any]]:
     ]
 
 
-def _told(state: NodeState) -> str:
+def _state_text(state: NodeState) -> str:
     if not state.answers:
         return "does not answer"
     if state.is_master:

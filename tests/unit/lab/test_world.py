@@ -35,7 +35,7 @@ def hello(world: World, about: Address, config_epoch: int, *, by: Address = L1, 
 
 
 def tell(world: World, receiver: Address, text: str) -> Any:
-    """Send a hello with PUBLISH, as the program does."""
+    """Send a hello with PUBLISH, as the module does."""
     return FakePool(world).sentinel(receiver).query("PUBLISH", CHANNEL, text)
 
 
@@ -114,7 +114,7 @@ def test_a_peer_under_a_wrong_address_is_put_right_by_its_own_hello() -> None:
     assert not world.violations
 
 
-def test_the_epoch_can_be_taught() -> None:
+def test_the_epoch_can_be_reserved() -> None:
     world = World(1)
     heard = listen(world, L0)
     tell(world, L0, hello(world, OM, 1, current_epoch=40))
@@ -130,7 +130,7 @@ def test_a_name_that_it_cannot_resolve_uses_the_epoch_up() -> None:
     world = World(1)
     sentinel = world.sentinels[L0]
     sentinel.cannot_resolve.add(R.host)
-    sentinel.deaf = True
+    sentinel.drops_hellos = True
     tell(world, L0, hello(world, R, 2))
     assert (sentinel.master, sentinel.config_epoch) == (OM, 2)
     tell(world, L0, hello(world, S, 2))
@@ -269,7 +269,7 @@ def test_ghosts_count_towards_the_majority(ghosts: int) -> None:
     assert (world.nodes[R].is_master or world.nodes[S].is_master) is (ghosts == 0)
 
 
-def test_one_that_stands_still_hears_everything_when_it_goes_on() -> None:
+def test_one_that_stalls_hears_everything_when_it_goes_on() -> None:
     world = World(1)
     world.sentinels[L1].frozen = True
     tell(world, L0, hello(world, R, 2))

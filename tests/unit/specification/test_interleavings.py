@@ -13,7 +13,7 @@ OURS = Protocol()
 
 def told(states: list[State]) -> str:
     """The states on a way to harm, as text for the message of a failed test."""
-    return "\n".join(f"{state.program} {state.sentinels} {state.nodes}" for state in states)
+    return "\n".join(f"{state.module} {state.sentinels} {state.nodes}" for state in states)
 
 
 def assert_harmless(found: Found) -> None:
@@ -33,39 +33,47 @@ def assert_harmless(found: Found) -> None:
         Scene(kills=1, faults=1, low_leader=True),
         Scene(kills=1, other_master=True),
         Scene(kills=1, faults=1, leader_ahead=True),
-        Scene(kills=1, faults=1, rivals=1, rival_is_first=True),
+        Scene(kills=1, faults=1, concurrent_leaders=1, concurrent_is_first=True),
     ],
-    ids=["killed and faulty", "faulty twice", "laggard", "low epoch", "another master", "leader ahead", "rival first"],
+    ids=[
+        "killed and faulty",
+        "faulty twice",
+        "laggard",
+        "low epoch",
+        "another master",
+        "leader ahead",
+        "concurrent first",
+    ],
 )
 def test_whatever_happens_nothing_is_lost_and_all_agree(scene: Scene) -> None:
     found = search(scene, OURS)
     assert_harmless(found)
-    assert ("lifted" if scene.rival_is_first else "switched") in found.ends
+    assert ("lifted" if scene.concurrent_is_first else "switched") in found.ends
 
 
 @pytest.mark.parametrize("preferred", [R, C], ids=["R", "another than R"])
 @pytest.mark.parametrize(("kills", "faults"), [(1, 0), (0, 1)], ids=["killed", "faulty"])
-def test_a_rival_at_any_moment_does_no_harm_where_the_leaders_prefer_the_same(
+def test_a_concurrent_failover_at_any_moment_does_no_harm_where_the_leaders_prefer_the_same(
     preferred: int, kills: int, faults: int
 ) -> None:
-    scene = Scene((preferred,), (preferred,), rivals=1, kills=kills, faults=faults)
+    scene = Scene((preferred,), (preferred,), concurrent_leaders=1, kills=kills, faults=faults)
     found = search(scene, OURS)
     assert_harmless(found)
     assert {"switched", "joined"} <= found.ends
 
 
 def test_what_two_leaders_of_one_epoch_do_to_each_other_is_never_called_switched() -> None:
-    """Sentinels split by themselves if each leader prefers another replica, and the rival began between the program's look and its trigger."""
-    found = search(Scene(rivals=1), OURS)
+    """Sentinels split by themselves if each leader prefers another replica, and the rival began between the module's look and its trigger."""
+    found = search(Scene(concurrent_leaders=1), OURS)
     assert "split" in found.kinds
     assert {end for _kind, end in found.harms} <= {"unknown", "joined"}
 
 
 # ---- wrong steps ---------------------------------------------------------------------------------------------------
 
-BEGUN_BEFORE = Scene(rivals=1, rival_is_first=True)
-BOTH_PREFER_C = Scene((C,), (C,), rivals=1)
-BOTH_PREFER_C_AND_LEADER_AHEAD = Scene((C,), (C,), rivals=1, leader_ahead=True)
+BEGUN_BEFORE = Scene(concurrent_leaders=1, concurrent_is_first=True)
+BOTH_PREFER_C = Scene((C,), (C,), concurrent_leaders=1)
+BOTH_PREFER_C_AND_LEADER_AHEAD = Scene((C,), (C,), concurrent_leaders=1, leader_ahead=True)
 
 
 @pytest.mark.parametrize(
@@ -81,24 +89,27 @@ BOTH_PREFER_C_AND_LEADER_AHEAD = Scene((C,), (C,), rivals=1, leader_ahead=True)
             id="promoted and told before the leader has given in",
         ),
         pytest.param(
-            Protocol(steers_laggards=False), Scene(laggard=True), "loss", id="laggard neither waited for nor steered"
+            Protocol(overrides_laggards=False), Scene(laggard=True), "loss", id="laggard neither waited for nor steered"
         ),
         pytest.param(Protocol(known_run_id=False), Scene(), "ghost", id="own or unknown run id"),
-        pytest.param(Protocol(teaches_leader=False), Scene(low_leader=True), "split", id="epoch not higher"),
-        pytest.param(Protocol(looks_before_news=False), BOTH_PREFER_C, "split", id="told without a fresh look"),
-        pytest.param(Protocol(looks_before_demotion=False), BEGUN_BEFORE, "split", id="triggered after another began"),
+        pytest.param(Protocol(reserves_on_leader=False), Scene(low_leader=True), "split", id="epoch not higher"),
+        pytest.param(Protocol(polls_before_hello=False), BOTH_PREFER_C, "split", id="told without a fresh poll"),
+        pytest.param(Protocol(polls_before_demotion=False), BEGUN_BEFORE, "split", id="triggered after another began"),
         pytest.param(
             Protocol(triggers_another=True), Scene(faults=1), "loss", id="another triggered after one has heard"
         ),
         pytest.param(Protocol(guesses_epoch=True), Scene(kills=1), "loss", id="next run guesses the epoch"),
         pytest.param(
-            Protocol(teaches_others=False), BOTH_PREFER_C_AND_LEADER_AHEAD, "split", id="others not taught the epoch"
-        ),
-        pytest.param(
-            Protocol(compares_what_was_taught_ahead=False),
+            Protocol(reserves_on_others=False),
             BOTH_PREFER_C_AND_LEADER_AHEAD,
             "split",
-            id="others taught an epoch that is too low",
+            id="epoch not reserved on the others",
+        ),
+        pytest.param(
+            Protocol(compares_reserved_epoch=False),
+            BOTH_PREFER_C_AND_LEADER_AHEAD,
+            "split",
+            id="the reserved epoch is too low",
         ),
     ],
 )

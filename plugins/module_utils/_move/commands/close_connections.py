@@ -92,7 +92,7 @@ def wait_until_clients_left(run: Run) -> bool:
 def _let_the_new_ones_go(run: Run, client: Client) -> list[ClientRow]:
     """Wait until the old master has no new clients. A client whose write is refused closes its connection, and asks a Sentinel for the master.
 
-    The ids of connections grow. A connection with a lower id than the program's own was there before the run.
+    The ids of connections grow. A connection with a lower id than the module's own was there before the run.
 
     Returns:
         The connections that are left.
@@ -115,6 +115,6 @@ def _others(client: Client, timeout_s: float) -> tuple[int, list[ClientRow]]:
 
 
 def _came_lately(row: ClientRow, own: int) -> bool:
-    """Whether a connection may belong to a client that has just asked a Sentinel, and not to this program or a Sentinel."""
+    """Whether a connection may belong to a client that has just asked a Sentinel, and not to the module or a Sentinel."""
     ordinary = row.is_ordinary and not row.is_sentinel and row.name != LOCK_NAME
     return ordinary and row.id > own and row.age_s <= NEW_CONNECTION_AGE_S

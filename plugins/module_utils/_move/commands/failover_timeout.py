@@ -20,7 +20,7 @@ from ..context import Run
 def lowered_failover_timeout(run: Run, sentinel: Address, usual_ms: int, wanted_ms: int) -> Iterator[None]:
     """Lower the ``failover-timeout`` of a Sentinel to ``wanted_ms`` for the ``with`` block. One that is low already stays as it is.
 
-    If it cannot be put back, the result says so.
+    If it cannot be restored, the result says so.
 
     Raises:
         RefusedError: The Sentinel does not permit it, or does not answer.
@@ -32,16 +32,16 @@ def lowered_failover_timeout(run: Run, sentinel: Address, usual_ms: int, wanted_
         run.pool.sentinel(sentinel).execute_once(*_setting(run, wanted_ms))
     except ServerError as error:
         if isinstance(error, LinkError) and error.sent:
-            _put_back(run, sentinel, usual_ms)
+            _restore(run, sentinel, usual_ms)
         raise failure("sentinel_not_permitted", f"failover-timeout cannot be set: {error}") from error
     try:
         yield
     finally:
-        _put_back(run, sentinel, usual_ms)
+        _restore(run, sentinel, usual_ms)
 
 
-def _put_back(run: Run, sentinel: Address, milliseconds: int) -> None:
-    """Put failover-timeout back, however the run ends. If that fails, the result says so."""
+def _restore(run: Run, sentinel: Address, milliseconds: int) -> None:
+    """Restore failover-timeout, however the run ends. If that fails, the result says so."""
     try:
         run.pool.sentinel(sentinel).query(*_setting(run, milliseconds))
     except ServerError as error:

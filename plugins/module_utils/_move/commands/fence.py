@@ -29,12 +29,12 @@ CHANGES = ("rdb_changes_since_last_save", "rdb_last_save_time")
 PING_BYTES = 14
 """What the ping of a master adds to its offset. Every write is longer."""
 LIFT_AGAIN_FOR_S = 3.0
-"""How long the program goes on trying to lift a fence by settings, after the first try has failed."""
+"""How long the module keeps trying to lift a fence by settings, after the first try has failed."""
 LIFT_POLL_S = 0.05
 REVOKE_ANSWER_S = 0.5
 
 
-class LapsedError(Exception):
+class LeaseExpiredError(Exception):
     """The fence may have ended, so the demotion was not sent."""
 
 
@@ -97,14 +97,14 @@ class Fence(ABC):
 
         Raises:
             ServerError: The demotion has failed, or is in doubt.
-            LapsedError: The lease is over. The node is still a master.
+            LeaseExpiredError: The lease is over. The node is still a master.
         """
         client, connection_id = self._spare, self._spare_id
         if connection_id is None:
             client, connection_id = self._client, self._client.open_transaction()
         try:
             timeout_s = self._time_for_demotion_s()
-        except LapsedError:
+        except LeaseExpiredError:
             client.close()
             raise
         commands = self._demotion(("REPLICAOF", new_master.host, new_master.port))
@@ -129,7 +129,7 @@ class Fence(ABC):
         self._spare.close()
 
     def lift(self) -> None:
-        """Let writes go on.
+        """Let writes resume.
 
         Raises:
             ServerError: The fence could not be lifted.
@@ -138,13 +138,13 @@ class Fence(ABC):
         self._up = False
 
     def lift_if_up(self) -> float:
-        """Let writes go on, if this fence still stops them. If that fails, a pause ends with its lease.
+        """Let writes resume, if this fence still stops them. If that fails, a pause ends with its lease.
 
         Returns:
-            When writes go on, in monotonic seconds.
+            When writes resume, in monotonic seconds.
 
         Raises:
-            UnknownOutcomeError: The settings could not be put back, and still refuse writes. The next run puts them back.
+            UnknownOutcomeError: The settings could not be restored, and still refuse writes. The next run restores them.
         """
         if self._up:
             try:
@@ -180,7 +180,7 @@ class Fence(ABC):
         """Whether this fence has stood without a break by the clock of this host, and will stand when the next message arrives."""
 
     @abstractmethod
-    def has_ended_early(self, final: Position) -> bool:
+    def has_expired_early(self, final: Position) -> bool:
         """Whether the last position of the demoted node shows that this fence had ended before the demotion."""
 
     @abstractmethod
@@ -193,7 +193,7 @@ class Fence(ABC):
 
     @abstractmethod
     def _time_for_demotion_s(self) -> float | None:
-        """How long to wait for the answer to a demotion that is sent now. Raises ``LapsedError`` if it is too late to send one."""
+        """How long to wait for the answer to a demotion that is sent now. Raises ``LeaseExpiredError`` if it is too late to send one."""
 
     @abstractmethod
     def _demotion(self, follow: tuple[object, ...]) -> list[tuple[object, ...]]:
@@ -205,11 +205,11 @@ class Fence(ABC):
 
     @abstractmethod
     def _let_writes_go(self) -> None:
-        """Let writes go on."""
+        """Let writes resume."""
 
     @abstractmethod
     def _not_lifted(self, error: ServerError) -> float:
-        """Handle the error that kept the fence from being lifted. Return when writes go on all the same, in monotonic seconds."""
+        """Handle the error that kept the fence from being lifted. Return when writes resume all the same, in monotonic seconds."""
 
 
 class PauseFence(Fence):
@@ -225,7 +225,7 @@ class PauseFence(Fence):
     def stands(self) -> bool:
         return self._clock.now_s() < self._stands_until_s
 
-    def has_ended_early(self, final: Position) -> bool:
+    def has_expired_early(self, final: Position) -> bool:
         return final.offset > self.position.offset + PING_BYTES
 
     def renew_if_due(self) -> None:
@@ -253,7 +253,7 @@ class PauseFence(Fence):
     def _time_for_demotion_s(self) -> float:
         """The rest of the lease. So a demotion that is held up can be revoked before the node takes writes again."""
         if not self.stands:
-            raise LapsedError
+            raise LeaseExpiredError
         return self._stands_until_s - self._clock.now_s()
 
     def _demotion(self, follow: tuple[object, ...]) -> list[tuple[object, ...]]:
@@ -287,11 +287,11 @@ class SettingsFence(Fence):
     def stands(self) -> bool:
         return True
 
-    def has_ended_early(self, final: Position) -> bool:
+    def has_expired_early(self, final: Position) -> bool:
         return False
 
     def renew_if_due(self) -> None:
-        """Do nothing: the settings stand until they are put back."""
+        """Do nothing: the settings stand until they are restored."""
 
     def _stop_writes(self) -> str:
         count, lag = (int(self._client.query("CONFIG", "GET", name)[1]) for name in FENCE_SETTINGS)
@@ -329,7 +329,7 @@ class SettingsFence(Fence):
             self._client.transact(*_restored(self._settings))
 
     def _not_lifted(self, error: ServerError) -> float:
-        """Try again for some seconds: these settings do not end by themselves. To put them back twice does no harm."""
+        """Try again for some seconds: these settings do not end by themselves. To restore them twice does no harm."""
         for _ in polling_loop(self._clock, LIFT_POLL_S, LIFT_AGAIN_FOR_S, strict=True):
             try:
                 self.lift()
@@ -369,9 +369,9 @@ def _master_position(address: Address, info: str) -> Position:
 
 
 def lift_fence(run: Run, fence: Fence) -> int:
-    """Let writes go on. Return for how many milliseconds they stood still."""
-    goes_on_at_s = fence.lift_if_up()
-    stood_ms = round((goes_on_at_s - fence.raised_at_s) * 1000)
-    text = f"{fence.address} takes writes again after {stood_ms} ms"
-    run.timeline.add(EntryKind.FENCE_LIFTED, fence.address, text, at_s=goes_on_at_s)
-    return stood_ms
+    """Let writes resume. Return for how many milliseconds they were paused."""
+    lifted_at_s = fence.lift_if_up()
+    pause_ms = round((lifted_at_s - fence.raised_at_s) * 1000)
+    text = f"{fence.address} takes writes again after {pause_ms} ms"
+    run.timeline.add(EntryKind.FENCE_LIFTED, fence.address, text, at_s=lifted_at_s)
+    return pause_ms

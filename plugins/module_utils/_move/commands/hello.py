@@ -14,91 +14,101 @@ from typing import Any
 from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
-from ..._model.hello import NoRoute, Route, Routes, routes
+from ..._model.hello import NoRoute, Route, Routes, routes_to
 from ..._plan.plan import Plan
 from ..context import Run
-from ..queries.sentinels import SENTINEL_ANSWER_S, TRIGGER_ANSWER_S, look_and_ask, look_questions, parse_said, rivals
-from ..values import Look, SentinelSaid
+from ..queries.sentinels import (
+    SENTINEL_ANSWER_S,
+    TRIGGER_ANSWER_S,
+    concurrent_failovers,
+    parse_poll,
+    poll_and_query,
+    poll_commands,
+)
+from ..values import SentinelPoll, SentinelReply
 
 
-def teach_all(run: Run, ways: Routes, epoch: int) -> bool:
-    """Tell Sentinels, side by side, that an epoch is taken. Return whether every one has read it."""
-    return not reserve_epoch(run, ways, epoch).silent
+def reserve_on_all(run: Run, routes: Routes, epoch: int) -> bool:
+    """Tell Sentinels, in parallel, that an epoch is taken. Return whether every one has read it."""
+    return not reserve_epoch(run, routes, epoch).unreachable
 
 
-def reserve_epoch(run: Run, ways: Routes, epoch: int) -> Look:
+def reserve_epoch(run: Run, routes: Routes, epoch: int) -> SentinelPoll:
     """Tell Sentinels that an epoch is taken, and poll them in the same write. A Sentinel that may not have read it counts as silent.
 
     The poll shows every failover that began before. One that begins later gets a higher epoch.
     """
     messages = {
-        address: _hello(run, address, way.epoch_hello(run.request.master_name, epoch), SENTINEL_ANSWER_S)
-        for address, way in ways.items()
-        if isinstance(way, Route)
+        address: _hello(run, address, route.epoch_hello(run.request.master_name, epoch), SENTINEL_ANSWER_S)
+        for address, route in routes.items()
+        if isinstance(route, Route)
     }
-    seen, _nodes = look_and_ask(run, messages, {})
-    silent = {**{address: way.message for address, way in ways.items() if isinstance(way, NoRoute)}, **seen.silent}
+    poll, _nodes = poll_and_query(run, messages, {})
+    silent = {
+        **{address: route.message for address, route in routes.items() if isinstance(route, NoRoute)},
+        **poll.unreachable,
+    }
     for address, why in silent.items():
         run.timeline.add(EntryKind.ANNOUNCE_FAILED, address, why)
-    return Look(seen.sent_at_s, seen.said, silent)
+    return SentinelPoll(poll.sent_at_s, poll.replies, silent)
 
 
-def _hello(run: Run, sentinel: Address, publish: tuple[object, ...], timeout_s: float) -> Message[SentinelSaid]:
+def _hello(run: Run, sentinel: Address, publish: tuple[object, ...], timeout_s: float) -> Message[SentinelReply]:
     """A hello, and a poll that shows its effect. The reply to PUBLISH says only that the message was read."""
-    commands = [publish, *look_questions(run)]
-    return Message(run.pool.sentinel(sentinel), commands, lambda it: parse_said(it[1:]), timeout_s, once=True)
+    commands = [publish, *poll_commands(run)]
+    return Message(run.pool.sentinel(sentinel), commands, lambda it: parse_poll(it[1:]), timeout_s, once=True)
 
 
-def other_sentinels(ways: Routes, leader: Address) -> Routes:
+def other_sentinels(routes: Routes, leader: Address) -> Routes:
     """The routes to all Sentinels but the leader."""
-    return {address: way for address, way in ways.items() if address != leader}
+    return {address: route for address, route in routes.items() if address != leader}
 
 
-def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, seen: Look) -> str:
-    """What in a look forbids telling any Sentinel of the new master. Empty if nothing does."""
-    found = rivals(run, seen, plan.old_master, leader)
+def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, poll: SentinelPoll) -> str:
+    """What in a poll forbids telling any Sentinel of the new master. Empty if nothing does."""
+    found = concurrent_failovers(run, poll, plan.old_master, leader)
     for address, text in found.items():
         run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, address, text)
     words = [f"Sentinel {address} {text}" for address, text in found.items()]
-    words += [f"Sentinel {address} does not answer" for address in seen.silent]
-    if epoch <= max((said.entry.config_epoch for said in seen.said.values()), default=0):
+    words += [f"Sentinel {address} does not answer" for address in poll.unreachable]
+    if epoch <= max((reply.entry.config_epoch for reply in poll.replies.values()), default=0):
         words.append(f"a Sentinel has an epoch that is not lower than {epoch}")
     return "; ".join(words)
 
 
-def tell_all(run: Run, ways: Routes, epoch: int, master: Address) -> tuple[Address, ...]:
-    """Tell Sentinels, side by side, that a node is the master since an epoch. Return the Sentinels that name it now.
+def publish_hello(run: Run, routes: Routes, epoch: int, master: Address) -> tuple[Address, ...]:
+    """Tell Sentinels, in parallel, that a node is the master since an epoch. Return the Sentinels that name it now.
 
     The other Sentinels hear it from these within two seconds.
     """
-    return accepted_by(run, ways, run.pool.exchange(hellos(run, ways, epoch)), epoch, master)
+    return accepted_by(run, routes, run.pool.exchange(hellos(run, routes, epoch)), epoch, master)
 
 
-def hellos(run: Run, ways: Routes, epoch: int) -> dict[Address, Message[SentinelSaid]]:
+def hellos(run: Run, routes: Routes, epoch: int) -> dict[Address, Message[SentinelReply]]:
     """The messages that tell Sentinels of a new master."""
     return {
-        address: _hello(run, address, way.new_master_hello(run.request.master_name, epoch), TRIGGER_ANSWER_S)
-        for address, way in ways.items()
-        if isinstance(way, Route)
+        address: _hello(run, address, route.new_master_hello(run.request.master_name, epoch), TRIGGER_ANSWER_S)
+        for address, route in routes.items()
+        if isinstance(route, Route)
     }
 
 
 def accepted_by(
-    run: Run, ways: Routes, answers: Mapping[Address, Any], epoch: int, master: Address
+    run: Run, routes: Routes, answers: Mapping[Address, Any], epoch: int, master: Address
 ) -> tuple[Address, ...]:
     """Record the answers to :func:`hellos`. Return the Sentinels that name the new master and lead no failover."""
     accepted = []
-    for sentinel, way in ways.items():
-        said = answers.get(sentinel, way)
-        if not isinstance(said, SentinelSaid):
-            run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, said.message)
-        elif run.same_now(said.named, master) and not said.entry.failover_in_progress:
+    for sentinel, route in routes.items():
+        reply = answers.get(sentinel, route)
+        if not isinstance(reply, SentinelReply):
+            run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, reply.message)
+        elif run.same_now(reply.reported, master) and not reply.entry.failover_in_progress:
             run.timeline.add(
-                EntryKind.ANNOUNCED, sentinel, f"Sentinel {sentinel} names {said.named} since epoch {epoch}"
+                EntryKind.ANNOUNCED, sentinel, f"Sentinel {sentinel} names {reply.reported} since epoch {epoch}"
             )
             accepted.append(sentinel)
         else:
-            run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, f"it read the hello and names {said.named}")
+            run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, f"it read the hello and names {reply.reported}")
     return tuple(accepted)
 
 
@@ -108,8 +118,8 @@ def announce_anew(run: Run, master: Address, after_epoch: int) -> tuple[int, tup
     Returns:
         The epoch, and the Sentinels that name that node now.
     """
-    epoch, ways = after_epoch + 1, routes(run.snapshot, master)
-    seen = reserve_epoch(run, ways, epoch)
-    if seen.undecided() or any(said.entry.config_epoch >= epoch for said in seen.said.values()):
+    epoch, routes = after_epoch + 1, routes_to(run.snapshot, master)
+    poll = reserve_epoch(run, routes, epoch)
+    if poll.undecided() or any(reply.entry.config_epoch >= epoch for reply in poll.replies.values()):
         return epoch, ()
-    return epoch, tell_all(run, {address: ways[address] for address in seen.said}, epoch, master)
+    return epoch, publish_hello(run, {address: routes[address] for address in poll.replies}, epoch, master)

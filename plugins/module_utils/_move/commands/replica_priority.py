@@ -20,13 +20,13 @@ from .config_files import rewrite
 
 
 @contextmanager
-def raised_priorities(run: Run) -> Iterator[Raised]:
-    """Put the raised priorities back if the ``with`` block ends with an error, unless Sentinel may still have to choose by them.
+def priority_overrides(run: Run) -> Iterator[PriorityOverrides]:
+    """Restore the raised priorities if the ``with`` block ends with an error, unless Sentinel may still have to choose by them.
 
-    If the run ends in doubt and no replica is promoted, Sentinel may still choose. Then the priorities stay, and the next run puts them back.
-    After a move without an error, the step ``settle`` has already put them back.
+    If the run ends in doubt and no replica is promoted, Sentinel may still choose. Then the priorities stay, and the next run restores them.
+    After a move without an error, the step ``settle`` has already restored them.
     """
-    raised = Raised(run)
+    raised = PriorityOverrides(run)
     try:
         yield raised
     except (RefusedError, AbortedError):
@@ -42,7 +42,7 @@ def raised_priorities(run: Run) -> Iterator[Raised]:
         raise
 
 
-class Raised:
+class PriorityOverrides:
     """Replicas whose ``replica-priority`` number this run has raised, so that Sentinel does not choose them."""
 
     def __init__(self, run: Run) -> None:
@@ -50,41 +50,43 @@ class Raised:
         self._raised: list[PriorityOverride] = []
         self._lowered: list[Address] = []
 
-    def raise_all(self, steering: Sequence[PriorityOverride]) -> None:
+    def raise_all(self, overrides: Sequence[PriorityOverride]) -> None:
         """Raise the priorities of these replicas.
 
         Raises:
             RefusedError: A priority could not be raised.
         """
-        for steer in steering:
-            self._raised.append(steer)
+        for override in overrides:
+            self._raised.append(override)
             try:
-                self._run.pool.node(steer.address).execute_once("CONFIG", "SET", "replica-priority", steer.raised)
+                self._run.pool.node(override.address).execute_once("CONFIG", "SET", "replica-priority", override.raised)
             except ServerError as error:
                 if isinstance(error, ReplyError):
-                    self._raised.remove(steer)  # The node has refused, so its priority is not raised.
+                    self._raised.remove(override)  # The node has refused, so its priority is not raised.
                 raise failure(
-                    "steering_failed", f"{steer.address}: its replica-priority could not be raised: {error.message}"
+                    "steering_failed", f"{override.address}: its replica-priority could not be raised: {error.message}"
                 ) from error
-            self._run.timeline.add(EntryKind.PRIORITY_RAISED, steer.address, f"replica-priority {steer.raised}")
+            self._run.timeline.add(EntryKind.PRIORITY_RAISED, override.address, f"replica-priority {override.raised}")
 
     def lower(self) -> None:
-        """Put the priorities back. :meth:`rewrite` writes the files later, when Sentinel has reconfigured the nodes and written them, too."""
+        """Restore the priorities. :meth:`rewrite` writes the files later, when Sentinel has reconfigured the nodes and written them, too."""
         raised, self._raised = self._raised, []
-        for steer in raised:
+        for override in raised:
             try:
-                self._run.pool.node(steer.address).query("CONFIG", "SET", "replica-priority", steer.priority)
+                self._run.pool.node(override.address).query("CONFIG", "SET", "replica-priority", override.priority)
             except ServerError as error:
                 self._run.record.setting_not_restored()
                 self._run.left_or_noted(
-                    f"{steer.address}: set replica-priority back to {steer.priority} ({error.message}); the next run does it"
+                    f"{override.address}: set replica-priority back to {override.priority} ({error.message}); the next run does it"
                 )
                 continue
-            self._lowered.append(steer.address)
-            self._run.timeline.add(EntryKind.PRIORITY_RESTORED, steer.address, f"replica-priority {steer.priority}")
+            self._lowered.append(override.address)
+            self._run.timeline.add(
+                EntryKind.PRIORITY_RESTORED, override.address, f"replica-priority {override.priority}"
+            )
 
     def rewrite(self) -> None:
-        """Write the configuration files of the nodes whose priorities were put back."""
+        """Write the configuration files of the nodes whose priorities were restored."""
         lowered, self._lowered = self._lowered, []
         for address in lowered:
             try:
@@ -97,7 +99,7 @@ class Raised:
     def leave(self) -> None:
         """Leave the priorities raised, and add a note about it."""
         if self._raised:
-            raised = ", ".join(str(steer.address) for steer in self._raised)
+            raised = ", ".join(str(override.address) for override in self._raised)
             self._run.note(
-                f"replica-priority of {raised} stays raised, so that Sentinel chooses {self._run.record.new_master}; the next run puts it back"
+                f"replica-priority of {raised} stays raised, so that Sentinel chooses {self._run.record.new_master}; the next run restores it"
             )

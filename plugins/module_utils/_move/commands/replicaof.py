@@ -19,13 +19,13 @@ from ..._model.replies import Replication, parse_info, parse_replication
 from ..._plan.plan import Plan
 from ..context import Run
 from ..queries.crashes import why_data_are_in_doubt
-from ..queries.nodes import FAST_ANSWER_S, applied, replication, role
-from ..queries.sentinels import look
-from ..record import second_master
+from ..queries.nodes import FAST_ANSWER_S, replication, replications, role
+from ..queries.sentinels import poll_sentinels
+from ..record import why_two_masters
 from .config_files import save_role
 
 OWN_TRANSACTION_BYTES = (15, 38)
-"""The bytes that Redis 6.0 adds to its replication stream for INFO inside a transaction: MULTI, with or without a SELECT before it (seen on 6.0.16).
+"""The bytes that Redis 6.0 adds to its replication stream for INFO inside a transaction: MULTI, with or without a SELECT before it.
 
 They are no write of a client. A write is longer, or brings a SELECT of its own.
 """
@@ -72,18 +72,20 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
     if before is not None and own.offset - before.offset in OWN_TRANSACTION_BYTES:
         own = before
     written_bytes = own.offset - own.second_offset + 1
-    if run.same_now(address, run.record.beside):
+    if run.same_now(address, run.record.second_master):
         run.record.second_master_demoted()
     run.timeline.add(
-        EntryKind.STRAY_DEMOTED, address, f"{address} was a master too, and had gone on for {written_bytes} bytes"
+        EntryKind.STRAY_DEMOTED,
+        address,
+        f"{address} was a master too, and its offset had grown by {written_bytes} bytes",
     )
     run.note(f"{address} was a master for a moment, too, and may resynchronise in full")
     if run.same_now(address, run.record.old_master) and (written_bytes <= 0 or own.second_offset < 0):
         # A master without replicas does not count its writes, so its offset proves nothing after a restart.
-        run.record.deny_lossless(second_master(address))
+        run.record.deny_lossless(why_two_masters(address))
     elif written_bytes > 0:
         run.record.deny_lossless(
-            f"{address} was a master for a moment, too, and its history went on for {written_bytes} bytes: writes among them are lost"
+            f"{address} was a master for a moment, too, and its offset grew by {written_bytes} bytes: writes among them are lost"
         )
 
 
@@ -94,10 +96,10 @@ def not_to_follow(run: Run, plan: Plan, master: Address, known: Mapping[Address,
     }
     old = known.get(plan.old_master)
     if old is not None and old.is_master and run.record.demoted_first:
-        # It was ours a moment ago. After a restart without its data it has another history.
+        # It was ours a moment ago. After a restart without its data it has another replid.
         found[plan.old_master] = _why_it_may_have_the_last_copy(run, plan, master)
     if any(it.is_master for it in known.values()):
-        named = [said.named for said in look(run).said.values()]
+        named = [reply.reported for reply in poll_sentinels(run).replies.values()]
         found.update(
             {
                 address: "a Sentinel names it by now"
@@ -121,23 +123,23 @@ def _has_changed(run: Run, address: Address, now: Replication) -> bool:
 
 
 def _why_not_ours(run: Run, plan: Plan, master: Address, now: Replication) -> str:
-    """Why a node does not seem to belong to this deployment. Empty if it follows a node of it, or shares its replication history."""
+    """Why a node does not seem to belong to this deployment. Empty if it follows a node of it, or shares its replid."""
     ours = own_nodes(run.snapshot)
-    histories = {
+    replids = {
         replid for node in ours if node.replication for replid in (node.replication.replid, node.replication.replid2)
     }
-    # The demoted master passes the new master's history on. A replica that is promoted after that remembers no older one.
-    new = applied(run, (master,), FAST_ANSWER_S)[master]
+    # The demoted master passes the new master's replid on. A replica that is promoted after that remembers no older one.
+    new = replications(run, (master,), FAST_ANSWER_S)[master]
     if isinstance(new, Replication):
-        histories |= {new.replid, new.replid2}
-    if not histories.isdisjoint({now.replid, now.replid2} - {NO_REPLID, ""}):
+        replids |= {new.replid, new.replid2}
+    if not replids.isdisjoint({now.replid, now.replid2} - {NO_REPLID, ""}):
         return ""
     if any(
         run.same_now(now.master, address) for address in (master, plan.old_master, *(node.address for node in ours))
     ):
         return ""
     return (
-        "it did not answer when the run began, and has another history of writes now"
+        "it did not answer when the run began, and has another replid now"
         if now.master
-        else "it is a master of another history of writes"
+        else "it is a master with another replid"
     )

@@ -16,17 +16,17 @@ from dataclasses import dataclass
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ReplyError, ServerError, failure
-from ..._model.hello import routes
+from ..._model.hello import routes_to
 from ..._model.replies import Replication
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
-from ..commands.hello import announce_anew, tell_all
+from ..commands.hello import announce_anew, publish_hello
 from ..context import Run
-from ..queries.crashes import has_ended, has_restarted, has_sentinel_ended
-from ..queries.nodes import FAST_ANSWER_S, applied
-from ..queries.sentinels import SENTINEL_ANSWER_S, look
-from ..values import Demotion, LedFailover, Look, Promotion
-from .crash import keep_data_if_ended
+from ..queries.crashes import has_crashed, has_restarted, has_sentinel_crashed
+from ..queries.nodes import FAST_ANSWER_S, replications
+from ..queries.sentinels import SENTINEL_ANSWER_S, poll_sentinels
+from ..values import Demotion, LedFailover, Promotion, SentinelPoll
+from .crash import keep_data_if_crashed
 
 POLL_S = 0.02
 EVENTS_WAIT_S = 1.0
@@ -60,21 +60,21 @@ def after_late_hello(run: Run, plan: Plan, demotion: Demotion, led: LedFailover,
     return promote_announced(run, plan, demotion, led.leader, epoch, ordered)
 
 
-def has_ended_by_hello(run: Run, plan: Plan, led: LedFailover, seen: Look) -> bool:
+def has_ended_by_hello(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll) -> bool:
     """Whether the failover of a leader that was sent the hello is over: a Sentinel shows the hello as accepted, or the leader has crashed."""
-    at_rest = [said for said in seen.said.values() if not said.entry.failover_in_progress]
-    if led.accepted or any(run.same_now(said.named, plan.replica_to_promote) for said in at_rest):
+    at_rest = [reply for reply in poll.replies.values() if not reply.entry.failover_in_progress]
+    if led.accepted or any(run.same_now(reply.reported, plan.replica_to_promote) for reply in at_rest):
         return True
-    return led.leader in seen.silent and has_sentinel_ended(run, led.leader)
+    return led.leader in poll.unreachable and has_sentinel_crashed(run, led.leader)
 
 
 def _ordered_by(run: Run, led: LedFailover) -> Address | None:
     """The replica whose promotion the leader has ordered. Events come in order, so none is missing before the one that ends its failover."""
     deadline_s = run.clock.now_s() + EVENTS_WAIT_S
     while not _events(run, led, "+switch-master") and run.clock.now_s() < deadline_s:
-        if has_sentinel_ended(run, led.leader):
+        if has_sentinel_crashed(run, led.leader):
             break
-        run.timeline.wait_for_news(POLL_S)
+        run.timeline.wait_for_event(POLL_S)
     return next(iter(_events(run, led, "+failover-state-wait-promotion")), None)
 
 
@@ -112,19 +112,19 @@ def promote_announced(
     run.pool.release_events()
     attempts = _Attempts(_as_planned(run, plan, ordered), may_have_arrived=tried or ordered is not None)
     for wait in run.polling_loop(POLL_S, run.request.timeout_s, strict=True):
-        gone = has_ended(run, attempts.node) and not _is_followed(run, plan, demotion, attempts.node)
-        if gone or attempts.refusals >= MOST_REFUSALS:
-            _withdraw(run, plan, attempts, epoch, gone)
+        crashed = has_crashed(run, attempts.node) and not _is_followed(run, plan, demotion, attempts.node)
+        if crashed or attempts.refusals >= MOST_REFUSALS:
+            _withdraw(run, plan, attempts, epoch, crashed)
             return None
-        seen = look(run)
-        if (later := _later_master(run, plan, seen, epoch)) is not None:
+        poll = poll_sentinels(run)
+        if (later := _later_master(run, plan, poll, epoch)) is not None:
             return Promotion(later, PromotedBy.SENTINEL, leader)
-        master = None if seen.undecided() else _one_master(run, plan, demotion, attempts)
+        master = None if poll.undecided() else _one_master(run, plan, demotion, attempts)
         if master is not None:
             if master != plan.replica_to_promote and not tried:
-                run.named_in_vain = plan.replica_to_promote
+                run.announced_in_vain = plan.replica_to_promote
             by = PromotedBy.MODULE if ordered is None and master == plan.replica_to_promote else PromotedBy.SENTINEL
-            return Promotion(master, by, leader, *_name_everywhere(run, plan, master, epoch, seen), for_leader=True)
+            return Promotion(master, by, leader, *_name_everywhere(run, plan, master, epoch, poll), for_leader=True)
         wait.pending = f"a Sentinel names {plan.replica_to_promote}, and no node is seen to be a master"
     raise failure(
         "promotion_timeout",
@@ -139,19 +139,19 @@ def _as_planned(run: Run, plan: Plan, ordered: Address | None) -> Address:
 
 
 def _is_followed(run: Run, plan: Plan, demotion: Demotion, node: Address) -> bool:
-    """Whether the old master shows that a node is a master, although this host may not reach it: it gets that node's new history."""
-    old = applied(run, (plan.old_master,), FAST_ANSWER_S)[plan.old_master]
+    """Whether the old master shows that a node is a master, although this host may not reach it: it gets that node's new replid."""
+    old = replications(run, (plan.old_master,), FAST_ANSWER_S)[plan.old_master]
     linked = isinstance(old, Replication) and old.link_up and run.same_now(old.master, node)
     return linked and isinstance(old, Replication) and old.continues(demotion.final) and not has_restarted(run, node)
 
 
-def _later_master(run: Run, plan: Plan, seen: Look, epoch: int) -> Address | None:
+def _later_master(run: Run, plan: Plan, poll: SentinelPoll, epoch: int) -> Address | None:
     """The master of another failover that has replaced the hello. ``None`` if there is none.
 
     Raises:
         UnknownOutcomeError: That failover has led back to the old master.
     """
-    others = [(it.entry.config_epoch, it.named) for it in seen.said.values() if it.entry.config_epoch > epoch]
+    others = [(it.entry.config_epoch, it.reported) for it in poll.replies.values() if it.entry.config_epoch > epoch]
     _epoch, named = max(others, key=lambda it: it[0], default=(0, None))
     if run.same_now(named, plan.old_master):
         raise failure(
@@ -169,8 +169,10 @@ def _one_master(run: Run, plan: Plan, demotion: Demotion, attempts: _Attempts) -
     """
     node = attempts.node
     nodes = tuple(dict.fromkeys((node, plan.replica_to_promote, *plan.others, plan.old_master)))
-    answers = {it: said for it, said in applied(run, nodes, FAST_ANSWER_S).items() if isinstance(said, Replication)}
-    masters = [it for it, said in answers.items() if said.is_master and _is_ours(run, demotion, it, said)]
+    answers = {
+        it: reply for it, reply in replications(run, nodes, FAST_ANSWER_S).items() if isinstance(reply, Replication)
+    }
+    masters = [it for it, reply in answers.items() if reply.is_master and _is_ours(run, demotion, it, reply)]
     if masters[:1] == [plan.old_master]:
         raise failure(
             "promotion_in_doubt",
@@ -202,25 +204,29 @@ def _promote(run: Run, attempts: _Attempts) -> bool:
     return True
 
 
-def _name_everywhere(run: Run, plan: Plan, master: Address, epoch: int, seen: Look) -> tuple[int, tuple[Address, ...]]:
+def _name_everywhere(
+    run: Run, plan: Plan, master: Address, epoch: int, poll: SentinelPoll
+) -> tuple[int, tuple[Address, ...]]:
     """Tell the Sentinels of the master. Return its epoch, and the Sentinels that name it."""
     if master == plan.replica_to_promote:
-        named = [address for address, said in seen.said.items() if run.same_now(said.named, master)]
-        ways = {it: way for it, way in routes(run.snapshot, master).items() if it in seen.said and it not in named}
-        return epoch, (*named, *tell_all(run, ways, epoch, master))
-    epoch, told = announce_anew(run, master, epoch)
-    if not told:
+        named = [address for address, reply in poll.replies.items() if run.same_now(reply.reported, master)]
+        routes = {
+            it: route for it, route in routes_to(run.snapshot, master).items() if it in poll.replies and it not in named
+        }
+        return epoch, (*named, *publish_hello(run, routes, epoch, master))
+    epoch, accepted = announce_anew(run, master, epoch)
+    if not accepted:
         raise failure("promotion_in_doubt", f"{master} is a master, and a Sentinel names {plan.replica_to_promote}")
-    return epoch, told
+    return epoch, accepted
 
 
-def _withdraw(run: Run, plan: Plan, attempts: _Attempts, epoch: int, gone: bool) -> None:
+def _withdraw(run: Run, plan: Plan, attempts: _Attempts, epoch: int, crashed: bool) -> None:
     """Let the Sentinels name the old master again, because a node cannot be promoted."""
-    keep_data_if_ended(run, plan)
+    keep_data_if_crashed(run, plan)
     node = attempts.node
-    why = f"{node} has ended as it was promoted" if gone else f"{node} refuses to be promoted"
+    why = f"{node} has crashed as it was promoted" if crashed else f"{node} refuses to be promoted"
     if not announce_anew(run, plan.old_master, epoch)[1]:
         raise failure("promotion_in_doubt", f"{why}, and a Sentinel names {plan.replica_to_promote}")
     run.record.note_failed_promotion(f"{why}, so the Sentinels were told of {plan.old_master} again")
-    if gone and attempts.may_have_arrived:
+    if crashed and attempts.may_have_arrived:
         run.record.may_have_lost(f"{why}: if it took writes in that moment, they may be lost")

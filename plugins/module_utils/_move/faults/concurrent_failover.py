@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Gives way to a failover that Sentinel has made right before the demotion, or while this run stood still.
+"""Yields to a failover that Sentinel has made right before the demotion, or while this run stalled.
 
 Sentinel leaves a master that it has replaced writable for about ten seconds. All that this master acknowledges meanwhile is lost.
 
@@ -16,10 +16,10 @@ from ..._model.errors import FailoverError, ReplyError, ServerError, failure
 from ..commands.close_connections import close_connections
 from ..commands.config_files import rewrite
 from ..context import Run
-from ..queries.crashes import has_restarted, has_sentinel_ended
+from ..queries.crashes import has_restarted, has_sentinel_crashed
 from ..queries.nodes import role
-from ..queries.sentinels import is_named, look, rivals, sentinels_in_words
-from ..values import Look
+from ..queries.sentinels import concurrent_failovers, is_reported, poll_sentinels, sentinels_in_words
+from ..values import SentinelPoll
 
 DECISION_WAIT_S = 12.0
 """A Sentinel gives up an election after 10 s (``SENTINEL_ELECTION_TIMEOUT``). One that has won sees its promotion within about a second."""
@@ -28,39 +28,39 @@ HELLO_WAIT_S = 3.0
 """A Sentinel hears of a new master by the next hello. Each Sentinel sends one every two seconds (``SENTINEL_PUBLISH_PERIOD``)."""
 
 
-def decided_look(run: Run, master: Address) -> Look:
-    """Look at the Sentinels until each failover of this master has promoted a replica or has ended. Return the last look, also if the time is over.
+def poll_until_decided(run: Run, master: Address) -> SentinelPoll:
+    """Poll the Sentinels until each failover of this master has promoted a replica or has ended. Return the last poll, also if the time is over.
 
-    A Sentinel that falls silent in the middle of its failover is waited for, too, unless its process has ended.
+    A Sentinel that falls silent in the middle of its failover is waited for, too, unless it has crashed.
     """
     leaders: list[Address] = []
     for wait in run.polling_loop(DECISION_POLL_S, DECISION_WAIT_S):
-        seen = look(run)
-        silent = [leader for leader in leaders if leader in seen.silent and not has_sentinel_ended(run, leader)]
-        leaders = [*seen.undecided(), *silent]
-        if not leaders or successor(run, master, seen) is not None:
+        poll = poll_sentinels(run)
+        silent = [leader for leader in leaders if leader in poll.unreachable and not has_sentinel_crashed(run, leader)]
+        leaders = [*poll.undecided(), *silent]
+        if not leaders or successor(run, master, poll) is not None:
             break
         wait.pending = f"a Sentinel has begun a failover of {master}, and has promoted no replica yet"
-    return seen
+    return poll
 
 
-def successor(run: Run, master: Address, seen: Look) -> Address | None:
+def successor(run: Run, master: Address, poll: SentinelPoll) -> Address | None:
     """The node that all Sentinels of the highest epoch name in place of this master. ``None`` if there is none, or if that may still change."""
-    epoch = max((said.entry.config_epoch for said in seen.said.values()), default=0)
-    names = [said.named for said in seen.said.values() if said.entry.config_epoch == epoch]
-    if not names or seen.undecided() or run.same_now(names[0], master):
+    epoch = max((reply.entry.config_epoch for reply in poll.replies.values()), default=0)
+    names = [reply.reported for reply in poll.replies.values() if reply.entry.config_epoch == epoch]
+    if not names or poll.undecided() or run.same_now(names[0], master):
         return None
     return names[0] if all(run.same_now(names[0], name) for name in names) else None
 
 
-def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
+def demote_if_replaced(run: Run, master: Address, poll: SentinelPoll) -> bool:
     """Make a master follow its successor, unless the successor has restarted.
 
     Returns:
         ``True`` if both were masters and there is no use in trying again: the master was demoted, it has refused, or its successor has restarted.
         A note then says which.
     """
-    other = successor(run, master, seen)
+    other = successor(run, master, poll)
     if other is None or role(run, master) != "master" or role(run, other) != "master":
         return False
     restarted = has_restarted(run, other)
@@ -84,13 +84,13 @@ def demote_if_replaced(run: Run, master: Address, seen: Look) -> bool:
     return True
 
 
-def _keep_trying_to_demote(run: Run, master: Address, seen: Look) -> None:
+def _keep_trying_to_demote(run: Run, master: Address, poll: SentinelPoll) -> None:
     """As :func:`demote_if_replaced`, and again for some seconds if a node does not answer. What a replaced master takes meanwhile is lost."""
     for wait in run.polling_loop(DECISION_POLL_S, HELLO_WAIT_S):
-        seen = look(run) if wait.is_retry else seen
+        poll = poll_sentinels(run) if wait.is_retry else poll
         if (
-            successor(run, master, seen) is None
-            or demote_if_replaced(run, master, seen)
+            successor(run, master, poll) is None
+            or demote_if_replaced(run, master, poll)
             or role(run, master) == "replica"
         ):
             return
@@ -101,7 +101,7 @@ def _retire(run: Run, demoted: Address) -> None:
     client = run.pool.node(demoted)
     try:
         rewrite(run, client)
-        _wait_until_not_named(run, demoted)
+        _wait_until_not_reported(run, demoted)
         close_connections(run, client)
     except ServerError as error:
         run.left(
@@ -109,30 +109,30 @@ def _retire(run: Run, demoted: Address) -> None:
         )
 
 
-def _wait_until_not_named(run: Run, demoted: Address) -> None:
+def _wait_until_not_reported(run: Run, demoted: Address) -> None:
     """Wait until no Sentinel names a demoted master, or the time is over. A client that is sent away earlier asks a Sentinel that leads it back."""
     for wait in run.polling_loop(DECISION_POLL_S, HELLO_WAIT_S, strict=True):
-        if not is_named(run, look(run), demoted):
+        if not is_reported(run, poll_sentinels(run), demoted):
             return
         wait.pending = f"a Sentinel still names {demoted}, so its clients are not sent away yet"
 
 
-def give_way(run: Run, master: Address) -> None:
+def yield_if_replaced(run: Run, master: Address) -> None:
     """After this run has let a master take writes again, see that Sentinel has not replaced it meanwhile. Otherwise demote it.
 
     Raises:
         UnknownOutcomeError: A Sentinel has made a failover, or has not ended one.
     """
-    seen = decided_look(run, master)
-    if found := rivals(run, seen, master):
+    poll = poll_until_decided(run, master)
+    if found := concurrent_failovers(run, poll, master):
         run.record.may_have_lost(
             f"{master} took writes again, but {sentinels_in_words(found)}; the last writes to {master} may be lost"
         )
-        _keep_trying_to_demote(run, master, seen)
+        _keep_trying_to_demote(run, master, poll)
         raise failure("promotion_in_doubt", run.record.loss)
 
 
-def give_way_to_rival(run: Run, master: Address, begun: str) -> FailoverError:
+def yield_to_concurrent_failover(run: Run, master: Address, begun: str) -> FailoverError:
     """Wait for a failover that somebody else has begun, and demote the master if that replaces it. Return the error with which the run ends.
 
     Args:
@@ -140,11 +140,11 @@ def give_way_to_rival(run: Run, master: Address, begun: str) -> FailoverError:
         master: The master that this run was about to demote. It takes writes.
         begun: Who has begun the failover, in words.
     """
-    seen = decided_look(run, master)
-    other = successor(run, master, seen)
+    poll = poll_until_decided(run, master)
+    other = successor(run, master, poll)
     if other is None:
         return failure("rival_failover", begun)
-    _keep_trying_to_demote(run, master, seen)
+    _keep_trying_to_demote(run, master, poll)
     run.record.master_is(other)
     run.record.may_have_lost(
         f"another failover has replaced {master} without a fence: the last writes to it may be lost"

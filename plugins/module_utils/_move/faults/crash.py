@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a run does if the process of a server ends while a replica is promoted.
+"""What a run does if a server crashes while a replica is promoted.
 
 If it is the replica, the Sentinel that leads waits for ``failover-timeout``, three minutes unless it is set, and there is no master. If the replica
 comes back meanwhile, it may have lost its data. Then the others would copy what it has.
@@ -18,19 +18,19 @@ from ..._plan.plan import Plan
 from ..._plan.recovery import GIVES_UP_MS
 from ..commands.failover_timeout import lowered_failover_timeout
 from ..context import Run
-from ..queries.crashes import has_ended, has_restarted, refuses_connection, why_data_are_in_doubt
-from ..queries.nodes import FAST_ANSWER_S, applied, replication, role
-from ..queries.sentinels import look, replicas_shown
+from ..queries.crashes import has_crashed, has_restarted, refuses_connection, why_data_are_in_doubt
+from ..queries.nodes import FAST_ANSWER_S, replication, replications, role
+from ..queries.sentinels import poll_sentinels, replicas_shown
 
 NOTICED_S = 2.0
 """How long a Sentinel may take to show what its timers have noticed. Its ticks and pings take a second."""
-LOOK_S = 0.25
+CRASH_POLL_S = 0.25
 FOLLOW_POLL_S = 0.02
 KEEP_ATTEMPTS = 2
 
 
 def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address, usual_ms: int) -> bool:
-    """Make a Sentinel give up a failover to a replica whose process has ended.
+    """Make a Sentinel give up a failover to a replica that has crashed.
 
     Args:
         run: The run.
@@ -51,7 +51,7 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
             return _wait_until_given_up(run, plan, replica, leader)
     except RefusedError as error:
         run.record.note_failed_promotion(
-            f"{replica} has ended while Sentinel {leader} promoted it, and {leader} goes on: {error.message}"
+            f"{replica} has crashed while Sentinel {leader} promoted it, and {leader} has not given up: {error.message}"
         )
     return False
 
@@ -62,12 +62,12 @@ def _wait_until_given_up(run: Run, plan: Plan, replica: Address, leader: Address
             if _is_promoted_with_everything(run, plan, replica):
                 return False
             demote_if_restarted(run, replica, plan.old_master)
-        seen = look(run, of=(leader,))
-        if leader in seen.said and leader not in seen.in_progress():
-            if not run.same_now(seen.said[leader].named, plan.old_master):
+        poll = poll_sentinels(run, of=(leader,))
+        if leader in poll.replies and leader not in poll.in_progress():
+            if not run.same_now(poll.replies[leader].reported, plan.old_master):
                 return False  # It has seen the replica as a master before that was told to follow the old one.
             run.record.note_failed_promotion(
-                f"{replica} has ended while Sentinel {leader} promoted it; this run made {leader} give up"
+                f"{replica} has crashed while Sentinel {leader} promoted it; this run made {leader} give up"
             )
             return True
     return False
@@ -75,17 +75,17 @@ def _wait_until_given_up(run: Run, plan: Plan, replica: Address, leader: Address
 
 def _is_promoted_with_everything(run: Run, plan: Plan, replica: Address) -> bool:
     """Whether a replica that has restarted is a master, and has loaded all that the old master has. Clients may write to it, so it must stay one."""
-    new, old = applied(run, (replica, plan.old_master), FAST_ANSWER_S).values()
+    new, old = replications(run, (replica, plan.old_master), FAST_ANSWER_S).values()
     if not (isinstance(new, Replication) and isinstance(old, Replication) and new.is_master):
         return False
-    # An old master that follows it already has its history. That may be a copy of nothing, so the history before it counts.
+    # An old master that follows it already has its replid. That may be a copy of nothing, so the replid before it counts.
     ended = Position(old.replid2, old.second_offset - 1) if old.replid == new.replid else old.position
     return ended.offset > 0 and new.continues(ended)
 
 
-def keep_data_if_ended(run: Run, plan: Plan) -> bool:
-    """If the process of the replica to promote has ended, keep the demoted master from copying it. Return whether it has ended."""
-    ended = has_ended(run, plan.replica_to_promote)
+def keep_data_if_crashed(run: Run, plan: Plan) -> bool:
+    """If the replica to promote has crashed, keep the demoted master from copying it. Return whether it has crashed."""
+    ended = has_crashed(run, plan.replica_to_promote)
     if ended:
         _keep_data(run, plan.old_master)
     return ended
@@ -127,11 +127,11 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
     if not restarted:
         return
     old_master = plan.old_master
-    new = applied(run, (master,), FAST_ANSWER_S)[master]
+    new = replications(run, (master,), FAST_ANSWER_S)[master]
     if isinstance(new, Replication) and new.holds(final):
         return
     _keep_data(run, old_master)
-    old = applied(run, (old_master,), FAST_ANSWER_S)[old_master]
+    old = replications(run, (old_master,), FAST_ANSWER_S)[old_master]
     if isinstance(old, Replication) and not old.holds(final):
         return
     kept = isinstance(old, Replication) and run.same_now(old.master, old_master)
@@ -150,10 +150,10 @@ def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None
             run.note(f"{replica} could not be told to follow {old_master}: {error.message}")
 
 
-def is_gone(run: Run, plan: Plan) -> bool:
-    """Whether the process that was the replica to promote has certainly ended. It was no master before this run.
+def has_certainly_crashed(run: Run, plan: Plan) -> bool:
+    """Whether the replica to promote has certainly crashed. It was no master before this run.
 
-    Only another process at its address shows this, or a refused connection where every Sentinel sees it down. A process that stands still may yet
+    Only another process at its address shows this, or a refused connection where every Sentinel sees it down. A process that stalls may yet
     carry out the order to promote it. A Sentinel notices a closed connection at its next tick, or after ``down-after-milliseconds`` at the latest.
     A silent Sentinel is asked once more. The replica may come back meanwhile, so the old master is first kept from copying it.
     """
@@ -161,11 +161,11 @@ def is_gone(run: Run, plan: Plan) -> bool:
     known = run.snapshot.node(candidate)
     if known is None or known.is_master:
         return False
-    if not keep_data_if_ended(run, plan):
+    if not keep_data_if_crashed(run, plan):
         return False
     deadline_s = run.clock.now_s() + plan.down_after_ms / 1000 + NOTICED_S
     may_ask_again = True
-    for wait in run.polling_loop(LOOK_S):
+    for wait in run.polling_loop(CRASH_POLL_S):
         if not refuses_connection(run.pool.node(candidate)):
             break
         shown = replicas_shown(run, run.sentinels)

@@ -15,11 +15,11 @@ from ..._model.errors import FailoverError, LinkError, ServerError, failure
 from ..._model.identity import has_copied
 from ..._model.replies import Position, Replication
 from ..._plan.plan import Plan
-from ..commands.fence import Fence, LapsedError
+from ..commands.fence import Fence, LeaseExpiredError
 from ..context import Run
 from ..queries.crashes import has_restarted
 from ..queries.nodes import replication
-from ..values import Look
+from ..values import SentinelPoll
 from .rollback import roll_back, writes_lost
 
 DOUBT_WAIT_S = 3.0
@@ -27,21 +27,21 @@ DOUBT_WAIT_S = 3.0
 DOUBT_POLL_S = 0.05
 
 
-def position_after_doubt(run: Run, plan: Plan, fence: Fence, seen: Look, doubt: LinkError) -> Position:
+def position_after_doubt(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, doubt: LinkError) -> Position:
     """Find out what became of a demotion that got no answer. Return the last position of the old master, if it was demoted.
 
     Raises:
-        LapsedError: The demotion was held up for as long as the lease lasted, and is revoked.
+        LeaseExpiredError: The demotion was held up for as long as the lease lasted, and is revoked.
         AbortedError: It was lost, and can no longer arrive.
         UnknownOutcomeError: It is not known what became of it.
     """
     run.timeline.add(EntryKind.DEMOTION_IN_DOUBT, plan.old_master, str(doubt))
     held_up = not fence.stands
-    found = _look_after_doubt(run, plan, fence, doubt)
+    found = _role_after_doubt(run, plan, fence, doubt)
     if found.is_master:
         restarted = has_restarted(run, plan.old_master)
         if held_up and restarted is False:
-            raise LapsedError from doubt
+            raise LeaseExpiredError from doubt
         if restarted:
             run.record.may_have_lost(f"{plan.old_master} has restarted, perhaps without its last writes")
         why = f"; {run.record.loss}" if restarted else ""
@@ -52,7 +52,7 @@ def position_after_doubt(run: Run, plan: Plan, fence: Fence, seen: Look, doubt: 
             f"the connection to {plan.old_master} was lost during its demotion, and {plan.old_master} now follows {found.master}",
         ) from doubt
     fence.forget()
-    _require_no_copy(run, plan, found, seen)
+    _require_no_copy(run, plan, found, poll)
     return found.position
 
 
@@ -60,7 +60,7 @@ def demotion_in_doubt(plan: Plan, message: str) -> FailoverError:
     return failure("demotion_in_doubt", message, if_left_alone=plan.if_left_alone)
 
 
-def _look_after_doubt(run: Run, plan: Plan, fence: Fence, doubt: LinkError) -> Replication:
+def _role_after_doubt(run: Run, plan: Plan, fence: Fence, doubt: LinkError) -> Replication:
     """Revoke the demotion, and then ask the old master what it is. Without that, the answer of a master would hold only for the moment."""
     for wait in run.polling_loop(DOUBT_POLL_S, DOUBT_WAIT_S):
         with contextlib.suppress(ServerError):
@@ -74,7 +74,7 @@ def _look_after_doubt(run: Run, plan: Plan, fence: Fence, doubt: LinkError) -> R
     ) from doubt
 
 
-def _require_no_copy(run: Run, plan: Plan, now: Replication, seen: Look) -> None:
+def _require_no_copy(run: Run, plan: Plan, now: Replication, poll: SentinelPoll) -> None:
     """After a demotion without an answer, see that the offset of the old master is still its own. Otherwise roll back.
 
     Raises:
@@ -89,5 +89,5 @@ def _require_no_copy(run: Run, plan: Plan, now: Replication, seen: Look) -> None
         copied = f"has copied {plan.replica_to_promote}, and may have lost writes after offset {now.position}"
         # That is so even if the roll-back fails.
         run.record.may_have_lost(f"{plan.old_master} {copied}")
-        roll_back(run, plan, seen)
+        roll_back(run, plan, poll)
         raise writes_lost(run, plan, f"it {copied}")

@@ -13,12 +13,12 @@ from ..._model.entry_kinds import EntryKind
 from ..._model.errors import FailoverError, failure
 from ..._model.replies import MasterEntry
 from ..context import Run
-from ..queries.crashes import has_ended
+from ..queries.crashes import has_crashed
 from ..queries.nodes import role
-from ..queries.sentinels import LOOK_AROUND_S, look
-from ..values import Look
+from ..queries.sentinels import SENTINEL_POLL_S, poll_sentinels
+from ..values import SentinelPoll
 from .concurrent_failover import HELLO_WAIT_S, demote_if_replaced
-from .no_master import restore_named_master
+from .no_master import restore_reported_master
 
 
 def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -> FailoverError:
@@ -42,15 +42,15 @@ def _leave_one_master(run: Run, replaced: Address, named: Address, epoch: int) -
     """Make the node that a later failover has promoted the only master. Return that node and its epoch, or those of a still later failover.
 
     Two things can be wrong: the replaced master still takes writes, or the leader of this move has made the promoted node a replica again.
-    The program can mend them only if the servers answer and the Sentinels agree. So it looks again for some seconds.
+    The module can fix them only if the servers answer and the Sentinels agree. So it polls again for some seconds.
     """
-    for wait in run.polling_loop(LOOK_AROUND_S):
-        seen = look(run)
-        for said in seen.said.values():
-            if said.named is not None and said.entry.config_epoch > epoch:
-                named, epoch = said.named, said.entry.config_epoch
-        tried = restore_named_master(run, seen, named) or demote_if_replaced(run, replaced, seen)
-        agreed = all(run.same_now(said.named, named) for said in seen.said.values())
+    for wait in run.polling_loop(SENTINEL_POLL_S):
+        poll = poll_sentinels(run)
+        for reply in poll.replies.values():
+            if reply.reported is not None and reply.entry.config_epoch > epoch:
+                named, epoch = reply.reported, reply.entry.config_epoch
+        tried = restore_reported_master(run, poll, named) or demote_if_replaced(run, replaced, poll)
+        agreed = all(run.same_now(reply.reported, named) for reply in poll.replies.values())
         if tried or wait.waited_s >= HELLO_WAIT_S or (agreed and not _wrong_roles(run, replaced, named)):
             break
     return named, epoch
@@ -67,30 +67,30 @@ def _wrong_roles(run: Run, replaced: Address, named: Address) -> str:
     if run.same_now(replaced, named) or of_replaced == "replica":
         return ""
     if of_replaced is None:
-        return "" if has_ended(run, replaced) else f"{replaced} does not answer, and may still be a master"
+        return "" if has_crashed(run, replaced) else f"{replaced} does not answer, and may still be a master"
     return f"{replaced} is still a master, too, and what is written there will be lost"
 
 
-def epoch_of_move(run: Run, seen: Look, master: Address, epoch: int) -> int:
+def epoch_of_move(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> int:
     """The highest epoch that is not later than this move."""
     before = [view.master.config_epoch for view in run.snapshot.informed_sentinels if view.master]
-    ours = [it.config_epoch for it in _entries_at_rest(seen) if run.same_now(it.address, master)]
+    ours = [it.config_epoch for it in _entries_at_rest(poll) if run.same_now(it.address, master)]
     return max(epoch, *before, *ours, 0)
 
 
-def _entries_at_rest(seen: Look) -> list[MasterEntry]:
+def _entries_at_rest(poll: SentinelPoll) -> list[MasterEntry]:
     """The rows of the Sentinels that lead no failover. The row of a leader shows the old master with the new epoch until its failover is over."""
-    return [said.entry for said in seen.said.values() if not said.entry.failover_in_progress]
+    return [reply.entry for reply in poll.replies.values() if not reply.entry.failover_in_progress]
 
 
-def later_failover(run: Run, seen: Look, master: Address, epoch: int) -> tuple[Address, int] | None:
+def later_failover(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> tuple[Address, int] | None:
     """The master of a failover that came after this move, and its epoch. ``None`` if there was none.
 
     A Sentinel that is late also names another master, but with an epoch before this move.
     """
     later = [
         (it.config_epoch, it.address)
-        for it in _entries_at_rest(seen)
+        for it in _entries_at_rest(poll)
         if not run.same_now(it.address, master) and it.config_epoch > epoch
     ]
     if not later:
@@ -100,11 +100,11 @@ def later_failover(run: Run, seen: Look, master: Address, epoch: int) -> tuple[A
 
 
 def moved_on_since(run: Run, master: Address) -> FailoverError | None:
-    """Look once whether somebody has moved the master on after the move to ``master``. If so, record it, and return the error to raise."""
-    said = look(run).said.values()
+    """Poll once whether somebody has moved the master on after the move to ``master``. If so, record it, and return the error to raise."""
+    reply = poll_sentinels(run).replies.values()
     before = [view.master.config_epoch for view in run.snapshot.informed_sentinels if view.master]
-    ours = max([*before, *(it.entry.config_epoch for it in said if run.same_now(it.named, master))])
-    later = [(it.entry.config_epoch, it.named) for it in said if it.named and it.entry.config_epoch > ours]
+    ours = max([*before, *(it.entry.config_epoch for it in reply if run.same_now(it.reported, master))])
+    later = [(it.entry.config_epoch, it.reported) for it in reply if it.reported and it.entry.config_epoch > ours]
     if not later:
         return None
     epoch, now_master = max(later, key=lambda found: found[0])

@@ -16,27 +16,27 @@ from ..commands.config_files import save_role
 from ..context import Run
 from ..queries.crashes import has_restarted
 from ..queries.nodes import FAST_ANSWER_S, replication, roles_of_all
-from ..values import Look
+from ..values import SentinelPoll
 
 NO_MASTER = "no node was a master"
 
 
-def restore_named_master(run: Run, seen: Look, named: Address, why: str = NO_MASTER) -> bool:
+def restore_reported_master(run: Run, poll: SentinelPoll, named: Address, why: str = NO_MASTER) -> bool:
     """If every Sentinel names a node that is a replica, and certainly no node is a master, make it a master again.
 
     Otherwise no node would take writes for half a minute. A node that has restarted stays a replica: the others would copy its data, which may be old.
 
     Args:
         run: The run.
-        seen: The last look at all Sentinels.
+        poll: The last poll of all Sentinels.
         named: The node.
         why: What has happened to the node, for the timeline.
 
     Returns:
         Whether the node was made a master. If the order has failed, a note says why.
     """
-    agreed = all(run.same_now(said.named, named) for said in seen.said.values())
-    at_rest = agreed and not seen.silent and not seen.undecided()
+    agreed = all(run.same_now(reply.reported, named) for reply in poll.replies.values())
+    at_rest = agreed and not poll.unreachable and not poll.undecided()
     if not (run.record.demoted_first and at_rest and _no_node_is_master(run, named)):
         return False
     if has_restarted(run, named) is not False:

@@ -16,16 +16,16 @@ from ..._model.replies import Replication
 from ..._model.strategy import Strategy
 from ..._plan.plan import Plan
 from ..context import Run
-from ..queries.crashes import has_restarted, has_sentinel_ended
-from ..queries.nodes import FAST_ANSWER_S, applied, replica_roles, role
-from ..queries.sentinels import look, rivals
+from ..queries.crashes import has_restarted, has_sentinel_crashed
+from ..queries.nodes import FAST_ANSWER_S, replica_roles, replications, role
+from ..queries.sentinels import concurrent_failovers, poll_sentinels
 from ..values import Demotion
 from .crash import demote_if_restarted
 from .rollback import roll_back
 
 
 def roll_back_if_safe(
-    run: Run, plan: Plan, told: Sequence[Address], candidate_was_master: bool, dead: bool
+    run: Run, plan: Plan, triggered: Sequence[Address], candidate_was_master: bool, dead: bool
 ) -> FailoverError:
     """No Sentinel promotes: make the old master a master again, if that is provably safe. Return the error that says what became of it.
 
@@ -33,24 +33,26 @@ def roll_back_if_safe(
     also stays a replica if a Sentinel names another master, or leads a failover. A candidate that has died since this run began (``dead``) does not
     count, even if it has come back as a master: no Sentinel has led a client to it.
     """
-    seen = look(run)
-    may_act = rivals(run, seen, plan.old_master)
+    poll = poll_sentinels(run)
+    may_act = concurrent_failovers(run, poll, plan.old_master)
     # A silent Sentinel that this run has not told does not count: if it leads somebody else's failover, that loses no more than without this run.
     # If the old master stayed a replica because of it, no node would take writes for half a minute.
-    silent = [address for address in told if address in seen.silent and not has_sentinel_ended(run, address)]
+    silent = [
+        address for address in triggered if address in poll.unreachable and not has_sentinel_crashed(run, address)
+    ]
     may_act.update(dict.fromkeys(silent, "does not answer"))
-    promoted = _promoted_ones(run, plan, bool(told) or candidate_was_master, dead)
+    promoted = _promoted_ones(run, plan, bool(triggered) or candidate_was_master, dead)
     if candidate_was_master and not promoted:
         promoted = [f"{plan.replica_to_promote} was a master"]
     if may_act or promoted:
-        said = [f"Sentinel {address} {text}" for address, text in may_act.items()]
+        reasons = [f"Sentinel {address} {text}" for address, text in may_act.items()]
         replica = plan.strategy == Strategy.FENCED and role(run, plan.old_master) == "replica"
         stays = f"; {plan.old_master} stays a replica" if replica else ""
-        return failure("promotion_in_doubt", "; ".join([*said, *promoted]) + stays)
+        return failure("promotion_in_doubt", "; ".join([*reasons, *promoted]) + stays)
     detail = "; ".join(run.record.promotion_failures) or "no Sentinel could be reached"
     if plan.strategy != Strategy.FENCED:
         return failure("trigger_refused", detail)
-    roll_back(run, plan, seen)
+    roll_back(run, plan, poll)
     if dead:
         demote_if_restarted(run, plan.replica_to_promote, plan.old_master)
     return failure("trigger_refused", f"{detail}; {plan.old_master} is the master again")
@@ -72,6 +74,6 @@ def _promoted_ones(run: Run, plan: Plan, may_be_silent: bool, dead: bool) -> lis
 
 def has_lost_data(run: Run, plan: Plan, demotion: Demotion) -> bool:
     """Whether the old master has copied what a replica had after a restart. Then it must not become the master again."""
-    said = applied(run, (plan.old_master,), FAST_ANSWER_S)[plan.old_master]
-    replaced = isinstance(said, Replication) and not said.is_master and not said.holds(demotion.final)
-    return replaced and any(has_restarted(run, holder) for holder in demotion.holders)
+    reply = replications(run, (plan.old_master,), FAST_ANSWER_S)[plan.old_master]
+    replaced = isinstance(reply, Replication) and not reply.is_master and not reply.holds(demotion.final)
+    return replaced and any(has_restarted(run, replica) for replica in demotion.caught_up)

@@ -15,22 +15,22 @@ from ..._plan.plan import Plan
 from ..commands.config_files import save_role
 from ..context import Run
 from ..queries.crashes import has_restarted
-from ..queries.nodes import FAST_ANSWER_S, applied, replication
-from ..queries.sentinels import is_young, rivals, sentinels_in_words
-from ..values import Look
-from .concurrent_failover import decided_look, give_way, successor
+from ..queries.nodes import FAST_ANSWER_S, replication, replications
+from ..queries.sentinels import concurrent_failovers, is_fresh, sentinels_in_words
+from ..values import SentinelPoll
+from .concurrent_failover import poll_until_decided, successor, yield_if_replaced
 
 
-def roll_back(run: Run, plan: Plan, seen: Look, at_risk: Position | None = None) -> None:
+def roll_back(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None = None) -> None:
     """Make the old master a master again. Call this only if no Sentinel was told to fail over, or none can still act on it.
 
-    This host or the old master may stand still at any moment, and Sentinel may fail over meanwhile. So if the last look is old,
+    This host or the old master may stall at any moment, and Sentinel may fail over meanwhile. So if the last poll is old,
     the Sentinels are asked again, before the order and after it.
 
     Args:
         run: The run.
         plan: The move that is given up.
-        seen: The last look at the Sentinels. It showed no failover.
+        poll: The last poll of the Sentinels. It showed no failover.
         at_risk: The position up to which the old master has acknowledged writes, if a replica may lack some of them.
 
     Raises:
@@ -38,41 +38,41 @@ def roll_back(run: Run, plan: Plan, seen: Look, at_risk: Position | None = None)
         IncompleteError: The old master is the master again, and may have lost writes.
     """
     try:
-        seen = _order_twice_at_most(run, plan, seen, at_risk)
+        poll = _promote_with_one_retry(run, plan, poll, at_risk)
     except ServerError as error:
         raise _failed(run, plan, error, at_risk) from error
     run.timeline.add(EntryKind.ROLLED_BACK, plan.old_master, f"{plan.old_master} is the master again")
-    may_be_replaced = not is_young(run, seen)
+    may_be_replaced = not is_fresh(run, poll)
     # The demotion has saved the role of a replica.
     save_role(run, plan.old_master)
     if may_be_replaced:
-        give_way(run, plan.old_master)
+        yield_if_replaced(run, plan.old_master)
     if why := _why_not_kept(run, plan, at_risk):
         raise writes_lost(run, plan, why)
 
 
-def _order_twice_at_most(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> Look:
-    """As :func:`_order`. If the connection fails and the same process still answers, see what became of the order, and repeat it if necessary."""
+def _promote_with_one_retry(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None) -> SentinelPoll:
+    """As :func:`_promote_old_master`. If the connection fails and the same process still answers, see what became of the order, and repeat it if necessary."""
     try:
-        return _order(run, plan, seen, at_risk)
+        return _promote_old_master(run, plan, poll, at_risk)
     except LinkError:
         if has_restarted(run, plan.old_master) is not False:
             raise
     if replication(run, plan.old_master).is_master:
-        return seen
-    return _order(run, plan, seen, at_risk)
+        return poll
+    return _promote_old_master(run, plan, poll, at_risk)
 
 
-def _order(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> Look:
-    """Tell the old master to be a master, unless a Sentinel has failed over. Return the last look at the Sentinels."""
+def _promote_old_master(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None) -> SentinelPoll:
+    """Tell the old master to be a master, unless a Sentinel has failed over. Return the last poll of the Sentinels."""
     client = run.pool.node(plan.old_master)
     # The node may have closed the connection. A question reconnects, an order does not.
     client.query("ROLE")
-    if not _is_good_enough(run, plan, seen, at_risk):
-        seen = decided_look(run, plan.old_master)
-        _require_no_rival(run, plan, seen, at_risk)
+    if not _is_good_enough(run, plan, poll, at_risk):
+        poll = poll_until_decided(run, plan.old_master)
+        _require_no_concurrent_failover(run, plan, poll, at_risk)
     client.execute_once("REPLICAOF", "NO", "ONE")
-    return seen
+    return poll
 
 
 def writes_lost(run: Run, plan: Plan, why: str) -> FailoverError:
@@ -93,25 +93,25 @@ def _failed(run: Run, plan: Plan, error: ServerError, at_risk: Position | None) 
     return failure("roll_back_failed", message, if_left_alone=plan.if_left_alone)
 
 
-def _is_good_enough(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> bool:
-    """Whether the order may go out without a new look.
+def _is_good_enough(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None) -> bool:
+    """Whether the order may go out without a new poll.
 
     If writes are at risk, a copy is on its way, and one slow Sentinel would let it win. Then it is enough that no Sentinel can have called the
     old master down since.
     """
-    age_ms = 1000 * (run.clock.now_s() - seen.sent_at_s)
-    return is_young(run, seen) or (at_risk is not None and age_ms < plan.down_after_ms)
+    age_ms = 1000 * (run.clock.now_s() - poll.sent_at_s)
+    return is_fresh(run, poll) or (at_risk is not None and age_ms < plan.down_after_ms)
 
 
-def _require_no_rival(run: Run, plan: Plan, seen: Look, at_risk: Position | None) -> None:
-    found = rivals(run, seen, plan.old_master)
+def _require_no_concurrent_failover(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None) -> None:
+    found = concurrent_failovers(run, poll, plan.old_master)
     if not found:
         return
     message = f"{sentinels_in_words(found)}; {plan.old_master} stays a replica"
     if at_risk is not None:
-        other = successor(run, plan.old_master, seen)
+        other = successor(run, plan.old_master, poll)
         chosen = (other,) if other is not None else (plan.replica_to_promote, *plan.other_candidates)
-        answers = applied(run, chosen, FAST_ANSWER_S)
+        answers = replications(run, chosen, FAST_ANSWER_S)
         lacking = [str(node) for node, it in answers.items() if not (isinstance(it, Replication) and it.holds(at_risk))]
         if lacking:
             message = run.record.may_have_lost(f"{message}, and its last writes may be missing on {', '.join(lacking)}")

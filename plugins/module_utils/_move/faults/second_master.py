@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Notices a node that was a master beside the new one, and demotes an old master that has come back as a master.
+"""Notices a node that was a second master, and demotes an old master that has come back as a master.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -16,34 +16,34 @@ from ..commands.close_connections import close_connections
 from ..commands.replicaof import let_follow_anew
 from ..context import Run
 from ..queries.nodes import role
-from ..queries.sentinels import names_a_third
-from ..record import second_master
-from ..values import Look
+from ..queries.sentinels import reports_a_third
+from ..record import why_two_masters
+from ..values import SentinelPoll
 
 
-def notice_second_master(run: Run, master: Address, seen: Look) -> None:
+def notice_second_master(run: Run, master: Address, poll: SentinelPoll) -> None:
     """Deny ``lossless`` if another node was a master for a while, too.
 
-    This may happen between two looks. The events of the Sentinels still show it.
+    This may happen between two polls. The events of the Sentinels still show it.
     """
     record = run.record
     if not record.lossless:
         return
     # If this run finishes an interrupted one, writes had stopped before this run received its first event.
     since_s = record.fenced_at_s or 0.0
-    named = [said.named for said in seen.said.values()]
+    named = [reply.reported for reply in poll.replies.values()]
     # A leader whose failover another one ends has ordered a promotion, and never reports it as done.
     for channel in ("+failover-state-wait-promotion", "+promoted-slave", "+switch-master"):
         events = run.timeline.events(since_s, channel, run.request.master_name)
-        in_vain = run.named_in_vain if channel == "+switch-master" else None
+        in_vain = run.announced_in_vain if channel == "+switch-master" else None
         named += [event.instance for _sentinel, event in events if not run.same_now(event.instance, in_vain)]
-    others = [it for it in named if names_a_third(run, it, master)]
-    # Sentinel does this only to a node that was a master beside the one that it names. That may be the old master, too.
+    others = [it for it in named if reports_a_third(run, it, master)]
+    # Sentinel does this only to a node that was a second master. That may be the old master, too.
     converted = run.timeline.events(since_s, "+convert-to-slave", run.request.master_name)
     others += [event.instance for _sentinel, event in converted]
     other = next(filter(None, others), None)
     if other is not None:
-        record.deny_lossless(second_master(other))
+        record.deny_lossless(why_two_masters(other))
 
 
 def demote_again(run: Run, plan: Plan, master: Address) -> None:

@@ -9,29 +9,31 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from ..._model.errors import ServerError
-from ..._model.hello import NoRoute, epoch_of, routes
+from ..._model.hello import NoRoute, epoch_of, routes_to
 from ..._plan.plan import Plan
-from ..commands.hello import other_sentinels, poll_objections, reserve_epoch, teach_all, tell_all
+from ..commands.hello import other_sentinels, poll_objections, publish_hello, reserve_epoch, reserve_on_all
 from ..context import Run
-from ..queries.crashes import has_ended, has_restarted, has_sentinel_ended, refuses_connection
+from ..queries.crashes import has_crashed, has_restarted, has_sentinel_crashed, refuses_connection
 from ..queries.nodes import replica_roles, role
-from ..queries.sentinels import chosen_replica, look
-from ..values import Demotion, LedFailover, Look
+from ..queries.sentinels import chosen_replica, poll_sentinels
+from ..values import Demotion, LedFailover, SentinelPoll
 from .crash import make_leader_give_up
 
 PROMOTING = ("send_slaveof_noone", "wait_promotion")
 """The states of a failover whose leader has chosen a replica, and has not seen it as a master yet."""
 
 
-def end_for_crashed_replica(run: Run, plan: Plan, led: LedFailover, seen: Look, demotion: Demotion | None) -> bool:
-    """If the process of the replica has ended that the leader promotes, make the leader give up. Return whether it has."""
-    said = seen.said.get(led.leader)
-    if demotion is None or said is None or said.entry.failover_state not in PROMOTING:
+def end_for_crashed_replica(
+    run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll, demotion: Demotion | None
+) -> bool:
+    """If the replica that the leader promotes has crashed, make the leader give up. Return whether it has."""
+    reply = poll.replies.get(led.leader)
+    if demotion is None or reply is None or reply.entry.failover_state not in PROMOTING:
         return False
     replica = chosen_replica(run, led) or plan.replica_to_promote
-    if not has_ended(run, replica):
+    if not has_crashed(run, replica):
         return False
-    return make_leader_give_up(run, plan, replica, led.leader, said.entry.failover_timeout_ms)
+    return make_leader_give_up(run, plan, replica, led.leader, reply.entry.failover_timeout_ms)
 
 
 def announce_for_leader(run: Run, plan: Plan, led: LedFailover) -> None:
@@ -43,21 +45,23 @@ def announce_for_leader(run: Run, plan: Plan, led: LedFailover) -> None:
     masters = [address for address, it in replica_roles(run, plan).items() if it == "master"]
     epoch = epoch_of(run.timeline.events_of(led.leader, led.sent_at_s), run.request.master_name)
     chosen = chosen_replica(run, led)
-    # A leader says which replica it has chosen, 0.1 s before it orders its promotion.
+    # A leader says which replica it has chosen, one tick before it orders its promotion.
     if len(masters) != 1 or epoch is None:
         return
     (master,) = masters
-    if not run.same_now(chosen, master) and (chosen is not None or not has_sentinel_ended(run, led.leader)):
+    if not run.same_now(chosen, master) and (chosen is not None or not has_sentinel_crashed(run, led.leader)):
         return
-    ways = other_sentinels(routes(run.snapshot, master, led.leader), led.leader)
-    if teach_all(run, ways, epoch) and not poll_objections(run, plan, None, epoch, look(run, of=ways)):
-        told = tell_all(run, ways, epoch, master)
+    routes = other_sentinels(routes_to(run.snapshot, master, led.leader), led.leader)
+    if reserve_on_all(run, routes, epoch) and not poll_objections(
+        run, plan, None, epoch, poll_sentinels(run, of=routes)
+    ):
+        accepted = publish_hello(run, routes, epoch, master)
         run.note(
-            f"Sentinel {led.leader} led the failover and fell silent; this run told {', '.join(map(str, told)) or 'no other'} of {master}"
+            f"Sentinel {led.leader} led the failover and fell silent; this run told {', '.join(map(str, accepted)) or 'no other'} of {master}"
         )
 
 
-def promote_for_leader(run: Run, plan: Plan, led: LedFailover, seen: Look, demotion: Demotion | None) -> bool:
+def promote_for_leader(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll, demotion: Demotion | None) -> bool:
     """Promote the replica that the leader has chosen, if the leader has not managed to, and the replica has every acknowledged write.
 
     A Sentinel that lacks a permission on the node does not notice that its order was refused. It would wait until ``failover-timeout`` is over.
@@ -66,12 +70,12 @@ def promote_for_leader(run: Run, plan: Plan, led: LedFailover, seen: Look, demot
     Returns:
         Whether the replica was promoted.
     """
-    said = seen.said.get(led.leader)
+    reply = poll.replies.get(led.leader)
     chosen = chosen_replica(run, led)
-    if said is None or said.entry.failover_state != "wait_promotion" or chosen is None:
+    if reply is None or reply.entry.failover_state != "wait_promotion" or chosen is None:
         return False
-    holders = demotion.holders if demotion is not None else ()
-    if not any(run.same_now(chosen, holder) for holder in holders) or role(run, chosen) != "replica":
+    caught_up = demotion.caught_up if demotion is not None else ()
+    if not any(run.same_now(chosen, replica) for replica in caught_up) or role(run, chosen) != "replica":
         return False
     if has_restarted(run, chosen) is not False:
         return False  # It may have lost its data.
@@ -90,18 +94,18 @@ def promote_for_leader(run: Run, plan: Plan, led: LedFailover, seen: Look, demot
     return True
 
 
-def end_failover_in_tilt(run: Run, plan: Plan, led: LedFailover, seen: Look) -> int | None:
+def end_failover_in_tilt(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll) -> int | None:
     """Send the hello to a leader that is in TILT. It would do nothing for 30 s, but it reads hellos. Return the epoch, or ``None`` if none was sent."""
-    if led.leader not in seen.undecided() or not seen.said[led.leader].tilt:
+    if led.leader not in poll.undecided() or not poll.replies[led.leader].tilt:
         return None
     epoch = epoch_of(run.timeline.events_of(led.leader, led.sent_at_s), run.request.master_name)
-    ways = routes(run.snapshot, plan.replica_to_promote, led.leader)
-    if epoch is None or any(isinstance(way, NoRoute) for way in ways.values()):
+    routes = routes_to(run.snapshot, plan.replica_to_promote, led.leader)
+    if epoch is None or any(isinstance(route, NoRoute) for route in routes.values()):
         return None
-    if poll_objections(run, plan, led.leader, epoch, reserve_epoch(run, other_sentinels(ways, led.leader), epoch)):
+    if poll_objections(run, plan, led.leader, epoch, reserve_epoch(run, other_sentinels(routes, led.leader), epoch)):
         return None
     run.record.note_failed_promotion(
-        f"Sentinel {led.leader} went into TILT while it led the failover; this run went on in its place"
+        f"Sentinel {led.leader} went into TILT while it led the failover; this run took over"
     )
-    tell_all(run, {led.leader: ways[led.leader]}, epoch, plan.replica_to_promote)
+    publish_hello(run, {led.leader: routes[led.leader]}, epoch, plan.replica_to_promote)
     return epoch

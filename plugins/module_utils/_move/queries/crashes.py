@@ -19,7 +19,7 @@ from ..._model.replies import (
 )
 from ..._plan.plan import Plan
 from ..context import Run
-from .nodes import FAST_ANSWER_S, applied
+from .nodes import FAST_ANSWER_S, replications
 
 
 def has_restarted(run: Run, address: Address) -> bool | None:
@@ -32,13 +32,13 @@ def has_restarted(run: Run, address: Address) -> bool | None:
     return info.get("run_id") != known if known else None
 
 
-def has_ended(run: Run, replica: Address) -> bool:
-    """Whether the process of a replica has ended since the run began. Another one may have started since, perhaps without the data."""
+def has_crashed(run: Run, replica: Address) -> bool:
+    """Whether a replica has crashed since the run began. Another one may have started since, perhaps without the data."""
     return refuses_connection(run.pool.node(replica)) or has_restarted(run, replica) is True
 
 
-def has_sentinel_ended(run: Run, sentinel: Address) -> bool:
-    """Whether the process of a Sentinel has ended. A failover that it led has ended with it, and does not go on after a restart."""
+def has_sentinel_crashed(run: Run, sentinel: Address) -> bool:
+    """Whether a Sentinel has crashed. A failover that it led has ended with it, and does not continue after a restart."""
     return refuses_connection(run.pool.sentinel(sentinel))
 
 
@@ -55,7 +55,7 @@ def refuses_connection(client: Client) -> bool:
 
 def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
     """Why the new master may have lost its data in a restart. Empty if nothing points to that, or if it is a replica again: nobody copies it then."""
-    new = applied(run, (master,), FAST_ANSWER_S)[master]
+    new = replications(run, (master,), FAST_ANSWER_S)[master]
     if isinstance(new, Replication) and not new.is_master:
         return ""
     if has_restarted(run, master):
@@ -64,11 +64,11 @@ def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
     if not isinstance(new, Replication) or old is None or old.replication is None:
         return ""
     if plan.epoch is not None and new.replid == old.replication.replid:
-        # Only a Sentinel had missed this move. It may be so long ago that the master has forgotten the history before it.
+        # Only a Sentinel had missed this move. It may be so long ago that the master has forgotten the replid before it.
         return ""
     if new.has_broken_with(old.replication):
         return (
-            f"the new master {master} does not go on with the writes of {plan.old_master}:"
+            f"the new master {master} does not continue the writes of {plan.old_master}:"
             " it has restarted, perhaps without its data, or it has copied a node that has"
         )
     if not is_asked(run.snapshot, master) and new.began_behind(old.replication):

@@ -14,30 +14,30 @@ from ..._model.replies import Replication
 from ..._plan.fence import SURE_PART_OF_LEASE
 from ..._plan.plan import Plan
 from ..context import Run
-from .nodes import FAST_ANSWER_S, applied
-from .sentinels import SENTINEL_ANSWER_S, look
+from .nodes import FAST_ANSWER_S, replications
+from .sentinels import SENTINEL_ANSWER_S, poll_sentinels
 
-HAS_MS = 120.0
-"""How long the promotion by this program may take (see :func:`is_near`). About then the leader orders the promotion of another replica."""
-LOOKS_AT_DISTANCE = 5
+PROMOTION_BUDGET_MS = 120.0
+"""How long the promotion by the module may take (see :func:`is_near`). About then the leader orders the promotion of another replica."""
+MEASUREMENTS = 5
 
 
 def is_near(run: Run, plan: Plan) -> bool:
-    """Whether this program can promote before the leader orders the promotion of another replica.
+    """Whether the module can promote before the leader orders the promotion of another replica.
 
     The trigger, a reserved epoch and the hello to the leader must fit into that time, so as many questions are timed here. One slow answer may be due to a busy
     host, so a few tries are made.
     """
-    for _attempt in range(LOOKS_AT_DISTANCE):
+    for _attempt in range(MEASUREMENTS):
         began_s = run.clock.now_s()
-        look(run, of=plan.leaders[:1])
+        poll_sentinels(run, of=plan.leaders[:1])
         leader_s = run.clock.now_s() - began_s
-        applied(run, (plan.replica_to_promote,), FAST_ANSWER_S)
+        replications(run, (plan.replica_to_promote,), FAST_ANSWER_S)
         asked_s = run.clock.now_s()
-        look(run)
+        poll_sentinels(run)
         ended_s = run.clock.now_s()
         needed_ms = 1000 * (ended_s - began_s + leader_s / 2)
-        if 1000 * (ended_s - asked_s) < POLL_FRESH_MS and needed_ms <= HAS_MS:
+        if 1000 * (ended_s - asked_s) < POLL_FRESH_MS and needed_ms <= PROMOTION_BUDGET_MS:
             return True
     return False
 
@@ -54,7 +54,7 @@ def refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
     if planned_in_s < has_s:
         return
     tries = []
-    for _attempt in range(LOOKS_AT_DISTANCE):
+    for _attempt in range(MEASUREMENTS):
         if (trips_s := _round_trips_s(run, plan)) is None:
             return  # A later step names the server that is silent.
         tries.append(trips_s)
@@ -75,8 +75,8 @@ def _round_trips_s(run: Run, plan: Plan) -> list[float] | None:
     trips_s = []
     for nodes in ((plan.old_master,), (plan.replica_to_promote, *plan.other_candidates)):
         began_s = run.clock.now_s()
-        if not all(isinstance(it, Replication) for it in applied(run, nodes, SENTINEL_ANSWER_S).values()):
+        if not all(isinstance(it, Replication) for it in replications(run, nodes, SENTINEL_ANSWER_S).values()):
             return None
         trips_s.append(run.clock.now_s() - began_s)
-    seen = look(run)
-    return None if seen.silent else [*trips_s, run.clock.now_s() - seen.sent_at_s]
+    poll = poll_sentinels(run)
+    return None if poll.unreachable else [*trips_s, run.clock.now_s() - poll.sent_at_s]

@@ -16,7 +16,7 @@ from ..._model.strategy import PromotedBy
 from ..context import Run
 from ..values import Demotion, Promotion
 from .crashes import has_restarted
-from .nodes import FAST_ANSWER_S, applied
+from .nodes import FAST_ANSWER_S, replications
 
 
 def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) -> None:
@@ -35,7 +35,7 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
         record.deny_lossless(f"{promotion.master} may lack writes: as a replica {skipped}")
     elif promotion.by == PromotedBy.SENTINEL and (source := _restarted_source(run, promotion.master, demotion)):
         record.deny_lossless(f"{promotion.master} may have copied what {source} had after a restart")
-    elif any(run.same_now(promotion.master, holder) for holder in demotion.holders):
+    elif any(run.same_now(promotion.master, replica) for replica in demotion.caught_up):
         record.prove_lossless(demotion.proof)
     else:
         chosen = (
@@ -48,7 +48,7 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
 
 def _restarted_source(run: Run, master: Address, demotion: Demotion) -> Address | None:
     """A restarted node whose data the new master may have copied before its promotion. The old master passes on what it gets from that node."""
-    said = applied(run, (master,), FAST_ANSWER_S)[master]
-    if isinstance(said, Replication) and said.continues(demotion.final):
+    reply = replications(run, (master,), FAST_ANSWER_S)[master]
+    if isinstance(reply, Replication) and reply.continues(demotion.final):
         return None
-    return next((it for it in demotion.holders if not run.same_now(it, master) and has_restarted(run, it)), None)
+    return next((it for it in demotion.caught_up if not run.same_now(it, master) and has_restarted(run, it)), None)

@@ -49,8 +49,8 @@ def role(run: Run, address: Address, default: str | None = None) -> str | None:
         return default
 
 
-def applied(run: Run, addresses: Sequence[Address], timeout_s: float) -> dict[Address, Replication | ServerError]:
-    """``INFO replication`` of several nodes, which are asked side by side."""
+def replications(run: Run, addresses: Sequence[Address], timeout_s: float) -> dict[Address, Replication | ServerError]:
+    """``INFO replication`` of several nodes, which are asked in parallel."""
 
     def parse(replies: Sequence[Any]) -> Replication:
         return parse_replication(parse_info(replies[0]))
@@ -73,7 +73,7 @@ def wait_applied(
         addresses: The nodes.
         wanted: The position.
         deadline_s: When to give up, in monotonic seconds.
-        meanwhile: Called before each look.
+        meanwhile: Called before each poll.
 
     Returns:
         The nodes that had not applied it by the deadline, each with the reason.
@@ -84,7 +84,7 @@ def wait_applied(
     for wait in run.polling_loop(FAST_POLL_S, deadline_s=deadline_s, strict=True):
         left_s = deadline_s - run.clock.now_s()
         meanwhile()
-        answers = applied(run, tuple(behind), min(left_s, FAST_ANSWER_S))
+        answers = replications(run, tuple(behind), min(left_s, FAST_ANSWER_S))
         # In the last round a node may not have enough time to answer. Then its earlier reason stays.
         cut_short = left_s < FAST_ANSWER_S
         behind = {
@@ -107,7 +107,7 @@ def why_behind(answer: Replication | ServerError, wanted: Position) -> str:
     if answer.has_applied(wanted):
         return ""
     if answer.replid != wanted.replid:
-        return "it follows another history of writes: its master has restarted, or is another one"
+        return "it follows another replid: its master has restarted, or is another one"
     return f"applied {answer.applied_offset} of {wanted}, link {'up' if answer.link_up else 'down'}"
 
 

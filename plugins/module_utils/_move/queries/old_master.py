@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Checks that the demoted master has stayed a replica, before a run goes on to promote.
+"""Checks that the demoted master has stayed a replica, before a run promotes.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -12,9 +12,9 @@ from ..._model.errors import FailoverError, ServerError, failure
 from ..._model.replies import Replication
 from ..._plan.plan import Plan
 from ..context import Run
-from ..values import Demotion, Look
-from .nodes import FAST_ANSWER_S, applied, replication
-from .sentinels import rivals
+from ..values import Demotion, SentinelPoll
+from .nodes import FAST_ANSWER_S, replication, replications
+from .sentinels import concurrent_failovers
 
 STANDS_S = 3.0
 """How long after the demotion an old master that does not answer is taken for a replica. The lock keeps other runs away from it, and no person is
@@ -31,7 +31,7 @@ def require_replica(run: Run, plan: Plan, demotion: Demotion) -> Replication | N
         UnknownOutcomeError: Somebody has made it a master since, or it does not answer and the demotion is longer ago.
     """
     old_master = plan.old_master
-    surely_stands = run.clock.now_s() - demotion.seen.sent_at_s <= STANDS_S
+    surely_stands = run.clock.now_s() - demotion.poll.sent_at_s <= STANDS_S
     try:
         now = replication(run, old_master, FAST_ANSWER_S if surely_stands else None)
     except ServerError as error:
@@ -43,23 +43,25 @@ def require_replica(run: Run, plan: Plan, demotion: Demotion) -> Replication | N
     return now
 
 
-def require_no_own_writes(run: Run, plan: Plan, demotion: Demotion, old_master: Replication, seen: Look) -> None:
-    """See that the old master has got nothing since its demotion, except from the new master of a failover that the look shows.
+def require_no_own_writes(
+    run: Run, plan: Plan, demotion: Demotion, old_master: Replication, poll: SentinelPoll
+) -> None:
+    """See that the old master has got nothing since its demotion, except from the new master of a failover that the poll shows.
 
-    A node draws a new replication id each time that it is promoted. So a master that has the present id of the old master has begun that history.
-    If the history before it is the one that ended with the demotion, the old master has begun none of its own.
+    A node draws a new replication id each time that it is promoted. So a master that has the present id of the old master has begun that replid.
+    If the replid before it is the one that ended with the demotion, the old master has begun none of its own.
 
     Raises:
         UnknownOutcomeError: Its offset has gone on for another reason.
     """
     if old_master.offset <= demotion.final.offset:
         return
-    answers = applied(run, demotion.holders, FAST_ANSWER_S).values()
+    answers = replications(run, demotion.caught_up, FAST_ANSWER_S).values()
     of_masters = [it.replid for it in answers if isinstance(it, Replication) and it.is_master]
     only_followed = old_master.replid in of_masters and old_master.continues(demotion.final)
-    if not (only_followed and rivals(run, seen, plan.old_master)):
+    if not (only_followed and concurrent_failovers(run, poll, plan.old_master)):
         why = "has been a master again since it was demoted, or somebody has promoted another node"
-        raise not_triggered(f"{plan.old_master} {why}: it went on to {old_master.position}")
+        raise not_triggered(f"{plan.old_master} {why}: its offset has grown to {old_master.position}")
 
 
 def not_triggered(why: str) -> FailoverError:

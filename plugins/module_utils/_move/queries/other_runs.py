@@ -28,7 +28,7 @@ def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
     if other := earlier_holder(rows, own):
         raise failure(
             "another_run",
-            f"another run of this program is moving {run.request.master_name}: its connection to {client.address}"
+            f"another run of the module is moving {run.request.master_name}: its connection to {client.address}"
             f" comes from {other.address} and is {other.age_s} s old",
             connection=other.id,
         )

@@ -14,8 +14,8 @@ from ..._model.address import Address
 from ..._model.replies import Replication
 from ..context import Run
 from ..record import Outage
-from ..values import Look
-from .nodes import FAST_ANSWER_S, applied
+from ..values import SentinelPoll
+from .nodes import FAST_ANSWER_S, replications
 
 
 def notice_refusal(run: Run, master: Address, answer: Replication) -> None:
@@ -28,7 +28,7 @@ def notice_refusal(run: Run, master: Address, answer: Replication) -> None:
         outage = Outage(
             f"The new master {master} refuses every write: {answer.good_replicas} of the {wanted} replicas that its min-replicas-to-write demands"
             " are in sync",
-            f"Writes go on when enough replicas follow: look in their logs why they do not. To take writes without them, send CONFIG SET"
+            f"Writes resume when enough replicas follow: look in their logs why they do not. To take writes without them, send CONFIG SET"
             f" min-replicas-to-write {answer.good_replicas} to {master}, and set it back afterwards.",
         )
         record.writes_refused(outage)
@@ -40,14 +40,14 @@ def ask_if_writable(run: Run, master: Address) -> None:
     """Ask a new master whether it takes writes, if it needs replicas for that."""
     known = run.snapshot.node(master)
     if known is not None and known.reachable and wanted_replicas(known):
-        answer = applied(run, (master,), FAST_ANSWER_S)[master]
+        answer = replications(run, (master,), FAST_ANSWER_S)[master]
         if isinstance(answer, Replication):
             notice_refusal(run, master, answer)
 
 
-def notice_stuck_leader(run: Run, poll: Look | None = None) -> bool:
+def notice_stuck_leader(run: Run, poll: SentinelPoll | None = None) -> bool:
     """Record and return whether a Sentinel waits for a new master that has died. Without a poll, the snapshot counts."""
-    replies = {address: (it.entry, it.named) for address, it in poll.said.items()} if poll else None
+    replies = {address: (it.entry, it.reported) for address, it in poll.replies.items()} if poll else None
     check = stuck_leader_in(run.snapshot) if replies is None else stuck_leader(run.snapshot, replies)
     run.record.leader_stuck(Outage(check.detail, check.remedy) if check else None)
     return check is not None

@@ -25,17 +25,17 @@ from ..._model.replies import (
     parse_replica_entries,
 )
 from ..context import Run
-from ..values import LedFailover, Look, SentinelSaid
+from ..values import LedFailover, SentinelPoll, SentinelReply
 
 SENTINEL_ANSWER_S = 0.5
-LOOK_AROUND_S = 0.25
+SENTINEL_POLL_S = 0.25
 LEADER_SILENCE_S = 3.0
-"""A leader that is alive orders the promotion within 0.3 s. After ten times as long without an action it will not act any more."""
+"""A leader that is alive orders the promotion within a few ticks. After this time without an action it will not act any more."""
 
 TRIGGER_ANSWER_S = 2.0
 
-MOST_LOOKING_S = 1.0
-"""How long the module tries to get a recent look."""
+FRESH_POLL_WAIT_S = 1.0
+"""How long the module tries to get a fresh poll."""
 DEAD_SERVER_WAIT_S = 5.0
 """How long to wait if only servers that no longer answer are missing. Others are waited for longer."""
 STAYS_WAIT_S = 0.5
@@ -45,7 +45,7 @@ PROMOTION_POLL_S = 0.004
 
 
 def replicas_shown(run: Run, sentinels: Collection[Address]) -> dict[Address, tuple[ReplicaEntry, ...]]:
-    """The replicas that each of these Sentinels shows. A Sentinel that does not answer is left out."""
+    """The replicas that each of these Sentinels shows. A Sentinel that does not answer is skipped."""
     answers = run.pool.gather(
         sentinels,
         lambda address: parse_replica_entries(
@@ -55,94 +55,98 @@ def replicas_shown(run: Run, sentinels: Collection[Address]) -> dict[Address, tu
     return {address: entries for address, entries in answers.items() if isinstance(entries, tuple)}
 
 
-def named_master(run: Run, sentinel: Address) -> Address | None:
+def reported_master(run: Run, sentinel: Address) -> Address | None:
     """The master that a Sentinel names to clients.
 
     Raises:
         ServerError: The Sentinel cannot be asked.
     """
-    return parse_named(run.pool.sentinel(sentinel).query(*_named_question(run), timeout_s=SENTINEL_ANSWER_S))
+    return parse_reported(run.pool.sentinel(sentinel).query(*_master_question(run), timeout_s=SENTINEL_ANSWER_S))
 
 
-def _named_question(run: Run) -> tuple[str, str, str]:
+def _master_question(run: Run) -> tuple[str, str, str]:
     return ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", run.request.master_name)
 
 
-def parse_named(reply: Any) -> Address | None:
+def parse_reported(reply: Any) -> Address | None:
     """The address in a reply of ``SENTINEL GET-MASTER-ADDR-BY-NAME``."""
     return Address(str(reply[0]), int(reply[1])) if reply else None
 
 
-def parse_said(replies: Sequence[Any]) -> SentinelSaid:
-    """Read the replies to the questions of a look, in the order of the questions."""
+def parse_poll(replies: Sequence[Any]) -> SentinelReply:
+    """Read the replies to the questions of a poll, in the order of the questions."""
     entry, named, *info = replies
     tilt = bool(info) and parse_info(info[0]).get("sentinel_tilt", "0") != "0"
-    return SentinelSaid(parse_master_entry(entry), parse_named(named), tilt)
+    return SentinelReply(parse_master_entry(entry), parse_reported(named), tilt)
 
 
-def look_questions(run: Run) -> list[tuple[object, ...]]:
-    """The questions that a look sends to each Sentinel."""
-    return [("SENTINEL", "MASTER", run.request.master_name), _named_question(run)]
+def poll_commands(run: Run) -> list[tuple[object, ...]]:
+    """The questions that a poll sends to each Sentinel."""
+    return [("SENTINEL", "MASTER", run.request.master_name), _master_question(run)]
 
 
-def is_named(run: Run, seen: Look, node: Address) -> bool:
-    """Whether at least one Sentinel names this node as the master in a look."""
-    return any(run.same_now(said.named, node) for said in seen.said.values())
+def is_reported(run: Run, poll: SentinelPoll, node: Address) -> bool:
+    """Whether at least one Sentinel names this node as the master in a poll."""
+    return any(run.same_now(reply.reported, node) for reply in poll.replies.values())
 
 
-def look(run: Run, tilt: bool = False, of: Iterable[Address] | None = None) -> Look:
-    """Ask every Sentinel, side by side, what it holds for the master and whether it leads a failover.
+def poll_sentinels(run: Run, tilt: bool = False, of: Iterable[Address] | None = None) -> SentinelPoll:
+    """Ask every Sentinel, in parallel, what it holds for the master and whether it leads a failover.
 
     Args:
         run: The run.
         tilt: Also ask whether each Sentinel is in TILT.
         of: Ask only these Sentinels.
     """
-    return look_and_ask(run, polls(run, run.sentinels if of is None else of, tilt), {})[0]
+    return poll_and_query(run, poll_messages(run, run.sentinels if of is None else of, tilt), {})[0]
 
 
-def polls(run: Run, sentinels: Iterable[Address], tilt: bool = False) -> dict[Address, Message[SentinelSaid]]:
-    """The messages of a look at these Sentinels."""
-    questions = look_questions(run) + ([("INFO", "sentinel")] if tilt else [])
-    return {it: Message(run.pool.sentinel(it), questions, parse_said, SENTINEL_ANSWER_S) for it in sentinels}
+def poll_messages(run: Run, sentinels: Iterable[Address], tilt: bool = False) -> dict[Address, Message[SentinelReply]]:
+    """The messages of a poll of these Sentinels."""
+    questions = poll_commands(run) + ([("INFO", "sentinel")] if tilt else [])
+    return {it: Message(run.pool.sentinel(it), questions, parse_poll, SENTINEL_ANSWER_S) for it in sentinels}
 
 
-def look_and_ask(
-    run: Run, to_sentinels: Mapping[Address, Message[SentinelSaid]], to_nodes: Mapping[Address, Message[Value]]
-) -> tuple[Look, dict[Address, Value | ServerError]]:
-    """Look at Sentinels, and ask nodes in the same round trip. The nodes are asked last, so that a replica has the most time to catch up."""
+def poll_and_query(
+    run: Run, to_sentinels: Mapping[Address, Message[SentinelReply]], to_nodes: Mapping[Address, Message[Value]]
+) -> tuple[SentinelPoll, dict[Address, Value | ServerError]]:
+    """Poll Sentinels, and ask nodes in the same round trip. The nodes are asked last, so that a replica has the most time to catch up."""
     sent_at_s = run.clock.now_s()
     messages: dict[Address, Message[Any]] = {**to_sentinels, **to_nodes}
     answers = run.pool.exchange(messages)
-    said = {address: it for address in to_sentinels if isinstance(it := answers[address], SentinelSaid)}
-    silent = {address: answers[address].message for address in to_sentinels if address not in said}
-    return Look(sent_at_s, said, silent), {address: answers[address] for address in to_nodes}
+    replies = {address: it for address in to_sentinels if isinstance(it := answers[address], SentinelReply)}
+    silent = {address: answers[address].message for address in to_sentinels if address not in replies}
+    return SentinelPoll(sent_at_s, replies, silent), {address: answers[address] for address in to_nodes}
 
 
-def is_young(run: Run, seen: Look) -> bool:
-    """Whether a look is recent enough to act on: no failover that began after it has promoted a replica yet."""
-    return (run.clock.now_s() - seen.sent_at_s) * 1000 <= POLL_FRESH_MS
+def is_fresh(run: Run, poll: SentinelPoll) -> bool:
+    """Whether a poll is recent enough to act on: no failover that began after it has promoted a replica yet."""
+    return (run.clock.now_s() - poll.sent_at_s) * 1000 <= POLL_FRESH_MS
 
 
-def rivals(run: Run, seen: Look, old_master: Address, leader: Address | None = None) -> dict[Address, str]:
+def concurrent_failovers(
+    run: Run, poll: SentinelPoll, old_master: Address, leader: Address | None = None
+) -> dict[Address, str]:
     """Sentinels that name another master than the old one, or lead a failover and are not ``leader``. Each with a text that says what it does."""
     found = {}
-    for address, said in seen.said.items():
-        if said.named is not None and not run.same_now(said.named, old_master):
-            found[address] = f"names {said.named}"
-        elif said.entry.failover_in_progress and address != leader:
-            found[address] = f"has begun a failover of its own ({said.entry.failover_state})"
+    for address, reply in poll.replies.items():
+        if reply.reported is not None and not run.same_now(reply.reported, old_master):
+            found[address] = f"names {reply.reported}"
+        elif reply.entry.failover_in_progress and address != leader:
+            found[address] = f"has begun a failover of its own ({reply.entry.failover_state})"
     return found
 
 
 def sentinels_in_words(found: Mapping[Address, str]) -> str:
-    """What :func:`rivals` has found, as one text."""
+    """What :func:`concurrent_failovers` has found, as one text."""
     return "; ".join(f"Sentinel {address} {text}" for address, text in found.items())
 
 
-def sentinels_missing(seen: Look) -> FailoverError:
+def sentinels_missing(poll: SentinelPoll) -> FailoverError:
     """The error that names the Sentinels that have stopped answering."""
-    silent = "; ".join(f"Sentinel {address} has stopped answering: {text}" for address, text in seen.silent.items())
+    silent = "; ".join(
+        f"Sentinel {address} has stopped answering: {text}" for address, text in poll.unreachable.items()
+    )
     return failure("sentinels_missing", silent)
 
 
@@ -157,9 +161,9 @@ class Dissent:
         return self.text
 
 
-def names_everywhere(run: Run, master: Address, sentinels: Sequence[Address]) -> dict[Address, Dissent]:
+def dissenting_sentinels(run: Run, master: Address, sentinels: Sequence[Address]) -> dict[Address, Dissent]:
     """The Sentinels, of those given, that do not report ``master``."""
-    answers = run.pool.gather(sentinels, lambda address: named_master(run, address))
+    answers = run.pool.gather(sentinels, lambda address: reported_master(run, address))
     found = {}
     for address, answer in answers.items():
         if isinstance(answer, ServerError):
@@ -180,27 +184,27 @@ def note_connection_ids(run: Run, leaders: Sequence[Address]) -> None:
         clients[address].connection_id = answer if isinstance(answer, int) else None
 
 
-def look_around(run: Run, found: Callable[[Look], str], since_s: float) -> str:
-    """Look at every Sentinel before an action. Return what speaks against the action, or an empty text.
+def poll_until_fresh(run: Run, found: Callable[[SentinelPoll], str], since_s: float) -> str:
+    """Poll every Sentinel before an action. Return what speaks against the action, or an empty text.
 
-    On a busy host a look may take longer than it stays valid. Then the look is repeated, for a second at most.
+    On a busy host a poll may take longer than it stays valid. Then the poll is repeated, for a second at most.
 
     Args:
         run: The run.
-        found: Returns what in a look speaks against the action, or an empty text.
+        found: Returns what in a poll speaks against the action, or an empty text.
         since_s: When that second began, in monotonic seconds.
     """
     while True:
-        seen = look(run)
-        if words := found(seen):
+        poll = poll_sentinels(run)
+        if words := found(poll):
             return words
-        if is_young(run, seen):
+        if is_fresh(run, poll):
             return ""
-        if run.clock.now_s() - since_s > MOST_LOOKING_S:
-            return f"each look at all Sentinels took longer than {POLL_FRESH_MS:g} ms"
+        if run.clock.now_s() - since_s > FRESH_POLL_WAIT_S:
+            return f"each poll of all Sentinels took longer than {POLL_FRESH_MS:g} ms"
 
 
-def names_a_third(run: Run, named: Address | None, master: Address) -> bool:
+def reports_a_third(run: Run, named: Address | None, master: Address) -> bool:
     """Whether a Sentinel names neither the new master nor the old one. A Sentinel that is late still names the old one."""
     return named is not None and not any(run.same_now(named, known) for known in (master, run.record.old_master))
 

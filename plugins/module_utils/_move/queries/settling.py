@@ -17,8 +17,8 @@ from ..._model.identity import is_name
 from ..._model.replies import MasterEntry, Replication, parse_info
 from ..._plan.strategies import DEAD_AFTER_MS
 from ..context import Run
-from ..record import second_master
-from ..values import Look
+from ..record import why_two_masters
+from ..values import SentinelPoll
 from .nodes import replication, why_not_following
 from .outage import notice_refusal
 from .sentinels import replicas_shown, stays
@@ -105,7 +105,7 @@ def _notice_new_master(run: Run, master: Address, waiting: NodeStates, new: Repl
 def _deny_if_given_back(run: Run, address: Address) -> None:
     """Deny ``lossless`` if the old master is a master again. What it has acknowledged since its demotion is lost once it follows."""
     if run.record.lossless and run.same_now(address, run.record.old_master):
-        run.record.deny_lossless(second_master(address))
+        run.record.deny_lossless(why_two_masters(address))
 
 
 def _ask_sentinels_about_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
@@ -124,30 +124,30 @@ def _ask_sentinels_about_nodes(run: Run, master: Address, waiting: NodeStates) -
             waiting.states[address] = "it cannot be asked from here, and no Sentinel shows that it follows"
 
 
-def notice_silence(run: Run, master: Address, waiting: NodeStates, seen: Look) -> None:
-    """Note whether a Sentinel has heard a new master that does not answer this program. Otherwise it may have died, and nobody takes writes."""
+def notice_silence(run: Run, master: Address, waiting: NodeStates, poll: SentinelPoll) -> None:
+    """Note whether a Sentinel has heard a new master that does not answer the module. Otherwise it may have died, and nobody takes writes."""
     if waiting.silent_since_s is None:
         return
     waiting.dead.add(master)
-    silent_ms = 1000 * (seen.sent_at_s - waiting.silent_since_s)
+    silent_ms = 1000 * (poll.sent_at_s - waiting.silent_since_s)
     # While a Sentinel leads a failover, its row is still about the old master.
-    rows = [said.entry for said in seen.said.values() if run.same_now(said.entry.address, master)]
+    rows = [reply.entry for reply in poll.replies.values() if run.same_now(reply.entry.address, master)]
     # When a Sentinel takes up a new master, its count begins at 0, although it has heard nothing yet.
     waiting.heard_of = waiting.heard_of or any(
         row.last_ping_sent_ms == 0 and JUST_TAKEN_UP_MS < row.last_ok_ping_ms < silent_ms for row in rows
     )
 
 
-def unsettled_sentinels(run: Run, seen: Look, master: Address, epoch: int) -> dict[Address, str]:
+def unsettled_sentinels(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> dict[Address, str]:
     """The Sentinels that do not name the new master yet or still lead a failover, each with the reason."""
-    found = dict(seen.silent)
-    for address, said in seen.said.items():
-        if said.entry.failover_in_progress:
-            stuck = said.entry.failover_state == "update_config" and is_name(master)
-            why = f"; its host cannot resolve {master.host}, and it goes on trying" if stuck else ""
-            found[address] = f"its failover is not over ({said.entry.failover_state}){why}"
-        elif not run.same_now(said.entry.address, master):
-            found[address] = f"it names {said.entry.address}{_why_it_stays(run, said.entry, master, epoch)}"
+    found = dict(poll.unreachable)
+    for address, reply in poll.replies.items():
+        if reply.entry.failover_in_progress:
+            stuck = reply.entry.failover_state == "update_config" and is_name(master)
+            why = f"; its host cannot resolve {master.host}, and it keeps trying" if stuck else ""
+            found[address] = f"its failover is not over ({reply.entry.failover_state}){why}"
+        elif not run.same_now(reply.entry.address, master):
+            found[address] = f"it names {reply.entry.address}{_why_it_stays(run, reply.entry, master, epoch)}"
     return found
 
 
@@ -159,7 +159,7 @@ def _why_it_stays(run: Run, entry: MasterEntry, master: Address, epoch: int) -> 
 
 
 def was_down(run: Run, address: Address) -> bool:
-    """Whether a node was down before the run: it did not answer this program, and a Sentinel saw it down."""
+    """Whether a node was down before the run: it did not answer the module, and a Sentinel saw it down."""
     snapshot = run.snapshot
     node = snapshot.node(address)
     if node is not None and node.reachable:

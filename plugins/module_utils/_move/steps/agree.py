@@ -18,22 +18,22 @@ from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..context import Run, each
 from ..faults.later_failover import moved_on_error
-from ..faults.split_brain import HEAL_FOR_S, Healed, find_split, heal, record_split, split_error
+from ..faults.split_brain import RESOLVE_FOR_S, Resolution, find_split, record_split, resolve_split, split_error
 from ..faults.stalled_leader import announce_for_leader, end_for_crashed_replica
 from ..queries.nodes import role
 from ..queries.sentinels import (
     DEAD_SERVER_WAIT_S,
     LEADER_SILENCE_S,
-    LOOK_AROUND_S,
     PROMOTION_POLL_S,
+    SENTINEL_POLL_S,
     STAYS_WAIT_S,
     Dissent,
-    look,
-    names_a_third,
-    names_everywhere,
+    dissenting_sentinels,
+    poll_sentinels,
+    reports_a_third,
     stays,
 )
-from ..values import Demotion, LedFailover, Look, Promotion
+from ..values import Demotion, LedFailover, Promotion, SentinelPoll
 
 AGREE_POLL_S = 0.004
 MOST_AGREE_WAIT_S = 30.0
@@ -51,19 +51,19 @@ def agree(run: Run, promotion: Promotion) -> Promotion:
         UnknownOutcomeError: Sentinels of one epoch still name two masters.
         IncompleteError: Sentinel has moved the master on meanwhile.
     """
-    behind = [address for address in run.sentinels if address not in promotion.named_by]
-    said: dict[Address, Dissent] = {}
+    behind = [address for address in run.sentinels if address not in promotion.reported_by]
+    dissents: dict[Address, Dissent] = {}
     if behind:
         with run.step(AGREE):
-            said = _wait_agreed(run, promotion, behind)
-            kept = _bring_together(run, promotion, said) if said else None
+            dissents = _wait_agreed(run, promotion, behind)
+            kept = _bring_together(run, promotion, dissents) if dissents else None
             if kept is not None:
                 promotion = _with_master(run, promotion, kept)
-                said = names_everywhere(run, kept, run.sentinels)
-    if not said:
+                dissents = dissenting_sentinels(run, kept, run.sentinels)
+    if not dissents:
         run.record.agreed(run.clock.now_s())
         run.timeline.add(EntryKind.AGREED, promotion.master, f"every Sentinel names {promotion.master}")
-    for address, text in said.items():
+    for address, text in dissents.items():
         run.note(f"Sentinel {address} did not name {promotion.master} in time: {text}")
     return promotion
 
@@ -78,44 +78,44 @@ def _with_master(run: Run, promotion: Promotion, kept: Address) -> Promotion:
 
 def _wait_agreed(run: Run, promotion: Promotion, behind: Sequence[Address]) -> dict[Address, Dissent]:
     for wait in run.polling_loop(AGREE_POLL_S):
-        said = names_everywhere(run, promotion.master, behind)
-        behind = list(said)
+        dissents = dissenting_sentinels(run, promotion.master, behind)
+        behind = list(dissents)
         is_late = wait.waited_s >= min(run.request.timeout_s, MOST_AGREE_WAIT_S)
-        if not said or is_late or _is_in_vain(run, promotion, said, wait.waited_s):
+        if not dissents or is_late or _is_in_vain(run, promotion, dissents, wait.waited_s):
             break
-        wait.pending = each(said, "Sentinel ")
-    return said
+        wait.pending = each(dissents, "Sentinel ")
+    return dissents
 
 
-def _is_in_vain(run: Run, promotion: Promotion, said: Mapping[Address, Dissent], waited_s: float) -> bool:
+def _is_in_vain(run: Run, promotion: Promotion, dissents: Mapping[Address, Dissent], waited_s: float) -> bool:
     """Whether waiting is useless: for long enough, each of these Sentinels has not answered, or keeps the master that it names."""
-    naming = [address for address, dissent in said.items() if dissent.answers]
-    if waited_s < (STAYS_WAIT_S if len(naming) == len(said) else DEAD_SERVER_WAIT_S):
+    naming = [address for address, dissent in dissents.items() if dissent.answers]
+    if waited_s < (STAYS_WAIT_S if len(naming) == len(dissents) else DEAD_SERVER_WAIT_S):
         return False
     if not naming:
         return True
-    seen = look(run)
-    if _has_moved_on(run, promotion, seen):
+    poll = poll_sentinels(run)
+    if _has_moved_on(run, promotion, poll):
         return True
-    split = find_split(run, seen, promotion.master, _epoch_of(run, promotion, seen))
+    split = find_split(run, poll, promotion.master, _epoch_of(run, promotion, poll))
     apart = split.others if split else {}
-    answers = {address: seen.said[address] for address in naming if address in seen.said}
+    answers = {address: poll.replies[address] for address in naming if address in poll.replies}
     return all(address in apart or stays(run, it.entry, promotion.epoch) for address, it in answers.items())
 
 
-def _has_moved_on(run: Run, promotion: Promotion, seen: Look) -> bool:
+def _has_moved_on(run: Run, promotion: Promotion, poll: SentinelPoll) -> bool:
     """Whether every Sentinel names a third node, neither the old nor the new master, and none is about to promote another one."""
-    at_rest = not seen.silent and not seen.undecided()
-    return at_rest and all(names_a_third(run, said.named, promotion.master) for said in seen.said.values())
+    at_rest = not poll.unreachable and not poll.undecided()
+    return at_rest and all(reports_a_third(run, reply.reported, promotion.master) for reply in poll.replies.values())
 
 
-def _epoch_of(run: Run, promotion: Promotion, seen: Look) -> int:
+def _epoch_of(run: Run, promotion: Promotion, poll: SentinelPoll) -> int:
     """The epoch of the Sentinels that name the new master."""
-    ours = [it.entry.config_epoch for it in seen.said.values() if run.same_now(it.named, promotion.master)]
+    ours = [it.entry.config_epoch for it in poll.replies.values() if run.same_now(it.reported, promotion.master)]
     return max(ours, default=promotion.epoch or 0)
 
 
-def _bring_together(run: Run, promotion: Promotion, said: Mapping[Address, Dissent]) -> Address | None:
+def _bring_together(run: Run, promotion: Promotion, dissents: Mapping[Address, Dissent]) -> Address | None:
     """If Sentinels of one epoch name two masters, make all of them name one.
 
     A Sentinel that names another master of a later epoch is right, and is left as it is.
@@ -127,17 +127,17 @@ def _bring_together(run: Run, promotion: Promotion, said: Mapping[Address, Disse
         UnknownOutcomeError: They still name two masters.
         IncompleteError: Sentinel has moved the master on meanwhile.
     """
-    tried: Healed | None = None
-    for _ in run.polling_loop(LOOK_AROUND_S, HEAL_FOR_S):
-        seen = look(run)
-        ours = _epoch_of(run, promotion, seen)
-        _raise_if_moved_on(run, promotion.master, ours, seen, said)
-        split = find_split(run, seen, promotion.master, ours)
+    tried: Resolution | None = None
+    for _ in run.polling_loop(SENTINEL_POLL_S, RESOLVE_FOR_S):
+        poll = poll_sentinels(run)
+        ours = _epoch_of(run, promotion, poll)
+        _raise_if_moved_on(run, promotion.master, ours, poll, dissents)
+        split = find_split(run, poll, promotion.master, ours)
         if split is None:
             return None if tried is None else tried.should_be or promotion.master
         if tried is None:
             record_split(run, split)
-        tried = heal(run, split)
+        tried = resolve_split(run, split)
         if tried.master is not None:
             return tried.master
         error = split_error(run, split, tried)
@@ -146,12 +146,14 @@ def _bring_together(run: Run, promotion: Promotion, said: Mapping[Address, Disse
     raise error
 
 
-def _raise_if_moved_on(run: Run, master: Address, epoch: int, seen: Look, said: Mapping[Address, Dissent]) -> None:
-    for address, it in seen.said.items():
+def _raise_if_moved_on(
+    run: Run, master: Address, epoch: int, poll: SentinelPoll, dissents: Mapping[Address, Dissent]
+) -> None:
+    for address, it in poll.replies.items():
         # While a Sentinel leads a failover, its row shows the old address together with the new epoch.
-        later = address in said and it.entry.config_epoch > epoch and not it.entry.failover_in_progress
-        if later and it.named is not None and names_a_third(run, it.named, master):
-            raise moved_on_error(run, master, it.named, it.entry.config_epoch)
+        later = address in dissents and it.entry.config_epoch > epoch and not it.entry.failover_in_progress
+        if later and it.reported is not None and reports_a_third(run, it.reported, master):
+            raise moved_on_error(run, master, it.reported, it.entry.config_epoch)
 
 
 def wait_for_leaders_hello(
@@ -159,25 +161,25 @@ def wait_for_leaders_hello(
 ) -> bool:
     """Wait until the leader has seen the promotion and has told another Sentinel, which takes it up to a second.
 
-    If the process of the new master ends before the leader has seen it, the leader is made to give up. If the leader falls silent, the others are
+    If the new master crashes before the leader has seen it, the leader is made to give up. If the leader falls silent, the others are
     told in its place.
 
     Returns:
         ``False`` if the leader has given up.
     """
-    if demotion is None or promotion.named_by:
+    if demotion is None or promotion.reported_by:
         return True
     heard_s = run.clock.now_s()
     deadline_s = heard_s + LEADER_SILENCE_S
     with run.step(AGREE):
         for _ in run.polling_loop(PROMOTION_POLL_S, deadline_s=deadline_s, strict=True):
-            seen = look(run)
-            if _has_spread(run, led.leader, promotion.master, seen):
+            poll = poll_sentinels(run)
+            if _has_spread(run, led.leader, promotion.master, poll):
                 return True
-            said = seen.said.get(led.leader)
-            if said is not None:
-                heard_s = seen.sent_at_s
-                if role(run, promotion.master) is None and end_for_crashed_replica(run, plan, led, seen, demotion):
+            reply = poll.replies.get(led.leader)
+            if reply is not None:
+                heard_s = poll.sent_at_s
+                if role(run, promotion.master) is None and end_for_crashed_replica(run, plan, led, poll, demotion):
                     return False
             elif run.clock.now_s() - heard_s > SILENT_S:
                 announce_for_leader(run, plan, led)
@@ -186,7 +188,7 @@ def wait_for_leaders_hello(
     return True
 
 
-def _has_spread(run: Run, leader: Address, master: Address, seen: Look) -> bool:
+def _has_spread(run: Run, leader: Address, master: Address, poll: SentinelPoll) -> bool:
     """Whether a Sentinel has heard of the new master from the leader. If no other one answers, whether the leader knows the new master itself."""
-    others = [said for address, said in seen.said.items() if address != leader]
-    return any(run.same_now(said.named, master) for said in others or seen.said.values())
+    others = [reply for address, reply in poll.replies.items() if address != leader]
+    return any(run.same_now(reply.reported, master) for reply in others or poll.replies.values())

@@ -13,17 +13,17 @@ from dataclasses import dataclass, replace
 from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.errors import ServerError
-from ..._model.hello import FIRST_ORDER_MS, Routes, epoch_of, routes
+from ..._model.hello import FIRST_ORDER_MS, Routes, epoch_of, routes_to
 from ..._model.replies import parse_info
 from ..._model.steps import ANNOUNCE
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
-from ..commands.hello import other_sentinels, poll_objections, reserve_epoch, tell_all
+from ..commands.hello import other_sentinels, poll_objections, publish_hello, reserve_epoch
 from ..context import Run
 from ..queries.nodes import FAST_ANSWER_S, role
 from ..queries.old_master import require_replica
-from ..queries.sentinels import look, look_and_ask, polls
-from ..values import Demotion, LedFailover, Look, Promotion, Taught
+from ..queries.sentinels import poll_and_query, poll_messages, poll_sentinels
+from ..values import Demotion, LedFailover, Promotion, ReservedEpoch, SentinelPoll
 
 LATEST_PROMOTION_MS = FIRST_ORDER_MS - 4.0
 """A leader that has accepted the hello within this time of the trigger has ordered no promotion."""
@@ -31,35 +31,35 @@ EPOCH_WAIT_S = 0.05
 
 
 @dataclass
-class Precheck:
+class TriggerChecks:
     """What was asked in the round trip of the trigger.
 
     Attributes:
-        seen: The poll of all Sentinels but the leader.
-        unfit: Why the replica must not be promoted. Empty if it answers, and is still the process that has caught up.
+        poll: The poll of all Sentinels but the leader.
+        ineligible: Why the replica must not be promoted. Empty if it answers, and is still the process that has caught up.
     """
 
-    seen: Look
-    unfit: str = ""
+    poll: SentinelPoll
+    ineligible: str = ""
 
 
-def precheck(run: Run, plan: Plan, leader: Address, checks: Precheck) -> None:
+def check_during_trigger(run: Run, plan: Plan, leader: Address, checks: TriggerChecks) -> None:
     """Poll the other Sentinels, and ask the replica which process it is."""
     replica = plan.replica_to_promote
     question = Message(
         run.pool.node(replica), [("INFO", "server")], lambda it: parse_info(it[0]).get("run_id"), FAST_ANSWER_S
     )
     others = [address for address in run.sentinels if address != leader]
-    checks.seen, answers = look_and_ask(run, polls(run, others), {replica: question})
+    checks.poll, answers = poll_and_query(run, poll_messages(run, others), {replica: question})
     run_id = answers[replica]
     if isinstance(run_id, ServerError):
-        checks.unfit = f"{replica} could not be asked before its promotion"
+        checks.ineligible = f"{replica} could not be asked before its promotion"
     else:
-        checks.unfit = f"{replica} has restarted" if run_id != run.run_id_of(replica) else ""
+        checks.ineligible = f"{replica} has restarted" if run_id != run.run_id_of(replica) else ""
 
 
 def announce_to_leader(
-    run: Run, plan: Plan, led: LedFailover, ways: Routes, checks: Precheck, taught: Taught | None
+    run: Run, plan: Plan, led: LedFailover, routes: Routes, checks: TriggerChecks, reserved: ReservedEpoch | None
 ) -> tuple[LedFailover, str]:
     """Publish the hello to the leader. Return the failover, and why the replica must not be promoted now; an empty text if it may."""
     with run.step(ANNOUNCE):
@@ -68,13 +68,13 @@ def announce_to_leader(
         epoch = _epoch(run, led)
         if epoch is None:
             return led, f"Sentinel {led.leader} did not say its epoch within {EPOCH_WAIT_S * 1000:g} ms"
-        is_reserved = taught is not None and taught.leader == led.leader and epoch <= taught.epoch
-        seen = checks.seen if is_reserved else reserve_epoch(run, other_sentinels(ways, led.leader), epoch)
-        if obstacle := poll_objections(run, plan, led.leader, epoch, seen) or checks.unfit or _too_late(run, led):
+        is_reserved = reserved is not None and reserved.leader == led.leader and epoch <= reserved.epoch
+        poll = checks.poll if is_reserved else reserve_epoch(run, other_sentinels(routes, led.leader), epoch)
+        if obstacle := poll_objections(run, plan, led.leader, epoch, poll) or checks.ineligible or _too_late(run, led):
             return led, obstacle
         led = replace(led, hello_epoch=epoch)
-        if not tell_all(run, {led.leader: ways[led.leader]}, epoch, plan.replica_to_promote):
-            return led, f"Sentinel {led.leader} did not take the news over"
+        if not publish_hello(run, {led.leader: routes[led.leader]}, epoch, plan.replica_to_promote):
+            return led, f"Sentinel {led.leader} did not accept the hello"
         # A leader accepts a hello even after it has ordered the promotion of another replica.
         return replace(led, accepted=True), _too_late(run, led)
 
@@ -94,10 +94,10 @@ def _epoch(run: Run, led: LedFailover) -> int | None:
         if epoch is not None or left_s <= 0:
             return epoch
         if not run.pool.read_events(led.leader, left_s):
-            run.timeline.wait_for_news(left_s)
+            run.timeline.wait_for_event(left_s)
 
 
-def announce_master(run: Run, plan: Plan, demotion: Demotion, ways: Routes, epoch: int) -> Promotion | None:
+def announce_master(run: Run, plan: Plan, demotion: Demotion, routes: Routes, epoch: int) -> Promotion | None:
     """Announce a candidate that is a master already, with a reserved epoch. ``None`` if something speaks against it, or no Sentinel accepts it.
 
     Raises:
@@ -106,24 +106,24 @@ def announce_master(run: Run, plan: Plan, demotion: Demotion, ways: Routes, epoc
     candidate = plan.replica_to_promote
     with run.step(ANNOUNCE):
         require_replica(run, plan, demotion)
-        if role(run, candidate) != "master" or poll_objections(run, plan, None, epoch, look(run)):
+        if role(run, candidate) != "master" or poll_objections(run, plan, None, epoch, poll_sentinels(run)):
             return None
-        told = tell_all(run, ways, epoch, candidate)
-        return Promotion(candidate, PromotedBy.MODULE, None, epoch, told) if told else None
+        accepted = publish_hello(run, routes, epoch, candidate)
+        return Promotion(candidate, PromotedBy.MODULE, None, epoch, accepted) if accepted else None
 
 
 def announce_to_the_rest(run: Run, plan: Plan, epoch: int) -> Promotion:
     """Some Sentinels name the candidate already: tell the others now, with the same epoch. By themselves they hear it within two seconds."""
     with run.step(ANNOUNCE):
         aware = plan.leaders[0]
-        ways = {
-            address: way
-            for address, way in routes(run.snapshot, plan.replica_to_promote, aware).items()
+        routes = {
+            address: route
+            for address, route in routes_to(run.snapshot, plan.replica_to_promote, aware).items()
             if not run.same_now(_current(run, address), plan.new_master)
         }
-        told = tell_all(run, ways, epoch, plan.replica_to_promote)
-        named = tuple(address for address in run.sentinels if address not in ways)
-        return Promotion(plan.replica_to_promote, PromotedBy.MODULE, aware, epoch, (*named, *told))
+        accepted = publish_hello(run, routes, epoch, plan.replica_to_promote)
+        named = tuple(address for address in run.sentinels if address not in routes)
+        return Promotion(plan.replica_to_promote, PromotedBy.MODULE, aware, epoch, (*named, *accepted))
 
 
 def _current(run: Run, sentinel: Address) -> Address | None:

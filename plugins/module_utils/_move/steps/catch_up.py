@@ -20,21 +20,27 @@ from ..._model.steps import CATCH_UP
 from ..._plan.plan import Plan
 from ..commands.fence import Fence, lift_fence
 from ..context import Run, each
-from ..faults.concurrent_failover import give_way_to_rival
+from ..faults.concurrent_failover import yield_to_concurrent_failover
 from ..queries.nodes import FAST_ANSWER_S, NOT_ASKED, wait_applied, why_behind
-from ..queries.sentinels import look_and_ask, polls, rivals, sentinels_in_words, sentinels_missing
-from ..values import Look
+from ..queries.sentinels import (
+    concurrent_failovers,
+    poll_and_query,
+    poll_messages,
+    sentinels_in_words,
+    sentinels_missing,
+)
+from ..values import SentinelPoll
 
 
-def catch_up(run: Run, plan: Plan, fence: Fence) -> Look:
-    """Wait until every candidate has applied the position of the fence. Return a look at the Sentinels that shows no other failover."""
+def catch_up(run: Run, plan: Plan, fence: Fence) -> SentinelPoll:
+    """Wait until every candidate has applied the position of the fence. Return a poll of the Sentinels that shows no other failover."""
     with run.step(CATCH_UP):
         deadline_s = fence.raised_at_s + plan.fence_budget_ms / 1000
         while True:
-            seen, late = _poll_and_ask_candidates(run, plan, fence)
-            _require_calm(run, plan, fence, seen)
+            poll, late = _poll_and_ask_candidates(run, plan, fence)
+            _require_calm(run, plan, fence, poll)
             if not late:
-                return seen
+                return poll
             try:
                 behind = wait_applied(run, tuple(late), fence.position, deadline_s, fence.renew_if_due)
             except ServerError as error:
@@ -44,8 +50,8 @@ def catch_up(run: Run, plan: Plan, fence: Fence) -> Look:
                 raise _not_caught_up(run, plan, fence, reasons)
 
 
-def _poll_and_ask_candidates(run: Run, plan: Plan, fence: Fence) -> tuple[Look, dict[Address, str]]:
-    """One round trip. Return the look, and the candidates that lack something, each with the reason. Note the process of each of the others."""
+def _poll_and_ask_candidates(run: Run, plan: Plan, fence: Fence) -> tuple[SentinelPoll, dict[Address, str]]:
+    """One round trip. Return the poll, and the candidates that lack something, each with the reason. Note the process of each of the others."""
 
     def question(address: Address) -> Message[Replication]:
         def parse(replies: list[Any]) -> Replication:
@@ -58,35 +64,37 @@ def _poll_and_ask_candidates(run: Run, plan: Plan, fence: Fence) -> tuple[Look, 
         return Message(run.pool.node(address), commands, parse, min(FAST_ANSWER_S, plan.fence_budget_ms / 2000))
 
     questions = {address: question(address) for address in (plan.replica_to_promote, *plan.other_candidates)}
-    seen, answers = look_and_ask(run, polls(run, run.sentinels), questions)
-    return seen, {address: why for address, it in answers.items() if (why := why_behind(it, fence.position))}
+    poll, answers = poll_and_query(run, poll_messages(run, run.sentinels), questions)
+    return poll, {address: why for address, it in answers.items() if (why := why_behind(it, fence.position))}
 
 
 def _not_caught_up(run: Run, plan: Plan, fence: Fence, behind: Mapping[Address, str]) -> FailoverError:
-    """Let writes go on. Return the error that names the candidates that are behind."""
-    stood_ms = lift_fence(run, fence)
+    """Let writes resume. Return the error that names the candidates that are behind."""
+    pause_ms = lift_fence(run, fence)
     return failure(
         "catch_up_timeout",
         f"not caught up within {plan.fence_budget_ms} ms: {each(behind)}",
         {
             "wanted_offset": fence.position.offset,
             "behind": {str(address): text for address, text in behind.items()},
-            "stood_ms": stood_ms,
+            "stood_ms": pause_ms,
         },
-        stood_ms=stood_ms,
+        stood_ms=pause_ms,
     )
 
 
-def _require_calm(run: Run, plan: Plan, fence: Fence, seen: Look) -> None:
+def _require_calm(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> None:
     """See that no Sentinel has begun a failover, which would collide with this one. A Sentinel that has fallen silent may have.
 
     Raises:
-        AbortedError: A Sentinel has begun one and promoted no replica, or too few answer. Writes go on.
+        AbortedError: A Sentinel has begun one and promoted no replica, or too few answer. Writes resume.
         IncompleteError: A Sentinel has made one.
     """
-    if found := rivals(run, seen, plan.old_master):
+    if found := concurrent_failovers(run, poll, plan.old_master):
         lift_fence(run, fence)
-        raise give_way_to_rival(run, plan.old_master, f"right before the demotion, {sentinels_in_words(found)}")
-    if len(seen.said) < sentinels_wanted(run.snapshot, run.request.min_sentinels):
+        raise yield_to_concurrent_failover(
+            run, plan.old_master, f"right before the demotion, {sentinels_in_words(found)}"
+        )
+    if len(poll.replies) < sentinels_wanted(run.snapshot, run.request.min_sentinels):
         lift_fence(run, fence)
-        raise sentinels_missing(seen)
+        raise sentinels_missing(poll)

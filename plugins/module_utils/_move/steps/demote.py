@@ -18,17 +18,17 @@ from ..._model.replies import Position, Replication
 from ..._model.steps import DEMOTE
 from ..._plan.fence import FenceKind
 from ..._plan.plan import Plan
-from ..commands.fence import Fence, LapsedError, lift_fence
+from ..commands.fence import Fence, LeaseExpiredError, lift_fence
 from ..context import Run, each
 from ..faults.demotion_in_doubt import demotion_in_doubt, position_after_doubt
 from ..faults.rollback import roll_back
-from ..queries.nodes import FAST_ANSWER_S, LATE_BYTES_WAIT_S, applied, replication, wait_applied, why_behind
-from ..values import Demotion, Look
+from ..queries.nodes import FAST_ANSWER_S, LATE_BYTES_WAIT_S, replication, replications, wait_applied, why_behind
+from ..values import Demotion, SentinelPoll
 
 Answers = Mapping[Address, Union[Replication, ServerError]]
 
 
-def demote(run: Run, plan: Plan, fence: Fence, seen: Look) -> Demotion | None:
+def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> Demotion | None:
     """Make the old master a replica.
 
     Returns:
@@ -36,8 +36,8 @@ def demote(run: Run, plan: Plan, fence: Fence, seen: Look) -> Demotion | None:
     """
     with run.step(DEMOTE):
         try:
-            final, answers = _demote_once(run, plan, fence, seen)
-        except LapsedError:
+            final, answers = _demote_once(run, plan, fence, poll)
+        except LeaseExpiredError:
             # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite the late writes.
             _record_pause(run, lift_fence(run, fence), "the pause ran out before the demotion")
             return None
@@ -47,7 +47,7 @@ def demote(run: Run, plan: Plan, fence: Fence, seen: Look) -> Demotion | None:
             run.timeline.add(
                 EntryKind.LATE_WRITES, plan.old_master, f"{plan.old_master} ended at {final}; {each(behind)}"
             )
-            roll_back(run, plan, seen, fence.position if fence.held else final)
+            roll_back(run, plan, poll, fence.position if fence.held else final)
             _record_pause(run, round((run.clock.now_s() - fence.raised_at_s) * 1000, 1), "the attempt was rolled back")
             return None
         if plan.replica_to_promote not in behind:
@@ -69,21 +69,21 @@ def demote(run: Run, plan: Plan, fence: Fence, seen: Look) -> Demotion | None:
             plan.old_master,
             f"{plan.old_master} is a replica of {plan.replica_to_promote}; final offset {final}",
         )
-        return Demotion(final, (plan.replica_to_promote, *plan.other_candidates), proof, seen)
+        return Demotion(final, (plan.replica_to_promote, *plan.other_candidates), proof, poll)
 
 
-def _record_pause(run: Run, stood_ms: float, until: str) -> None:
-    """Record the write stop of an attempt that moved nothing."""
-    run.record.paused_in_vain(stood_ms)
-    run.note(f"writes stood still for up to {stood_ms:g} ms, until {until}")
+def _record_pause(run: Run, pause_ms: float, until: str) -> None:
+    """Record the write pause of an attempt that moved nothing."""
+    run.record.paused_in_vain(pause_ms)
+    run.note(f"writes were paused for up to {pause_ms:g} ms, until {until}")
 
 
 def _all_have_applied(run: Run, plan: Plan, behind: Iterable[Address], wanted: Position) -> bool:
-    """Whether the replica to promote shows now that it has applied a position, and no sibling shows that it has not.
+    """Whether the replica to promote shows now that it has applied a position, and no other candidate shows that it has not.
 
-    Every sibling was seen to have applied it before. One that no longer answers holds nobody up.
+    Every other candidate was seen to have applied it before. One that no longer answers holds nobody up.
     """
-    answers = applied(run, tuple({plan.replica_to_promote, *behind}), FAST_ANSWER_S)
+    answers = replications(run, tuple({plan.replica_to_promote, *behind}), FAST_ANSWER_S)
     shown = {address: it.has_applied(wanted) for address, it in answers.items() if isinstance(it, Replication)}
     return shown.get(plan.replica_to_promote, False) and all(shown.values())
 
@@ -96,21 +96,21 @@ def _behind(run: Run, plan: Plan, fence: Fence, final: Position, answers: Answer
     """
     if final != fence.position or not answers:
         other_candidates = () if final == fence.position else plan.other_candidates
-        answers = applied(run, (plan.replica_to_promote, *other_candidates), FAST_ANSWER_S)
+        answers = replications(run, (plan.replica_to_promote, *other_candidates), FAST_ANSWER_S)
     late = {address: why for address, it in answers.items() if (why := why_behind(it, final))}
     followed = answers[plan.replica_to_promote]
-    if fence.has_ended_early(final) or (isinstance(followed, Replication) and followed.replid != final.replid):
-        # The old master is asking for a full copy by now. A small one comes within 50 ms (seen on Redis 8.2), so there is no time to wait.
+    if fence.has_expired_early(final) or (isinstance(followed, Replication) and followed.replid != final.replid):
+        # The old master is asking for a full copy by now. A small one comes at once, so there is no time to wait.
         return late
     return wait_applied(run, tuple(late), final, run.clock.now_s() + LATE_BYTES_WAIT_S)
 
 
-def _demote_once(run: Run, plan: Plan, fence: Fence, seen: Look) -> tuple[Position, Answers]:
+def _demote_once(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> tuple[Position, Answers]:
     """Demote. Return the last position of the old master, and what the replica to promote said in the same round trip."""
     answers: dict[Address, Replication | ServerError] = {}
 
     def ask_replica() -> None:
-        answers.update(applied(run, (plan.replica_to_promote,), FAST_ANSWER_S))
+        answers.update(replications(run, (plan.replica_to_promote,), FAST_ANSWER_S))
 
     try:
         if plan.fence == FenceKind.MIN_REPLICAS:
@@ -130,4 +130,4 @@ def _demote_once(run: Run, plan: Plan, fence: Fence, seen: Look) -> tuple[Positi
     except LinkError as error:
         if not error.sent and not fence.demoted:
             raise failure("demotion_not_sent", str(error)) from error
-        return position_after_doubt(run, plan, fence, seen, error), {}
+        return position_after_doubt(run, plan, fence, poll, error), {}

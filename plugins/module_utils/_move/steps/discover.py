@@ -18,9 +18,9 @@ from ..._model.steps import DISCOVER
 from ..._plan.recovery import hello_under_way
 from ..context import Run
 
-NEWS_WAIT_S = 5.0
+SPREAD_WAIT_S = 5.0
 """Sentinels tell each other every two seconds who the master is. A Sentinel that has just started must connect first."""
-NEWS_POLL_S = 0.25
+HELLO_POLL_S = 0.25
 
 
 def discover(run: Run, listen: bool) -> None:
@@ -28,17 +28,17 @@ def discover(run: Run, listen: bool) -> None:
     with run.step(DISCOVER):
         run.snapshot = _snapshot_when_all_know(run)
         run.record.discovered(run.snapshot)
-        if listen and run.deaf is None:
-            run.deaf = _listen(run)
+        if listen and run.unsubscribed is None:
+            run.unsubscribed = _listen(run)
 
 
 def _snapshot_when_all_know(run: Run) -> Snapshot:
     """Take a snapshot. If some Sentinels do not know ``expected_master`` as the master yet, wait for them: they hear of it within two seconds."""
     snapshot = run.shared.snapshot or ask_everybody(run)
-    for wait in run.polling_loop(NEWS_POLL_S, NEWS_WAIT_S):
+    for wait in run.polling_loop(HELLO_POLL_S, SPREAD_WAIT_S):
         snapshot = ask_everybody(run) if wait.is_retry else snapshot
-        news = hello_under_way(snapshot)
-        if not news or not snapshot.same(run.request.expected_master, news.promoted):
+        announced = hello_under_way(snapshot)
+        if not announced or not snapshot.same(run.request.expected_master, announced.promoted):
             break
         run.stop_if_requested()
         wait.pending = "not every Sentinel has heard of the master yet"
@@ -54,13 +54,13 @@ def ask_everybody(run: Run) -> Snapshot:
 
 def _listen(run: Run) -> tuple[Address, ...]:
     """Subscribe to the events of every Sentinel. Return the Sentinels that send none."""
-    deaf = []
+    unsubscribed = []
     listen = run.shared.listen or run.pool.listen
     for address in run.sentinels:
         try:
             listen(address, run.timeline.add_event)
         except LinkError as error:
-            deaf.append(address)
+            unsubscribed.append(address)
             run.timeline.add(EntryKind.EVENTS_LOST, address, error.message)
-            run.note(f"{error}; the run goes on without its events")
-    return tuple(deaf)
+            run.note(f"{error}; the run continues without its events")
+    return tuple(unsubscribed)

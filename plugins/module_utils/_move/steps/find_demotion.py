@@ -18,9 +18,16 @@ from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..context import Run, each
 from ..faults.rollback import roll_back
-from ..queries.nodes import FAST_ANSWER_S, LATE_BYTES_WAIT_S, applied, replication, wait_applied
-from ..queries.sentinels import LEADER_SILENCE_S, LOOK_AROUND_S, look, note_connection_ids, rivals, sentinels_in_words
-from ..values import Demotion, Look
+from ..queries.nodes import FAST_ANSWER_S, LATE_BYTES_WAIT_S, replication, replications, wait_applied
+from ..queries.sentinels import (
+    LEADER_SILENCE_S,
+    SENTINEL_POLL_S,
+    concurrent_failovers,
+    note_connection_ids,
+    poll_sentinels,
+    sentinels_in_words,
+)
+from ..values import Demotion, SentinelPoll
 
 
 def find_demotion(run: Run, plan: Plan) -> Demotion:
@@ -38,7 +45,7 @@ def find_demotion(run: Run, plan: Plan) -> Demotion:
 
 def _demotion(run: Run, plan: Plan) -> Demotion:
     candidate = plan.replica_to_promote
-    seen = look(run)
+    poll = poll_sentinels(run)
     try:
         final = replication(run, plan.old_master)
         found = replication(run, candidate)
@@ -48,7 +55,7 @@ def _demotion(run: Run, plan: Plan) -> Demotion:
     except ServerError as error:
         raise failure("node_unreachable", str(error)) from error
     if _has_everything(found, final):
-        return _demotion_in_step(run, plan, seen, final, found)
+        return _demotion_in_sync(run, plan, poll, final, found)
     if not found.is_master:
         # An old master that has come back without its data has no offset to speak of.
         has_the_data = final.offset > found.applied_offset and _started_later(run, candidate, plan.old_master)
@@ -56,23 +63,23 @@ def _demotion(run: Run, plan: Plan) -> Demotion:
             # The candidate may have much more than the old master, which would then overwrite it.
             raise failure(
                 "master_changed",
-                f"{plan.old_master} is a replica of {candidate} and has another history of writes; it may have restarted without its data",
+                f"{plan.old_master} is a replica of {candidate} and has another replid; it may have restarted without its data",
             )
-        raise _returned_to_old_master(run, plan, candidate, final.position)
-    return Demotion(final.position, (), "", seen, candidate_is_master=True)
+        raise _roll_back_for_lagging(run, plan, candidate, final.position)
+    return Demotion(final.position, (), "", poll, candidate_is_master=True)
 
 
-def _demotion_in_step(run: Run, plan: Plan, seen: Look, final: Replication, found: Replication) -> Demotion:
+def _demotion_in_sync(run: Run, plan: Plan, poll: SentinelPoll, final: Replication, found: Replication) -> Demotion:
     """The demotion, if the candidate has all that the old master has now. That is a proof only if the old master has kept all that it had."""
     candidate = plan.replica_to_promote
     if why := _why_end_is_unknown(run, plan, final):
         run.note(f"{plan.old_master} does not show where it had ended as a master: {why}")
     if behind := _preferred_and_behind(run, plan, found, final.position):
-        raise _returned_to_old_master(run, plan, behind, final.position)
+        raise _roll_back_for_lagging(run, plan, behind, final.position)
     if why:
-        return Demotion(final.position, (), "", seen, found.is_master)
+        return Demotion(final.position, (), "", poll, found.is_master)
     proof = f"{candidate} has everything up to offset {final.offset}, where {plan.old_master} ended"
-    return Demotion(final.position, (candidate,), proof, seen, found.is_master)
+    return Demotion(final.position, (candidate,), proof, poll, found.is_master)
 
 
 def _why_end_is_unknown(run: Run, plan: Plan, old_master: Replication) -> str:
@@ -92,7 +99,7 @@ def _why_end_is_unknown(run: Run, plan: Plan, old_master: Replication) -> str:
 
 
 def _continues(old_master: Replication, candidate: Replication) -> bool:
-    """Whether the history of the old master goes on where that of the candidate ends."""
+    """Whether the replication stream of the old master continues that of the candidate."""
     if old_master.replid == candidate.replid:
         return True
     return old_master.replid2 == candidate.replid and candidate.applied_offset < old_master.second_offset
@@ -115,7 +122,7 @@ def _preferred_and_behind(run: Run, plan: Plan, candidate: Replication, final: P
         return None
     electable = [it.address for it in assess_replicas(run.snapshot, run.request.max_lag_bytes) if it.electable]
     others = [address for address in plan.others if any(run.snapshot.same(address, it) for it in electable)]
-    answers = applied(run, others, FAST_ANSWER_S)
+    answers = replications(run, others, FAST_ANSWER_S)
     preferred = [
         address
         for address, it in answers.items()
@@ -128,14 +135,14 @@ def _has_everything(candidate: Replication, old_master: Replication) -> bool:
     if not candidate.is_master:
         return candidate.has_applied(old_master.position)
     if old_master.replid == candidate.replid:
-        # The old master follows the candidate already. Both must have left the same earlier history, and the old master no later than the candidate.
-        # After a full copy the old master knows no earlier history, so nothing can be shown.
+        # The old master follows the candidate already. Both must have left the same earlier replid, and the old master no later than the candidate.
+        # After a full copy the old master knows no earlier replid, so nothing can be shown.
         return old_master.replid2 == candidate.replid2 and -1 < old_master.second_offset <= candidate.second_offset
     # The offset of the candidate also counts its writes as a master. What it had before them ends at its second offset.
     return candidate.continues(old_master.position)
 
 
-def _returned_to_old_master(run: Run, plan: Plan, lacking: Address, final: Position) -> FailoverError:
+def _roll_back_for_lagging(run: Run, plan: Plan, lacking: Address, final: Position) -> FailoverError:
     """A replica lacks acknowledged writes: make the old master the master again, if certainly no Sentinel promotes that replica.
 
     A Sentinel that does not answer may be about to promote it. No Sentinel is told to, because then the writes would be lost.
@@ -145,20 +152,20 @@ def _returned_to_old_master(run: Run, plan: Plan, lacking: Address, final: Posit
     """
     missing = f"{lacking} lacks writes that {plan.old_master} had acknowledged before an interrupted run demoted {plan.old_master}"
     everyone = [view.address for view in run.snapshot.present_sentinels]
-    for wait in run.polling_loop(LOOK_AROUND_S, LEADER_SILENCE_S):
-        seen = look(run, of=everyone)
-        if found := rivals(run, seen, plan.old_master):
+    for wait in run.polling_loop(SENTINEL_POLL_S, LEADER_SILENCE_S):
+        poll = poll_sentinels(run, of=everyone)
+        if found := concurrent_failovers(run, poll, plan.old_master):
             run.record.may_have_lost(f"{missing}, and {sentinels_in_words(found)}")
             return failure("promotion_in_doubt", run.record.loss)
-        if not seen.silent:
-            roll_back(run, plan, seen, final)
+        if not poll.unreachable:
+            roll_back(run, plan, poll, final)
             run.record.master_is(plan.old_master)
             run.record.add_repair(f"{plan.old_master} made the master again")
             return failure("late_writes", f"{missing}; {plan.old_master} is the master again")
-        wait.pending = each(seen.silent, "Sentinel ")
+        wait.pending = each(poll.unreachable, "Sentinel ")
     return failure(
         "writes_missing",
-        f"{missing}, and it is not known whether a Sentinel promotes {lacking}: {each(seen.silent, 'Sentinel ')}",
+        f"{missing}, and it is not known whether a Sentinel promotes {lacking}: {each(poll.unreachable, 'Sentinel ')}",
         old_master=plan.old_master,
         if_left_alone=plan.if_left_alone,
     )

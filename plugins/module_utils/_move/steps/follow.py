@@ -22,7 +22,7 @@ from ..commands.replicaof import let_follow, let_follow_anew, not_to_follow
 from ..context import Run, each
 from ..queries.nodes import FAST_ANSWER_S, replication, role, why_not_following
 from ..queries.outage import ask_again_if_refusing, ask_if_writable
-from ..queries.sentinels import is_named, look
+from ..queries.sentinels import is_reported, poll_sentinels
 from ..values import Promotion
 
 FULL_SYNC_POLL_S = 0.1
@@ -70,7 +70,7 @@ def follow_in_turn(run: Run, plan: Plan, costly: Sequence[Address], master: Addr
         for address in costly:
             if run.clock.now_s() >= deadline_s or role(run, master) == "replica":
                 return
-            if not is_named(run, look(run), master):
+            if not is_reported(run, poll_sentinels(run), master):
                 return
             if let_follow_anew(run, plan, address, master):
                 _wait_linked(run, address, master, deadline_s)
@@ -87,10 +87,10 @@ def _by_cost(run: Run, master: Address, known: Mapping[Address, Replication]) ->
 
 
 def _resynchronises_partially(replica: Replication, master: Replication) -> bool:
-    in_history = replica.replid == master.replid or (
+    shares_replid = replica.replid == master.replid or (
         replica.replid == master.replid2 and replica.applied_offset <= master.second_offset
     )
-    return in_history and replica.applied_offset + 1 >= master.backlog_first_offset
+    return shares_replid and replica.applied_offset + 1 >= master.backlog_first_offset
 
 
 def _wait_linked(run: Run, address: Address, master: Address, deadline_s: float) -> None:

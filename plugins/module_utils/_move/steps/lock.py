@@ -19,12 +19,12 @@ from ..._model.replies import ClientRow, Replication
 from ..._model.steps import LOCK
 from ..._plan.plan import Action, Plan
 from ..context import Run
-from ..queries.nodes import FAST_ANSWER_S, applied
+from ..queries.nodes import FAST_ANSWER_S, replications
 from ..queries.other_runs import check_lock
 
 
 def lock(run: Run, plan: Plan) -> None:
-    """Keep other runs of this program away from the old master.
+    """Keep other runs of the module away from the old master.
 
     Raises:
         RefusedError: Another run holds the lock, or the node cannot be asked.
@@ -47,7 +47,7 @@ def _refuse_new_cordon(run: Run, plan: Plan) -> None:
     replicas = [
         it for it in (plan.replica_to_promote, *plan.other_candidates, *plan.lagging) if is_asked(run.snapshot, it)
     ]
-    for address, reply in applied(run, replicas, FAST_ANSWER_S).items():
+    for address, reply in replications(run, replicas, FAST_ANSWER_S).items():
         if isinstance(reply, Replication) and is_cordon(reply.priority) and not is_cordoned(run.snapshot, address):
             raise failure("target_cordoned", f"{address} was cordoned after the drain had begun")
 
@@ -58,13 +58,13 @@ def _note_pause(run: Run, master: Address, rows: Sequence[ClientRow]) -> None:
     Newer servers report a pause in INFO. On others it shows by Sentinel's PUBLISH, which comes every two seconds and waits.
     """
     node = run.snapshot.node(master)
-    told = node.info.get("paused_actions", "none") if node is not None else "none"
-    if told != "none" or any("b" in row.flags and row.command == "publish" for row in rows):
+    paused = node.info.get("paused_actions", "none") if node is not None else "none"
+    if paused != "none" or any("b" in row.flags and row.command == "publish" for row in rows):
         run.note(f"a pause that this run did not ask for holds writes on {master}; the move ends it")
 
 
 def lock_new_master(run: Run, master: Address) -> None:
-    """Keep other runs away from the new master, too. They would take what this run has not put back yet for leftovers of an interrupted run."""
+    """Keep other runs away from the new master, too. They would take what this run has not restored yet for the remains of an interrupted run."""
     if not is_asked(run.snapshot, master):
         return
     try:

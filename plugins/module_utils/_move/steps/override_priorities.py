@@ -18,19 +18,21 @@ from ..._model.replies import ReplicaEntry
 from ..._model.steps import STEER
 from ..._model.strategy import Strategy
 from ..._plan.plan import Plan, PriorityOverride
-from ..commands.replica_priority import Raised
+from ..commands.replica_priority import PriorityOverrides
 from ..context import Run
-from ..queries.sentinels import look, replicas_shown, sentinels_missing
+from ..queries.sentinels import poll_sentinels, replicas_shown, sentinels_missing
 
-STEERING_WAIT_S = 32.0
+OVERRIDE_WAIT_S = 32.0
 """Three INFO periods of Sentinel (10 s each, plus its ticks)."""
-STEERING_POLL_S = 0.04
+OVERRIDE_POLL_S = 0.04
 
 InSync = Callable[[Run, Plan], Plan]
 """Waits for the candidates of a plan, and returns the plan without those that lag."""
 
 
-def steer(run: Run, plan: Plan, raised: Raised, in_sync: InSync | None = None) -> tuple[Plan, tuple[Address, ...]]:
+def override_priorities(
+    run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InSync | None = None
+) -> tuple[Plan, tuple[Address, ...]]:
     """Raise the priorities that the plan names, and wait until the Sentinels show them.
 
     Args:
@@ -48,28 +50,28 @@ def steer(run: Run, plan: Plan, raised: Raised, in_sync: InSync | None = None) -
     """
     if not plan.priority_overrides and plan.strategy != Strategy.FENCED:
         return plan, plan.leaders
-    if not plan.priority_overrides and (fit := _fit_leaders(run, plan)):
-        return plan, fit
+    if not plan.priority_overrides and (eligible := _eligible_leaders(run, plan)):
+        return plan, eligible
     with run.step(STEER):
         raised.raise_all(plan.priority_overrides)
         wanted = plan.replica_to_promote
-        for wait in run.polling_loop(STEERING_POLL_S, STEERING_WAIT_S):
+        for wait in run.polling_loop(OVERRIDE_POLL_S, OVERRIDE_WAIT_S):
             run.stop_if_requested()
-            if fit := _fit_leaders(run, plan):
-                return plan, fit
-            plan = plan if in_sync is None else _with_returned(run, plan, raised, in_sync)
+            if eligible := _eligible_leaders(run, plan):
+                return plan, eligible
+            plan = plan if in_sync is None else _with_rejoined(run, plan, raised, in_sync)
             wait.pending = f"no Sentinel shows yet that {wanted} is up and preferred"
-        seen = look(run)
-        if seen.silent:
-            raise sentinels_missing(seen)
+        poll = poll_sentinels(run)
+        if poll.unreachable:
+            raise sentinels_missing(poll)
         raise failure(
             "steering_not_shown",
-            f"no Sentinel showed within {STEERING_WAIT_S:g} s that {wanted} is up and preferred to "
+            f"no Sentinel showed within {OVERRIDE_WAIT_S:g} s that {wanted} is up and preferred to "
             + (", ".join(map(str, (*plan.other_candidates, *plan.lagging))) or "no other"),
         )
 
 
-def _fit_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:
+def _eligible_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:
     """The Sentinels in ``plan.leaders`` that would choose well. If a replica lags, none if any Sentinel would not."""
     asked = run.sentinels if plan.lagging else plan.leaders
     shown = replicas_shown(run, asked)
@@ -79,22 +81,22 @@ def _fit_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:
     return tuple(leader for leader in plan.leaders if leader in showing)
 
 
-def _with_returned(run: Run, plan: Plan, raised: Raised, in_sync: InSync) -> Plan:
+def _with_rejoined(run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InSync) -> Plan:
     """The plan with the replicas that no Sentinel could choose when it was made, and that one could prefer now. They have to catch up, too.
 
     Raises:
-        RefusedError: The replica to promote, or the master, is no longer fit.
+        RefusedError: The replica to promote, or the master, is no longer eligible.
     """
-    returned = _returned(run, plan)
-    if not returned:
+    rejoined = _rejoined(run, plan)
+    if not rejoined:
         return plan
     further = replace(
         plan,
-        other_candidates=(*plan.other_candidates, *returned),
-        priorities=(*plan.priorities, *returned.items()),
+        other_candidates=(*plan.other_candidates, *rejoined),
+        priorities=(*plan.priorities, *rejoined.items()),
         priority_overrides=(
             *plan.priority_overrides,
-            *(() if plan.any_candidate else (PriorityOverride(*it) for it in returned.items())),
+            *(() if plan.any_candidate else (PriorityOverride(*it) for it in rejoined.items())),
         ),
     )
     further = in_sync(run, further)
@@ -102,7 +104,7 @@ def _with_returned(run: Run, plan: Plan, raised: Raised, in_sync: InSync) -> Pla
     return further
 
 
-def _returned(run: Run, plan: Plan) -> dict[Address, int]:
+def _rejoined(run: Run, plan: Plan) -> dict[Address, int]:
     """The ``replica-priority`` of each replica that is not in the plan, and that a Sentinel could prefer to the replica to promote."""
     snapshot = run.snapshot
     planned = (plan.replica_to_promote, *plan.other_candidates, *plan.lagging)
@@ -118,7 +120,7 @@ def _returned(run: Run, plan: Plan) -> dict[Address, int]:
 
 
 def chooses_well(run: Run, plan: Plan, sentinel: Address, entries: tuple[ReplicaEntry, ...]) -> bool:
-    """Whether a Sentinel that shows these replicas would choose the replica to promote, or a sibling if the plan allows any candidate."""
+    """Whether a Sentinel that shows these replicas would choose the replica to promote, or another candidate if the plan allows any candidate."""
     snapshot = run.snapshot
     candidate = next((entry for entry in entries if snapshot.same(entry.address, plan.new_master)), None)
     if candidate is None or candidate.down:

@@ -18,7 +18,7 @@ from ..._plan.decide import decide
 from ..._plan.fence import FenceKind
 from ..._plan.plan import Action, Plan
 from ..context import Run
-from ..queries.latency import HAS_MS, is_near, refuse_if_too_far
+from ..queries.latency import PROMOTION_BUDGET_MS, is_near, refuse_if_too_far
 from ..queries.logins import check_logins
 
 
@@ -29,7 +29,7 @@ def make_plan(run: Run, began_s: float) -> Plan:
         RefusedError: Something speaks against the request. Every reason is named.
     """
     with run.step(PLAN):
-        plan = decide(run.snapshot, run.request, run.deaf or ())
+        plan = decide(run.snapshot, run.request, run.unsubscribed or ())
         if plan.action == Action.MOVE and plan.promotion == PromotedBy.MODULE and run.request.promotion == AUTO:
             plan = _by_sentinel_if_far(run, plan)
         if plan.action == Action.MOVE and plan.strategy != Strategy.PLAIN:
@@ -44,9 +44,9 @@ def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
     """The same plan, or one in which Sentinel promotes, because this host is too far away to do it in time."""
     if is_near(run, plan):
         return plan
-    why = f"this host is far away: it could not promote and tell the leader within {HAS_MS:g} ms"
+    why = f"this host is far away: it could not promote and tell the leader within {PROMOTION_BUDGET_MS:g} ms"
     try:
-        other = decide(run.snapshot, replace(run.request, promotion=PromotedBy.SENTINEL), run.deaf or ())
+        other = decide(run.snapshot, replace(run.request, promotion=PromotedBy.SENTINEL), run.unsubscribed or ())
     except RefusedError as refused:
         run.note(f"{why}. It tries all the same, because Sentinel cannot be made to choose: {refused.message}")
         return plan

@@ -27,7 +27,7 @@ def probe(run: Run, plan: Plan) -> Plan:
     """See that the replica to promote reaches the offset that the master has now. If it does not, take another one, unless the caller names it.
 
     Returns:
-        The plan without the siblings that do not reach it: under the fence nobody waits for them.
+        The plan without the other candidates that do not reach it: under the fence nobody waits for them.
 
     Raises:
         RefusedError: No replica that may be promoted reaches it, one cannot be asked, or the master is no longer a master.
@@ -54,7 +54,7 @@ def _plan_with_another(run: Run, plan: Plan, refused: RefusedError) -> Plan | No
     promotion = PromotedBy.SENTINEL if plan.promotion == PromotedBy.SENTINEL else run.request.promotion
     request = replace(run.request, target=None, promotion=promotion)
     try:
-        other = decide(snapshot, request, run.deaf or ())
+        other = decide(snapshot, request, run.unsubscribed or ())
         check_logins(run, other)
     except RefusedError:
         return None  # The error that is known already names the replica that would suit best.
@@ -78,7 +78,7 @@ def replicas_in_sync(run: Run, plan: Plan) -> Plan:
         raise failure(
             "target_not_catching_up",
             f"{plan.replica_to_promote} did not reach the master's offset {wanted} within "
-            f"{run.request.catch_up_timeout_s:g} s ({behind[plan.replica_to_promote]}) while writes went on",
+            f"{run.request.catch_up_timeout_s:g} s ({behind[plan.replica_to_promote]}) before the fence",
             {
                 "wanted_offset": wanted.offset,
                 "behind": {str(address): text for address, text in behind.items()},
@@ -97,7 +97,7 @@ def _required_answer(run: Run, address: Address) -> Replication:
 
 
 def without(plan: Plan, lagging: Collection[Address]) -> Plan:
-    """The plan without these siblings. Nobody waits for them. If Sentinel could choose one of them, its priority will be raised."""
+    """The plan without these candidates. Nobody waits for them. If Sentinel could choose one of them, its priority will be raised."""
     priorities = dict(plan.priorities)
     raised = {it.address for it in plan.priority_overrides}
     more = tuple(

@@ -26,7 +26,7 @@ from ..values import Demotion, Promotion
 
 
 def promote_candidate(
-    run: Run, plan: Plan, demotion: Demotion, leader: Address, epoch: int, ways: Routes
+    run: Run, plan: Plan, demotion: Demotion, leader: Address, epoch: int, routes: Routes
 ) -> Promotion | None:
     """Promote the replica that the leader reports since it has accepted the hello. ``None`` if it cannot become a master.
 
@@ -34,7 +34,7 @@ def promote_candidate(
         UnknownOutcomeError: The replica does not answer, so it may be a master. Or the Sentinels could not be corrected.
     """
     with run.step(PROMOTE):
-        promotion = _promote_and_announce(run, plan, leader, epoch, ways)
+        promotion = _promote_and_announce(run, plan, leader, epoch, routes)
         return promotion or promote_announced(run, plan, demotion, leader, epoch, tried=True)
 
 
@@ -44,18 +44,18 @@ def resume_promotion(run: Run, plan: Plan, demotion: Demotion, epoch: int) -> Pr
         return promote_announced(run, plan, demotion, plan.leaders[0], epoch)
 
 
-def _promote_and_announce(run: Run, plan: Plan, leader: Address, epoch: int, ways: Routes) -> Promotion | None:
+def _promote_and_announce(run: Run, plan: Plan, leader: Address, epoch: int, routes: Routes) -> Promotion | None:
     """Promote the replica, and tell the other Sentinels in the same round trip. ``None`` if the replica has not confirmed it."""
     replica = plan.replica_to_promote
 
     def promoted(_replies: object) -> None:
         run.timeline.add(EntryKind.PROMOTED, replica, f"{replica} is a master")
 
-    order = Message(run.pool.node(replica), [("REPLICAOF", "NO", "ONE")], promoted, SENTINEL_ANSWER_S, once=True)
-    messages: dict[Address, Message[Any]] = {replica: order, **hellos(run, ways, epoch)}
+    command = Message(run.pool.node(replica), [("REPLICAOF", "NO", "ONE")], promoted, SENTINEL_ANSWER_S, once=True)
+    messages: dict[Address, Message[Any]] = {replica: command, **hellos(run, routes, epoch)}
     answers = run.pool.exchange(messages)
-    told = accepted_by(run, ways, answers, epoch, replica)
+    accepted = accepted_by(run, routes, answers, epoch, replica)
     if isinstance(failed := answers[replica], ServerError):
         run.note(f"{replica} did not confirm its promotion: {failed.message}")
         return None
-    return Promotion(replica, PromotedBy.MODULE, leader, epoch, (leader, *told))
+    return Promotion(replica, PromotedBy.MODULE, leader, epoch, (leader, *accepted))

@@ -18,17 +18,23 @@ from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..context import Run
 from ..faults.announced_not_promoted import after_late_hello, has_ended_by_hello
-from ..faults.crash import keep_data_if_ended
+from ..faults.crash import keep_data_if_crashed
 from ..faults.stalled_leader import (
     announce_for_leader,
     end_failover_in_tilt,
     end_for_crashed_replica,
     promote_for_leader,
 )
-from ..queries.crashes import has_restarted, has_sentinel_ended
+from ..queries.crashes import has_restarted, has_sentinel_crashed
 from ..queries.nodes import replica_roles, role
-from ..queries.sentinels import LEADER_SILENCE_S, LOOK_AROUND_S, PROMOTION_POLL_S, look, rivals
-from ..values import Demotion, LedFailover, Look, Promotion
+from ..queries.sentinels import (
+    LEADER_SILENCE_S,
+    PROMOTION_POLL_S,
+    SENTINEL_POLL_S,
+    concurrent_failovers,
+    poll_sentinels,
+)
+from ..values import Demotion, LedFailover, Promotion, SentinelPoll
 
 HELLO_POLL_S = 0.05
 """How often a leader is polled that may accept a hello at any moment. From then on nobody but this run promotes."""
@@ -55,10 +61,10 @@ class _PromotionWait:
 
 def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotion | None) -> Promotion | None:
     """Wait until there is a new master. ``None`` if the leader has certainly given up, perhaps because this run made it."""
-    # In these cases it is not enough that the replica is a master: the leader may not go on with it.
+    # In these cases it is not enough that the replica is a master: the leader may not continue with it.
     by_polls = led.hello_epoch is not None or (demotion is not None and demotion.candidate_is_master)
     watch = _PromotionWait(led, run.clock.now_s() + LEADER_SILENCE_S)
-    look_around_s = run.clock.now_s() + (0.0 if by_polls else 2 * LOOK_AROUND_S)
+    poll_at_s = run.clock.now_s() + (0.0 if by_polls else 2 * SENTINEL_POLL_S)
     answered = True
     with run.step(PROMOTE):
         for wait in run.polling_loop(PROMOTION_POLL_S, run.request.timeout_s, strict=True):
@@ -66,10 +72,10 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
             if now == "master" and not by_polls and not has_restarted(run, plan.replica_to_promote):
                 return _promoted(run, plan.replica_to_promote, led, watch.helped)
             fell_silent = answered and now is None
-            if run.clock.now_s() >= look_around_s or fell_silent:
-                look_around_s = run.clock.now_s() + (LOOK_AROUND_S if led.hello_epoch is None else HELLO_POLL_S)
-                seen = _look_during_promotion(run, plan, guard=fell_silent and demotion is not None)
-                _act_on(run, plan, watch, seen, demotion)
+            if run.clock.now_s() >= poll_at_s or fell_silent:
+                poll_at_s = run.clock.now_s() + (SENTINEL_POLL_S if led.hello_epoch is None else HELLO_POLL_S)
+                poll = _poll_during_promotion(run, plan, guard=fell_silent and demotion is not None)
+                _act_on(run, plan, watch, poll, demotion)
                 if watch.is_over:
                     return watch.promotion
             answered = now is not None
@@ -80,31 +86,31 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
     )
 
 
-def _act_on(run: Run, plan: Plan, watch: _PromotionWait, seen: Look, demotion: Demotion | None) -> None:
-    """End the wait if a look shows how the failover has ended. Otherwise help a leader that does not get on."""
+def _act_on(run: Run, plan: Plan, watch: _PromotionWait, poll: SentinelPoll, demotion: Demotion | None) -> None:
+    """End the wait if a poll shows how the failover has ended. Otherwise help a leader that does not get on."""
     led = watch.led
-    if demotion is not None and led.hello_epoch is not None and has_ended_by_hello(run, plan, led, seen):
+    if demotion is not None and led.hello_epoch is not None and has_ended_by_hello(run, plan, led, poll):
         watch.is_over, watch.promotion = True, after_late_hello(run, plan, demotion, led, led.hello_epoch)
-    elif (winner := _winner(run, plan, seen)) is not None:
+    elif (winner := _winner(run, plan, poll)) is not None:
         watch.is_over, watch.promotion = True, _promoted(run, winner, led, watch.helped)
-    elif _gave_up(run, plan, led, seen) or end_for_crashed_replica(run, plan, led, seen, demotion):
+    elif _gave_up(run, plan, led, poll) or end_for_crashed_replica(run, plan, led, poll, demotion):
         watch.is_over = True
     elif demotion is None:
         return
-    elif led.leader in seen.silent:
+    elif led.leader in poll.unreachable:
         announce_for_leader(run, plan, led)
-    elif (epoch := end_failover_in_tilt(run, plan, led, seen)) is not None:
+    elif (epoch := end_failover_in_tilt(run, plan, led, poll)) is not None:
         watch.led = replace(led, hello_epoch=epoch)
     elif run.clock.now_s() >= watch.helps_at_s:
         watch.helps_at_s = run.clock.now_s() + LEADER_SILENCE_S
-        watch.helped = watch.helped or promote_for_leader(run, plan, led, seen, demotion)
+        watch.helped = watch.helped or promote_for_leader(run, plan, led, poll, demotion)
 
 
-def _look_during_promotion(run: Run, plan: Plan, guard: bool) -> Look:
-    """Look at the Sentinels. With ``guard``, first protect the old master: a slow Sentinel would leave it time to copy a replica that has restarted."""
+def _poll_during_promotion(run: Run, plan: Plan, guard: bool) -> SentinelPoll:
+    """Poll the Sentinels. With ``guard``, first protect the old master: a slow Sentinel would leave it time to copy a replica that has restarted."""
     if guard:
-        keep_data_if_ended(run, plan)
-    return look(run, tilt=True)
+        keep_data_if_crashed(run, plan)
+    return poll_sentinels(run, tilt=True)
 
 
 def _promoted(run: Run, master: Address, led: LedFailover, for_leader: bool) -> Promotion:
@@ -112,33 +118,37 @@ def _promoted(run: Run, master: Address, led: LedFailover, for_leader: bool) -> 
     return Promotion(master, PromotedBy.SENTINEL, led.leader, for_leader=for_leader)
 
 
-def _winner(run: Run, plan: Plan, seen: Look) -> Address | None:
+def _winner(run: Run, plan: Plan, poll: SentinelPoll) -> Address | None:
     """The replica that a Sentinel names as the new master. ``None`` if there is none yet.
 
-    The leader names it once it has seen the promotion, even if this program cannot reach the replica. The other Sentinels name it once the leader
+    The leader names it once it has seen the promotion, even if the module cannot reach the replica. The other Sentinels name it once the leader
     has told them.
     """
-    named = [said.named for said in seen.said.values() if said.named and not run.same_now(said.named, plan.old_master)]
+    named = [
+        reply.reported
+        for reply in poll.replies.values()
+        if reply.reported and not run.same_now(reply.reported, plan.old_master)
+    ]
     if any(run.same_now(name, plan.replica_to_promote) for name in named):
         return plan.replica_to_promote
     roles = [(name, role(run, name)) for name in named]
     if master := next((name for name, it in roles if it == "master"), None):
         return master
     # A named node that cannot be asked from here is the master if no Sentinel says otherwise. One that is a replica was demoted by a second failover.
-    agreed = bool(named) and len(named) == len(seen.said) and all(run.same_now(named[0], name) for name in named)
-    nobody_else = all(it is None for _name, it in roles) or not (seen.silent or seen.undecided())
+    agreed = bool(named) and len(named) == len(poll.replies) and all(run.same_now(named[0], name) for name in named)
+    nobody_else = all(it is None for _name, it in roles) or not (poll.unreachable or poll.undecided())
     return named[0] if agreed and nobody_else else None
 
 
-def _gave_up(run: Run, plan: Plan, led: LedFailover, seen: Look) -> bool:
+def _gave_up(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll) -> bool:
     """Whether the leader has certainly given up.
 
-    A silent leader may still act, unless its process has ended. No Sentinel may lead a failover or name another master. Besides, an event must say
+    A silent leader may still act, unless it has crashed. No Sentinel may lead a failover or name another master. Besides, an event must say
     that the failover was aborted, or the candidate must still be a replica 3 s after the trigger.
     """
-    if rivals(run, seen, plan.old_master):
+    if concurrent_failovers(run, poll, plan.old_master):
         return False
-    if led.leader not in seen.said and not has_sentinel_ended(run, led.leader):
+    if led.leader not in poll.replies and not has_sentinel_crashed(run, led.leader):
         return False
     aborted = run.timeline.events(led.sent_at_s, "-failover-abort", run.request.master_name)
     if aborted:

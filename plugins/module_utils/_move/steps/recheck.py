@@ -16,13 +16,13 @@ from ..._model.steps import RECHECK
 from ..._plan.plan import Plan
 from ..context import Run
 from ..queries.crashes import has_restarted
-from ..queries.nodes import FAST_ANSWER_S, applied
+from ..queries.nodes import FAST_ANSWER_S, replications
 from ..queries.other_runs import check_lock
-from ..queries.sentinels import look, note_connection_ids, sentinels_missing
-from ..values import Look
+from ..queries.sentinels import note_connection_ids, poll_sentinels, sentinels_missing
+from ..values import SentinelPoll
 
 
-def recheck(run: Run, plan: Plan, leader: Address) -> Look:
+def recheck(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
     """Check once more, right before writes stop: the master is a master and has not restarted, the candidates and the leader answer.
 
     Besides, no Sentinel is in TILT, and there is no failover and no other run.
@@ -54,7 +54,7 @@ def recheck(run: Run, plan: Plan, leader: Address) -> Look:
 
 def _ask_candidates(run: Run, plan: Plan) -> None:
     """See that every candidate answers. A silent one would hold up writes for nothing."""
-    answers = applied(run, (plan.replica_to_promote, *plan.other_candidates), FAST_ANSWER_S)
+    answers = replications(run, (plan.replica_to_promote, *plan.other_candidates), FAST_ANSWER_S)
     for answer in answers.values():
         if isinstance(answer, ServerError):
             raise answer
@@ -66,7 +66,7 @@ def _refuse_if_late(run: Run) -> None:
         raise failure("too_late", f"it is past not_after ({run.request.not_after})")
 
 
-def refuse_if_disturbed(run: Run, plan: Plan, leader: Address) -> Look:
+def refuse_if_disturbed(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
     """See that enough Sentinels answer, and that no other failover is in progress. Every strategy does this right before it begins.
 
     Raises:
@@ -75,17 +75,17 @@ def refuse_if_disturbed(run: Run, plan: Plan, leader: Address) -> Look:
     """
     run.stop_if_requested()
     _refuse_if_late(run)
-    seen = look(run, tilt=True)
-    if seen.silent:
-        seen = look(run, tilt=True)
+    poll = poll_sentinels(run, tilt=True)
+    if poll.unreachable:
+        poll = poll_sentinels(run, tilt=True)
     wanted = sentinels_wanted(run.snapshot, run.request.min_sentinels)
-    if leader in seen.silent or len(seen.said) < wanted:
-        raise sentinels_missing(seen)
-    for address, said in seen.said.items():
-        if said.tilt:
+    if leader in poll.unreachable or len(poll.replies) < wanted:
+        raise sentinels_missing(poll)
+    for address, reply in poll.replies.items():
+        if reply.tilt:
             raise failure("tilt", f"Sentinel {address} has gone into TILT")
-        if said.entry.failover_in_progress:
+        if reply.entry.failover_in_progress:
             raise failure("failover_started", f"Sentinel {address} has begun a failover of its own")
-        if not run.snapshot.same(said.entry.address, plan.old_master):
-            raise failure("master_changed", f"Sentinel {address} now names {said.entry.address}")
-    return seen
+        if not run.snapshot.same(reply.entry.address, plan.old_master):
+            raise failure("master_changed", f"Sentinel {address} now names {reply.entry.address}")
+    return poll

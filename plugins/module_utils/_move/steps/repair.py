@@ -26,7 +26,7 @@ ROLE_COMMANDS = ("cmdstat_replicaof", "cmdstat_failover")
 
 
 def repair(run: Run, repairs: Sequence[Repair]) -> None:
-    """Put back what an interrupted run left.
+    """Restore what an interrupted run left.
 
     Raises:
         RefusedError, IncompleteError: A node refuses the repair, or somebody has moved the master since the snapshot.
@@ -64,7 +64,7 @@ def complete_role_changes(run: Run) -> None:
     calls = run.pool.gather(nodes, lambda address: parse_info(run.pool.node(address).query("INFO", "commandstats")))
     changed = [it for it, info in calls.items() if isinstance(info, dict) and any(map(info.get, ROLE_COMMANDS))]
     if run.request.rewrite_config:
-        # Sentinel may have saved a raised priority, which a killed run has put back in memory only.
+        # Sentinel may have saved a raised priority, which a killed run has restored in memory only.
         by_sentinel = [it for it, info in calls.items() if isinstance(info, dict) and info.get("cmdstat_slaveof")]
         save_other_roles(run, dict.fromkeys((*changed, *by_sentinel)))
     for address in changed:
@@ -84,7 +84,7 @@ def _send_stranded_away(run: Run, replica: Address) -> None:
 
 
 def _repair_sentinel(run: Run, repair: Repair) -> None:
-    """Put settings of a Sentinel back. If that fails, it is only a note, because no move needs them."""
+    """Restore settings of a Sentinel. If that fails, it is only a note, because no move needs them."""
     try:
         for name, value in repair.settings:
             run.pool.sentinel(repair.address).execute_once("SENTINEL", "SET", run.request.master_name, name, value)

@@ -22,26 +22,34 @@ from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.plan import Action, Plan
 from ..commands.close_connections import send_away_if_due, wait_until_clients_left, watch_old_master
 from ..commands.config_files import NOT_REWRITTEN, save_other_roles
-from ..commands.replica_priority import Raised
+from ..commands.replica_priority import PriorityOverrides
 from ..commands.replicaof import let_follow_anew
 from ..context import Run, each
 from ..faults.later_failover import epoch_of_move, later_failover, moved_on_error
-from ..faults.no_master import restore_named_master
+from ..faults.no_master import restore_reported_master
 from ..faults.second_master import demote_again, notice_second_master
-from ..faults.split_brain import HEAL_FOR_S, Healed, Split, find_split, heal, record_split, split_error
+from ..faults.split_brain import (
+    RESOLVE_FOR_S,
+    Resolution,
+    SplitBrain,
+    find_split,
+    record_split,
+    resolve_split,
+    split_error,
+)
 from ..queries.crashes import has_restarted, why_data_are_in_doubt
 from ..queries.outage import notice_stuck_leader
-from ..queries.sentinels import DEAD_SERVER_WAIT_S, LOOK_AROUND_S, STAYS_WAIT_S, is_named, look, stays
+from ..queries.sentinels import DEAD_SERVER_WAIT_S, SENTINEL_POLL_S, STAYS_WAIT_S, is_reported, poll_sentinels, stays
 from ..queries.settling import NodeStates, notice_silence, poll_nodes, record_replicas, unsettled_sentinels, was_down
-from ..values import Look
+from ..values import SentinelPoll
 
-HEAL_WITHIN_S = STAYS_WAIT_S + HEAL_FOR_S
-"""How long the program tries to make Sentinels agree that name two masters. After that it gives up."""
+RESOLVE_WITHIN_S = STAYS_WAIT_S + RESOLVE_FOR_S
+"""How long the module tries to make Sentinels agree that name two masters. After that it gives up."""
 SETTLE_POLL_S = 0.01
 LONGEST_SETTLE_POLL_S = 0.1
 POLL_PART_OF_WAIT = 0.05
-"""The pause between two looks is this part of the time that was waited, within the two limits above.
-A full synchronisation may take minutes, and each look asks every server."""
+"""The pause between two polls is this part of the time that was waited, within the two limits above.
+A full synchronisation may take minutes, and each poll asks every server."""
 
 MOST_ORDERS = 3
 """How often a node is told to follow, while it does not. An order may be lost."""
@@ -52,33 +60,33 @@ class _Settling(NodeStates):
     """What a run has seen and tried while it waits until every server has settled.
 
     Attributes:
-        told: How often each node was told once more to follow.
+        orders_sent: How often each node was told once more to follow.
         promoted_again: Whether the new master was made a master once more.
-        split: The split of the Sentinels, if the last look showed one: some name another master with the epoch of this move.
+        split: The split of the Sentinels, if the last poll showed one: some name another master with the epoch of this move.
         split_since_s: Since when there is a split, in monotonic seconds.
-        heal_at_s: When to try next to make the Sentinels agree, in monotonic seconds.
+        resolve_at_s: When to try next to make the Sentinels agree, in monotonic seconds.
         gave_up: Whether the wait has ended with something left to do.
-        healed: The result of the last attempt.
+        resolution: The result of the last attempt.
     """
 
-    told: Counter[Address] = field(default_factory=Counter)
+    orders_sent: Counter[Address] = field(default_factory=Counter)
     promoted_again: bool = False
-    split: Split | None = None
+    split: SplitBrain | None = None
     split_since_s: float = 0.0
-    heal_at_s: float = 0.0
+    resolve_at_s: float = 0.0
     gave_up: bool = False
-    healed: Healed = field(
-        default_factory=lambda: Healed(None, "the Sentinels were not corrected: there was no time for it")
+    resolution: Resolution = field(
+        default_factory=lambda: Resolution(None, "the Sentinels were not corrected: there was no time for it")
     )
 
 
-def settle(run: Run, plan: Plan, raised: Raised | None = None, deadline_s: float | None = None) -> None:
-    """Put the priorities back. Wait until no failover is in progress, every replica follows, and every Sentinel names the new master.
+def settle(run: Run, plan: Plan, raised: PriorityOverrides | None = None, deadline_s: float | None = None) -> None:
+    """Restore the priorities. Wait until no failover is in progress, every replica follows, and every Sentinel names the new master.
 
     Args:
         run: The run.
         plan: The plan of the run.
-        raised: The priorities to put back.
+        raised: The priorities to restore.
         deadline_s: When to give up, in monotonic seconds. ``None`` means: the option ``timeout``, counted from now.
 
     Raises:
@@ -164,56 +172,61 @@ def _wait_settled(
         if kept is not None and not run.same_now(kept, master):
             return kept
         poll_nodes(run, master, waiting)
-        seen = look(run)
-        notice_silence(run, master, waiting, seen)
-        notice_second_master(run, master, seen)
-        epoch = epoch_of_move(run, seen, master, epoch)
-        moved_on = later_failover(run, seen, master, epoch)
+        poll = poll_sentinels(run)
+        notice_silence(run, master, waiting, poll)
+        notice_second_master(run, master, poll)
+        epoch = epoch_of_move(run, poll, master, epoch)
+        moved_on = later_failover(run, poll, master, epoch)
         if moved_on is not None:
             return moved_on_error(run, master, *moved_on)
-        _notice_split(run, master, waiting, seen, epoch)
-        _promote_again(run, master, waiting, seen)
-        _tell_unled_replicas(run, plan, master, waiting, seen)
+        _notice_split(run, master, waiting, poll, epoch)
+        _promote_again(run, master, waiting, poll)
+        _repoint_unled_replicas(run, plan, master, waiting, poll)
         send_away_if_due(run)
-        sentinels = unsettled_sentinels(run, seen, master, epoch)
+        sentinels = unsettled_sentinels(run, poll, master, epoch)
         nodes = waiting.unsettled(master)
         if not sentinels and waiting.demoted is None and run.record.agreed_at_s is None:
             run.record.agreed(run.clock.now_s())
         if not nodes and not sentinels and run.record.refusal is None:
             return None
-        patience_s = 0.0 if notice_stuck_leader(run, seen) else _patience_s(run, waiting, seen, epoch, nodes, sentinels)
+        limit_s = 0.0 if notice_stuck_leader(run, poll) else _wait_limit_s(run, waiting, poll, epoch, nodes, sentinels)
         now_s = run.clock.now_s()
-        if math.isinf(patience_s) and run.record.refusal is not None:
+        if math.isinf(limit_s) and run.record.refusal is not None:
             # A replica counts for the master a little later than it calls its link up.
             counted_from_s = now_s
-        if now_s >= min(deadline_s, counted_from_s + patience_s):
+        if now_s >= min(deadline_s, counted_from_s + limit_s):
             break
         wait.pending = _late_ones(nodes, sentinels)
     waiting.gave_up = True
     _leave(run, master, nodes, sentinels)
-    return None if waiting.split is None else split_error(run, waiting.split, waiting.healed)
+    return None if waiting.split is None else split_error(run, waiting.split, waiting.resolution)
 
 
 def _poll_interval_s(waited_s: float) -> float:
     return min(max(SETTLE_POLL_S, POLL_PART_OF_WAIT * waited_s), LONGEST_SETTLE_POLL_S)
 
 
-def _patience_s(
-    run: Run, waiting: _Settling, seen: Look, epoch: int, nodes: Mapping[Address, str], sentinels: Mapping[Address, str]
+def _wait_limit_s(
+    run: Run,
+    waiting: _Settling,
+    poll: SentinelPoll,
+    epoch: int,
+    nodes: Mapping[Address, str],
+    sentinels: Mapping[Address, str],
 ) -> float:
     """How long to wait in all for these nodes and Sentinels. There is no limit as long as one of them may settle by itself."""
-    staying = {address for address, said in seen.said.items() if stays(run, said.entry, epoch)}
+    staying = {address for address, reply in poll.replies.items() if stays(run, reply.entry, epoch)}
     if waiting.split is not None:
-        too_late = run.clock.now_s() > waiting.split_since_s + HEAL_WITHIN_S
+        too_late = run.clock.now_s() > waiting.split_since_s + RESOLVE_WITHIN_S
         given_up = too_late or not run.record.demoted_first
         staying = staying | set(waiting.split.others) if given_up else staying - set(waiting.split.others)
-    if not (set(nodes) <= waiting.dead and set(sentinels) <= {*seen.silent, *staying}):
+    if not (set(nodes) <= waiting.dead and set(sentinels) <= {*poll.unreachable, *staying}):
         return math.inf
     only_staying = not nodes and set(sentinels) <= staying and run.record.refusal is None
     return STAYS_WAIT_S if only_staying else DEAD_SERVER_WAIT_S
 
 
-def _promote_again(run: Run, master: Address, waiting: _Settling, seen: Look) -> None:
+def _promote_again(run: Run, master: Address, waiting: _Settling, poll: SentinelPoll) -> None:
     """Make the new master a master again, once, if another failover at the same time has left no master at all.
 
     Two leaders that chose two replicas may make each of them follow the other. Then every Sentinel names a master that is a replica. No node would
@@ -227,15 +240,15 @@ def _promote_again(run: Run, master: Address, waiting: _Settling, seen: Look) ->
         return
     demoted = f"another failover has made {master} a replica of {waiting.demoted.master}"
     run.record.deny_lossless(f"{demoted}: writes that {master} had acknowledged before that may be lost")
-    waiting.promoted_again = waiting.promoted_again or restore_named_master(run, seen, master, demoted)
+    waiting.promoted_again = waiting.promoted_again or restore_reported_master(run, poll, master, demoted)
 
 
-def _notice_split(run: Run, master: Address, waiting: _Settling, seen: Look, epoch: int) -> None:
+def _notice_split(run: Run, master: Address, waiting: _Settling, poll: SentinelPoll, epoch: int) -> None:
     """Record whether Sentinels of one epoch name two masters, and since when."""
-    split = find_split(run, seen, master, epoch)
+    split = find_split(run, poll, master, epoch)
     if split is not None and waiting.split is None:
         waiting.split_since_s = run.clock.now_s()
-        waiting.heal_at_s = waiting.split_since_s + STAYS_WAIT_S
+        waiting.resolve_at_s = waiting.split_since_s + STAYS_WAIT_S
         record_split(run, split)
     waiting.split = split
 
@@ -243,13 +256,13 @@ def _notice_split(run: Run, master: Address, waiting: _Settling, seen: Look, epo
 def _bring_together(run: Run, waiting: _Settling) -> Address | None:
     """Make the Sentinels agree, if they have named two masters for a while. Return the master that all name now, or ``None``."""
     now_s = run.clock.now_s()
-    if waiting.split is None or not waiting.heal_at_s <= now_s <= waiting.split_since_s + HEAL_WITHIN_S:
+    if waiting.split is None or not waiting.resolve_at_s <= now_s <= waiting.split_since_s + RESOLVE_WITHIN_S:
         return None
-    waiting.heal_at_s = now_s + LOOK_AROUND_S
-    waiting.healed = heal(run, waiting.split)
-    if waiting.healed.master is not None:
+    waiting.resolve_at_s = now_s + SENTINEL_POLL_S
+    waiting.resolution = resolve_split(run, waiting.split)
+    if waiting.resolution.master is not None:
         run.record.agreed(run.clock.now_s())
-    return waiting.healed.master
+    return waiting.resolution.master
 
 
 def _leave(run: Run, master: Address, nodes: Mapping[Address, str], sentinels: Mapping[Address, str]) -> None:
@@ -262,33 +275,33 @@ def _leave(run: Run, master: Address, nodes: Mapping[Address, str], sentinels: M
         run.left(f"Sentinel {address}: {text}")
 
 
-def _tell_unled_replicas(run: Run, plan: Plan, master: Address, waiting: _Settling, seen: Look) -> None:
+def _repoint_unled_replicas(run: Run, plan: Plan, master: Address, waiting: _Settling, poll: SentinelPoll) -> None:
     """Tell nodes to follow the new master if Sentinel would do so only after failover-timeout.
 
-    There are four such cases. If the program promoted, no Sentinel led the failover to its end, and a replica that could not be told before may
+    There are four such cases. If the module promoted, no Sentinel led the failover to its end, and a replica that could not be told before may
     answer now. If a failover was joined, Sentinel told only the replicas in its table, and a master that an interrupted run had demoted is not among
     them. If Sentinel promoted another replica than was planned, the demoted master still follows the planned one. If Sentinels were made to agree,
     their failovers ended before they had told any replica or second master.
 
     No node is told while another failover may still replace the new master.
     """
-    nobody_leads = (plan.action == Action.JOIN or run.record.demoted_first) and not seen.in_progress()
-    stays_master = is_named(run, seen, master) and waiting.split is None and waiting.demoted is None
+    nobody_leads = (plan.action == Action.JOIN or run.record.demoted_first) and not poll.in_progress()
+    stays_master = is_reported(run, poll, master) and waiting.split is None and waiting.demoted is None
     if stays_master and (run.record.promotion == PromotedBy.MODULE or nobody_leads):
-        strays = waiting.masters - {master} if run.record.healed else set()
+        strays = waiting.masters - {master} if run.record.split_was_resolved else set()
         for address in waiting.behind | strays:
-            if waiting.told[address] < MOST_ORDERS:
-                waiting.told[address] += 1
+            if waiting.orders_sent[address] < MOST_ORDERS:
+                waiting.orders_sent[address] += 1
                 let_follow_anew(run, plan, address, master)
     is_back = {master, plan.old_master} <= waiting.masters and not run.same_now(master, plan.old_master)
-    if stays_master and is_back and run.record.demoted_first and not seen.undecided():
+    if stays_master and is_back and run.record.demoted_first and not poll.undecided():
         # Sentinel would let it take writes for another eight seconds or more.
         _demote_again(run, plan, master, waiting)
 
 
 def _demote_again(run: Run, plan: Plan, master: Address, waiting: _Settling) -> None:
-    if waiting.told[plan.old_master] < MOST_ORDERS:
-        waiting.told[plan.old_master] += 1
+    if waiting.orders_sent[plan.old_master] < MOST_ORDERS:
+        waiting.orders_sent[plan.old_master] += 1
         demote_again(run, plan, master)
 
 

@@ -23,39 +23,39 @@ from ..queries.nodes import role
 from ..queries.old_master import require_no_own_writes, require_replica
 from ..queries.sentinels import (
     LEADER_SILENCE_S,
-    LOOK_AROUND_S,
     SENTINEL_ANSWER_S,
+    SENTINEL_POLL_S,
     TRIGGER_ANSWER_S,
-    is_young,
-    look,
-    rivals,
+    concurrent_failovers,
+    is_fresh,
+    poll_sentinels,
 )
-from ..values import Demotion, LedFailover, Look
+from ..values import Demotion, LedFailover, SentinelPoll
 
 
-def _recent_look(run: Run, plan: Plan, seen: Look | None, demotion: Demotion | None) -> Look:
-    """A look that is recent enough to act on: ``seen``, or a new one. Before a new look, the old master is asked whether it is still a replica.
+def _fresh_poll(run: Run, plan: Plan, poll: SentinelPoll | None, demotion: Demotion | None) -> SentinelPoll:
+    """A poll that is recent enough to act on: ``poll``, or a new one. Before a new poll, the old master is asked whether it is still a replica.
 
     Raises:
         UnknownOutcomeError: The old master is a master again, or does not say what it is.
     """
-    if seen is not None and is_young(run, seen):
-        return seen
+    if poll is not None and is_fresh(run, poll):
+        return poll
     if demotion is None:
-        return look(run)
+        return poll_sentinels(run)
     old_master = require_replica(run, plan, demotion)
-    seen = look(run)
+    poll = poll_sentinels(run)
     # If the candidate is a master already, its writes move the offset of the old master, too.
     if old_master is not None and not demotion.candidate_is_master:
-        require_no_own_writes(run, plan, demotion, old_master, seen)
-    return seen
+        require_no_own_writes(run, plan, demotion, old_master, poll)
+    return poll
 
 
 def trigger_failover(
     run: Run,
     plan: Plan,
     leaders: Sequence[Address],
-    seen: Look | None,
+    poll: SentinelPoll | None,
     demotion: Demotion | None,
     meanwhile: Callable[[Address], None] = lambda _leader: None,
 ) -> LedFailover | None:
@@ -63,30 +63,30 @@ def trigger_failover(
 
     ``meanwhile`` is called with each of these Sentinels while the order is on its way. It must not ask that Sentinel.
     """
-    led = _tell_to_fail_over(run, plan, leaders, seen, demotion, meanwhile)
+    led = _trigger(run, plan, leaders, poll, demotion, meanwhile)
     if led is not None:
         run.record.move_begun(led.leader)
     return led
 
 
-def _tell_to_fail_over(
+def _trigger(
     run: Run,
     plan: Plan,
     leaders: Sequence[Address],
-    seen: Look | None,
+    poll: SentinelPoll | None,
     demotion: Demotion | None,
     meanwhile: Callable[[Address], None],
 ) -> LedFailover | None:
     words = ("COORDINATED",) if plan.strategy == Strategy.COORDINATED else ()
     with run.step(TRIGGER):
         for leader in leaders:
-            seen = _recent_look(run, plan, seen, demotion)
-            if (rival := _rival(run, plan, seen)) is not None:
-                return rival
+            poll = _fresh_poll(run, plan, poll, demotion)
+            if (concurrent := _concurrent_failover(run, plan, poll)) is not None:
+                return concurrent
             sent_at_s, connection_id = run.clock.now_s(), run.pool.sentinel(leader).connection_id
             try:
-                order = ("SENTINEL", "FAILOVER", run.request.master_name, *words)
-                receive = run.pool.sentinel(leader).send([order], TRIGGER_ANSWER_S, once=True)
+                command = ("SENTINEL", "FAILOVER", run.request.master_name, *words)
+                receive = run.pool.sentinel(leader).send([command], TRIGGER_ANSWER_S, once=True)
                 meanwhile(leader)
                 raise_first_error(receive())
             except ReplyError as error:
@@ -103,7 +103,7 @@ def _tell_to_fail_over(
                 )
                 if error.sent and not _certainly_not_taken(run, plan, leader, connection_id):
                     return LedFailover(leader, sent_at_s, ours=False)
-                seen = None
+                poll = None
                 continue
             run.record.move_begun(leader)
             run.timeline.add(EntryKind.TRIGGERED, leader, f"Sentinel {leader} leads the failover", at_s=sent_at_s)
@@ -111,9 +111,9 @@ def _tell_to_fail_over(
     return None
 
 
-def _rival(run: Run, plan: Plan, seen: Look) -> LedFailover | None:
+def _concurrent_failover(run: Run, plan: Plan, poll: SentinelPoll) -> LedFailover | None:
     """A failover that somebody else has begun, or has finished. A second one would lead away from its new master. ``None`` if there is none."""
-    found = rivals(run, seen, plan.old_master)
+    found = concurrent_failovers(run, poll, plan.old_master)
     for address, text in found.items():
         run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, address, text)
     first = next(iter(found), None)
@@ -137,13 +137,13 @@ def _certainly_not_taken(run: Run, plan: Plan, leader: Address, connection_id: i
     If it cannot be revoked, the Sentinel must answer and do nothing for 3 s. One that does not answer may still receive the order.
     """
     revoked = False
-    for _ in run.polling_loop(LOOK_AROUND_S, LEADER_SILENCE_S):
+    for _ in run.polling_loop(SENTINEL_POLL_S, LEADER_SILENCE_S):
         revoked = revoked or _is_revoked(run, leader, connection_id)
-        seen = look(run)
-        said = seen.said.get(leader)
-        begun = said is not None and said.entry.failover_in_progress
-        if begun or rivals(run, seen, plan.old_master) or role(run, plan.replica_to_promote) == "master":
+        poll = poll_sentinels(run)
+        reply = poll.replies.get(leader)
+        begun = reply is not None and reply.entry.failover_in_progress
+        if begun or concurrent_failovers(run, poll, plan.old_master) or role(run, plan.replica_to_promote) == "master":
             return False
-        if revoked and said is not None:
+        if revoked and reply is not None:
             break
-    return said is not None
+    return reply is not None

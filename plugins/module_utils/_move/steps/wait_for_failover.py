@@ -15,7 +15,7 @@ from ..._plan.plan import Plan
 from ..._plan.recovery import is_fence
 from ..context import Run
 from ..queries.outage import notice_stuck_leader
-from ..queries.sentinels import look
+from ..queries.sentinels import poll_sentinels
 
 JOIN_POLL_S = 0.05
 
@@ -32,16 +32,18 @@ def wait_for_failover(run: Run, plan: Plan) -> Address | None:
 
 def _agreed_master(run: Run, plan: Plan) -> Address | None:
     for wait in run.polling_loop(JOIN_POLL_S, run.request.timeout_s, strict=True):
-        seen = look(run)
+        poll = poll_sentinels(run)
         # An identity is an address as this host reaches it. It only serves to compare: no server and no result may get it.
-        names = {run.snapshot.identity(it.named) if it.named else None: it.named for it in seen.said.values()}
-        if not seen.silent and not seen.in_progress() and len(names) == 1:
+        names = {
+            run.snapshot.identity(it.reported) if it.reported else None: it.reported for it in poll.replies.values()
+        }
+        if not poll.unreachable and not poll.in_progress() and len(names) == 1:
             (named,) = names.values()
             return next((it for it in (*plan.others, plan.old_master) if run.snapshot.same(it, named)), named)
-        if notice_stuck_leader(run, seen):
+        if notice_stuck_leader(run, poll):
             raise failure("joined_failover_unfinished", f"the failover led by Sentinel {plan.leaders[0]} cannot end")
-        wait.pending = f"the failover led by Sentinel {plan.leaders[0]} goes on"
+        wait.pending = f"the failover led by Sentinel {plan.leaders[0]} is still in progress"
     fences = [it.address for it in plan.repairs if is_fence(it)]
-    fenced = [f"{address} refuses writes until what an interrupted run left is put back" for address in fences]
+    fenced = [f"{address} refuses writes until what an interrupted run left is restored" for address in fences]
     late = f"the failover led by Sentinel {plan.leaders[0]} has not ended within {run.request.timeout_s:g} s"
     raise failure("joined_failover_unfinished", "; ".join([late, *fenced]))

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Action, Plan
-from ..commands.replica_priority import Raised
+from ..commands.replica_priority import PriorityOverrides
 from ..context import Run
 from ..faults.crash import spare_last_copy
 from ..queries.lossless import record_promotion
@@ -28,7 +28,7 @@ def establish(run: Run, promotion: Promotion, demotion: Demotion | None) -> Prom
 
 
 def complete(
-    run: Run, plan: Plan, promotion: Promotion, demotion: Demotion | None, raised: Raised | None = None
+    run: Run, plan: Plan, promotion: Promotion, demotion: Demotion | None, raised: PriorityOverrides | None = None
 ) -> None:
     if demotion is not None and (promotion.by != PromotedBy.MODULE or plan.action == Action.FINISH):
         spare_last_copy(run, plan, promotion.master, demotion.final)

@@ -14,9 +14,9 @@ from ..._plan.plan import Plan
 from ..commands.config_files import rewrite
 from ..commands.fence import fence_of
 from ..context import Run
-from ..faults.concurrent_failover import give_way, successor
+from ..faults.concurrent_failover import successor, yield_if_replaced
 from ..queries.nodes import role
-from ..queries.sentinels import look
+from ..queries.sentinels import poll_sentinels
 from ..steps.catch_up import catch_up
 from ..steps.demote import demote
 from ..steps.raise_fence import raise_fence
@@ -52,7 +52,7 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         if plan.fence == FenceKind.MIN_REPLICAS and error.code != "fence_left":
             _take_fence_out_of_file(run, plan)
         if isinstance(error, AbortedError) or error.code == "demotion_in_doubt":
-            _give_way_after_a_stall(run, plan, began_s)
+            _yield_after_a_stall(run, plan, began_s)
         raise
     except BaseException:
         fence.lift_if_up()
@@ -61,7 +61,7 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         fence.close()
     if demotion is not None:
         return demotion
-    _give_way_after_a_stall(run, plan, began_s)
+    _yield_after_a_stall(run, plan, began_s)
     if attempt < FENCE_ATTEMPTS:
         return None
     if not fence.demoted:
@@ -79,7 +79,7 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
 
 def _take_fence_out_of_file(run: Run, plan: Plan) -> None:
     """Rewrite the file of the old master if Sentinel has demoted it. Sentinel may have saved the fence there, and a restart would bring it back."""
-    if role(run, plan.old_master) != "replica" or successor(run, plan.old_master, look(run)) is None:
+    if role(run, plan.old_master) != "replica" or successor(run, plan.old_master, poll_sentinels(run)) is None:
         return
     try:
         rewrite(run, run.pool.node(plan.old_master))
@@ -87,7 +87,7 @@ def _take_fence_out_of_file(run: Run, plan: Plan) -> None:
         run.left(f"{plan.old_master}: CONFIG REWRITE ({error.message}); its file may still have the fence")
 
 
-def _give_way_after_a_stall(run: Run, plan: Plan, began_s: float) -> None:
-    """If an attempt took longer than down-after-milliseconds, the old master may have stood still, too. Then Sentinel may have replaced it."""
+def _yield_after_a_stall(run: Run, plan: Plan, began_s: float) -> None:
+    """If an attempt took longer than down-after-milliseconds, the old master may have stalled, too. Then Sentinel may have replaced it."""
     if 1000 * (run.clock.now_s() - began_s) > plan.down_after_ms and role(run, plan.old_master) == "master":
-        give_way(run, plan.old_master)
+        yield_if_replaced(run, plan.old_master)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The strategy ``fenced``. Read it together with the table in docs/failover.md.
+"""The strategy ``fenced``. Read it together with the table in docs/protocol.md.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -14,13 +14,13 @@ from contextlib import contextmanager
 from ..._model.address import Address
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
-from ..commands.replica_priority import raised_priorities
+from ..commands.replica_priority import priority_overrides
 from ..context import Run
-from ..steps.override_priorities import steer
+from ..steps.override_priorities import override_priorities
 from ..steps.probe import probe, replicas_in_sync
 from ..steps.recheck import recheck
-from ..steps.reserve_epoch import teach_ahead
-from ..values import Look, Taught
+from ..steps.reserve_epoch import reserve_ahead
+from ..values import ReservedEpoch, SentinelPoll
 from .completion import complete, establish
 from .demotion import stop_and_demote
 from .promotion import promote
@@ -28,38 +28,40 @@ from .promotion import promote
 
 def fenced(run: Run, plan: Plan) -> None:
     """Move the master with the strategy ``fenced``: the old master stops being a master before the new one becomes one."""
-    with raised_priorities(run) as raised:
-        plan, leaders = steer(run, probe(run, plan), raised, replicas_in_sync)
-        with _write_stop(run, plan):
-            seen = recheck(run, plan, leaders[0])
-            taught = _teach_ahead(run, plan, leaders[0], seen)
+    with priority_overrides(run) as raised:
+        plan, leaders = override_priorities(run, probe(run, plan), raised, replicas_in_sync)
+        with _write_pause(run, plan):
+            poll = recheck(run, plan, leaders[0])
+            reserved = _reserve_if_alone(run, plan, leaders[0], poll)
             attempt = 1
             while (demotion := stop_and_demote(run, plan, attempt)) is None:
                 attempt += 1
                 # After a roll-back the replicas may need a second to connect again. If one lags now, the plan may name another replica to promote.
-                plan, leaders = steer(run, probe(run, plan), raised, replicas_in_sync)
+                plan, leaders = override_priorities(run, probe(run, plan), raised, replicas_in_sync)
                 recheck(run, plan, leaders[0])
-            promotion = promote(run, plan, leaders, demotion, taught)
+            promotion = promote(run, plan, leaders, demotion, reserved)
             promotion = establish(run, promotion, demotion)
         complete(run, plan, promotion, demotion, raised)
 
 
 @contextmanager
-def _write_stop(run: Run, plan: Plan) -> Iterator[None]:
+def _write_pause(run: Run, plan: Plan) -> Iterator[None]:
     """Let one run at a time stop writes. If Sentinel promotes, its timers set the pace, so runs need not wait for each other."""
     if plan.promotion != PromotedBy.MODULE:
         yield
         return
-    with run.shared.write_stop():
+    with run.shared.write_pause():
         try:
             yield
         finally:
             run.pool.release_events()
 
 
-def _teach_ahead(run: Run, plan: Plan, leader: Address, seen: Look) -> Taught | None:
+def _reserve_if_alone(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> ReservedEpoch | None:
     """Tell the other Sentinels that the next epoch is taken, unless other masters are moved at the same time.
 
     Their failovers raise the epoch of the leader all the time, so a guess would soon be too low.
     """
-    return teach_ahead(run, plan, leader, seen) if plan.promotion == PromotedBy.MODULE and run.shared.is_alone else None
+    return (
+        reserve_ahead(run, plan, leader, poll) if plan.promotion == PromotedBy.MODULE and run.shared.is_alone else None
+    )

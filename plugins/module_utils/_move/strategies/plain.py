@@ -9,9 +9,9 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from ..._plan.plan import Plan
-from ..commands.replica_priority import raised_priorities
+from ..commands.replica_priority import priority_overrides
 from ..context import Run
-from ..steps.override_priorities import steer
+from ..steps.override_priorities import override_priorities
 from ..steps.recheck import refuse_if_disturbed
 from .completion import complete, establish
 from .promotion import by_sentinel
@@ -20,13 +20,13 @@ from .promotion import by_sentinel
 def plain(run: Run, plan: Plan) -> None:
     """Move the master with the strategy ``plain``, ``SENTINEL FAILOVER`` alone. It is right when the master is down."""
     run.record.deny_lossless(
-        "SENTINEL FAILOVER alone leaves the old master writable until Sentinel demotes it, about eleven seconds later"
+        "SENTINEL FAILOVER alone leaves the old master writable until Sentinel demotes it"
         if plan.master_reachable
         else "the old master could not be asked; what it had acknowledged and not replicated is lost"
     )
-    with raised_priorities(run) as raised:
-        plan, leaders = steer(run, plan, raised)
-        seen = refuse_if_disturbed(run, plan, leaders[0])
-        promotion = by_sentinel(run, plan, leaders, seen)
+    with priority_overrides(run) as raised:
+        plan, leaders = override_priorities(run, plan, raised)
+        poll = refuse_if_disturbed(run, plan, leaders[0])
+        promotion = by_sentinel(run, plan, leaders, poll)
         promotion = establish(run, promotion, None)
         complete(run, plan, promotion, None, raised)

@@ -5,7 +5,7 @@
 
 The module needs three round trips: the trigger, the hello to the leader, the promotion. No replica is promoted while a Sentinel could still promote
 another one. Only the leader could, and it ends its failover when it accepts the hello. So the promotion waits for that, and goes out together with
-the hellos to the other Sentinels. docs/failover.md has the reason for each guard.
+the hellos to the other Sentinels. docs/protocol.md has the reason for each guard.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -18,41 +18,41 @@ from dataclasses import replace
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import failure
-from ..._model.hello import routes
+from ..._model.hello import routes_to
 from ..._model.replies import Replication
 from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.plan import Plan
 from ..commands.hello import other_sentinels
 from ..context import Run
-from ..faults.crash import is_gone
+from ..faults.crash import has_certainly_crashed
 from ..faults.nobody_promotes import has_lost_data, roll_back_if_safe
-from ..queries.crashes import has_ended, has_restarted
-from ..queries.nodes import FAST_ANSWER_S, applied
+from ..queries.crashes import has_crashed, has_restarted
+from ..queries.nodes import FAST_ANSWER_S, replications
 from ..steps.agree import wait_for_leaders_hello
-from ..steps.announce import Precheck, announce_master, announce_to_leader, precheck
+from ..steps.announce import TriggerChecks, announce_master, announce_to_leader, check_during_trigger
 from ..steps.promote import promote_candidate
 from ..steps.promote_by_sentinel import wait_for_promotion
 from ..steps.reserve_epoch import reserve_next_epoch
 from ..steps.trigger import trigger_failover
-from ..values import Demotion, LedFailover, Look, Promotion, Taught
+from ..values import Demotion, LedFailover, Promotion, ReservedEpoch, SentinelPoll
 
 TRIGGER_ATTEMPTS = 3
 
 
 def promote(
-    run: Run, plan: Plan, leaders: Sequence[Address], demotion: Demotion, taught: Taught | None = None
+    run: Run, plan: Plan, leaders: Sequence[Address], demotion: Demotion, reserved: ReservedEpoch | None = None
 ) -> Promotion:
     if plan.promotion == PromotedBy.MODULE:
-        return by_program(run, plan, leaders, demotion, taught)
-    return by_sentinel(run, plan, leaders, demotion.seen, demotion)
+        return by_module(run, plan, leaders, demotion, reserved)
+    return by_sentinel(run, plan, leaders, demotion.poll, demotion)
 
 
-def by_program(
+def by_module(
     run: Run,
     plan: Plan,
     leaders: Sequence[Address],
     demotion: Demotion,
-    taught: Taught | None = None,
+    reserved: ReservedEpoch | None = None,
 ) -> Promotion:
     """Trigger the failover, end it with a hello, and promote the replica. If that is no longer certainly safe, leave the rest to Sentinel.
 
@@ -61,22 +61,24 @@ def by_program(
         plan: What to do.
         leaders: The Sentinels that may lead, the best first.
         demotion: The demotion of the old master.
-        taught: The epoch of which the other Sentinels know already that it is taken.
+        reserved: The epoch of which the other Sentinels know already that it is taken.
 
     Raises:
         AbortedError: No replica became a master. The old master is the master again.
         UnknownOutcomeError: It is not known how the failover ends, or somebody has made the old master a master again.
     """
-    checks = Precheck(demotion.seen)
-    led = trigger_failover(run, plan, leaders, demotion.seen, demotion, lambda it: precheck(run, plan, it, checks))
+    checks = TriggerChecks(demotion.poll)
+    led = trigger_failover(
+        run, plan, leaders, demotion.poll, demotion, lambda it: check_during_trigger(run, plan, it, checks)
+    )
     if led is None:
         return without_a_leader(run, plan, (), demotion)
-    ways = routes(run.snapshot, plan.replica_to_promote, led.leader)
-    led, obstacle = announce_to_leader(run, plan, led, ways, checks, taught)
+    routes = routes_to(run.snapshot, plan.replica_to_promote, led.leader)
+    led, obstacle = announce_to_leader(run, plan, led, routes, checks, reserved)
     if obstacle or led.hello_epoch is None:
         run.record.explain_promotion(f"it was left to Sentinel: {obstacle}")
         return by_sentinel(run, plan, leaders, None, demotion, led)
-    promotion = promote_candidate(run, plan, demotion, led.leader, led.hello_epoch, other_sentinels(ways, led.leader))
+    promotion = promote_candidate(run, plan, demotion, led.leader, led.hello_epoch, other_sentinels(routes, led.leader))
     return promotion or without_a_leader(run, plan, (led.leader,), demotion)
 
 
@@ -84,7 +86,7 @@ def by_sentinel(
     run: Run,
     plan: Plan,
     leaders: Sequence[Address],
-    seen: Look | None,
+    poll: SentinelPoll | None,
     demotion: Demotion | None = None,
     led: LedFailover | None = None,
 ) -> Promotion:
@@ -94,7 +96,7 @@ def by_sentinel(
         run: The run.
         plan: What to do.
         leaders: The Sentinels that may lead, the best first.
-        seen: The last look at all Sentinels.
+        poll: The last poll of all Sentinels.
         demotion: The demotion of the old master. ``None`` if the old master was not demoted. If the run found the candidate as a master that no
             Sentinel knows (``candidate_is_master``), only the master that a Sentinel names counts.
         led: The failover that is already in progress, if there is one.
@@ -105,28 +107,28 @@ def by_sentinel(
     """
     run.pool.release_events()
     candidate_is_master = demotion is not None and demotion.candidate_is_master
-    holders = demotion.holders if demotion is not None else ()
-    told: list[Address] = []
+    caught_up = demotion.caught_up if demotion is not None else ()
+    triggered: list[Address] = []
     for _attempt in range(TRIGGER_ATTEMPTS):
-        led = led or trigger_failover(run, plan, leaders, seen, demotion)
+        led = led or trigger_failover(run, plan, leaders, poll, demotion)
         if led is None:
             break
-        told.append(led.leader)
+        triggered.append(led.leader)
         promotion = wait_for_promotion(run, plan, led, demotion)
         if promotion is not None and wait_for_leaders_hello(run, plan, led, promotion, demotion):
-            beside = candidate_is_master and not run.same_now(promotion.master, plan.replica_to_promote)
-            return replace(promotion, beside=plan.replica_to_promote) if beside else promotion
-        if plan.strategy != Strategy.FENCED or any(has_ended(run, holder) for holder in holders):
+            second_master = candidate_is_master and not run.same_now(promotion.master, plan.replica_to_promote)
+            return replace(promotion, second_master=plan.replica_to_promote) if second_master else promotion
+        if plan.strategy != Strategy.FENCED or any(has_crashed(run, replica) for replica in caught_up):
             # Either the old master is still a master, and nothing is urgent. Or a replica may have lost its data, and Sentinel could choose it.
             break
-        led, seen = None, None
-    return without_a_leader(run, plan, told, demotion)
+        led, poll = None, None
+    return without_a_leader(run, plan, triggered, demotion)
 
 
-def by_news(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
+def by_hello(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
     """Tell every Sentinel of a candidate that is a master already. No Sentinel leads a failover, so none can promote another replica.
 
-    First every Sentinel is told that the next epoch is taken. Then comes a look at all Sentinels. It shows every failover that began before.
+    First every Sentinel is told that the next epoch is taken. Then comes a poll of all Sentinels. It shows every failover that began before.
     A failover that begins later gets a higher epoch, and wins. A silent Sentinel may lead a failover of the same epoch, so every one must answer.
 
     Returns:
@@ -136,32 +138,32 @@ def by_news(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
         UnknownOutcomeError: Somebody has made the old master a master again, or it does not say what it is.
     """
     candidate = plan.replica_to_promote
-    ways = routes(run.snapshot, candidate)
-    if len(ways) < len(run.snapshot.present_sentinels):
+    routes = routes_to(run.snapshot, candidate)
+    if len(routes) < len(run.snapshot.present_sentinels):
         return None
-    epoch = reserve_next_epoch(run, ways)
-    return None if epoch is None else announce_master(run, plan, demotion, ways, epoch)
+    epoch = reserve_next_epoch(run, routes)
+    return None if epoch is None else announce_master(run, plan, demotion, routes, epoch)
 
 
-def without_a_leader(run: Run, plan: Plan, told: Sequence[Address], demotion: Demotion | None) -> Promotion:
+def without_a_leader(run: Run, plan: Plan, triggered: Sequence[Address], demotion: Demotion | None) -> Promotion:
     """No Sentinel promotes. Promote another replica if the old master has lost its data. Otherwise raise the error of :func:`roll_back_if_safe`."""
     run.pool.release_events()
     was_master = demotion is not None and demotion.candidate_is_master
-    dead = plan.strategy == Strategy.FENCED and (bool(told) or was_master) and is_gone(run, plan)
+    dead = plan.strategy == Strategy.FENCED and (bool(triggered) or was_master) and has_certainly_crashed(run, plan)
     if demotion is not None and has_lost_data(run, plan, demotion):
-        return _by_another_holder(run, plan, demotion)
-    raise roll_back_if_safe(run, plan, told, was_master and not dead, dead)
+        return _promote_another_replica(run, plan, demotion)
+    raise roll_back_if_safe(run, plan, triggered, was_master and not dead, dead)
 
 
-def _by_another_holder(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
+def _promote_another_replica(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
     """Promote another replica that still has every acknowledged write, and tell the Sentinels.
 
     Raises:
         UnknownOutcomeError: There is none, or the Sentinels could not be told.
     """
     copied = f"{plan.old_master} has copied what {plan.replica_to_promote} had after a restart"
-    answers = applied(run, demotion.holders, FAST_ANSWER_S)
-    kept = [it for it, said in answers.items() if isinstance(said, Replication) and said.holds(demotion.final)]
+    answers = replications(run, demotion.caught_up, FAST_ANSWER_S)
+    kept = [it for it, reply in answers.items() if isinstance(reply, Replication) and reply.holds(demotion.final)]
     have = [address for address in kept if has_restarted(run, address) is False]
     if not have:
         run.record.may_have_lost(
@@ -170,7 +172,7 @@ def _by_another_holder(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
         raise failure("promotion_in_doubt", run.record.loss)
     run.pool.node(have[0]).execute_once("REPLICAOF", "NO", "ONE")
     run.timeline.add(EntryKind.PROMOTED, have[0], f"{have[0]} is a master")
-    promotion = by_news(run, replace(plan, new_master=have[0]), replace(demotion, candidate_is_master=True))
+    promotion = by_hello(run, replace(plan, new_master=have[0]), replace(demotion, candidate_is_master=True))
     if promotion is None:
         raise failure(
             "promotion_in_doubt", f"{copied}. {have[0]} has every write and is a master now, and no Sentinel knows it"

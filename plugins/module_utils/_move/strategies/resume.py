@@ -13,18 +13,18 @@ from dataclasses import replace
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..context import Run
-from ..queries.sentinels import look
+from ..queries.sentinels import poll_sentinels
 from ..steps.announce import announce_to_the_rest
 from ..steps.find_demotion import find_demotion
 from ..steps.promote import resume_promotion
 from ..steps.repair import repair
 from ..values import Demotion, Promotion
 from .completion import complete, establish
-from .promotion import by_news, promote, without_a_leader
+from .promotion import by_hello, promote, without_a_leader
 
 
 def finish(run: Run, plan: Plan) -> None:
-    """Go on where an interrupted run stopped: the old master is a replica of the candidate, and the move is not over."""
+    """Resume an interrupted run: the old master is a replica of the candidate, and the move is not over."""
     # The interrupted run had stopped the writes.
     run.record.move_begun()
     demotion = find_demotion(run, plan)
@@ -40,10 +40,10 @@ def _finished(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
     if plan.epoch is not None:
         return announce_to_the_rest(run, plan, plan.epoch)
     if demotion.candidate_is_master and plan.promotion == PromotedBy.MODULE:
-        told = by_news(run, plan, demotion)
-        if told is not None:
-            return told
-        # A new look is needed: somebody may have begun a failover meanwhile, and a trigger at the same time could get the same epoch.
-        demotion = replace(demotion, seen=look(run))
+        announced = by_hello(run, plan, demotion)
+        if announced is not None:
+            return announced
+        # A new poll is needed: somebody may have begun a failover meanwhile, and a trigger at the same time could get the same epoch.
+        demotion = replace(demotion, poll=poll_sentinels(run))
     # The priorities that the interrupted run has raised stay raised until the end of this run.
     return promote(run, plan, plan.leaders, demotion)

@@ -415,8 +415,8 @@ def test_tls_to_a_server_that_speaks_none(validate: bool) -> None:
 @pytest.mark.parametrize(
     ("shown", "trusted", "text"),
     [
-        ("server", None, "signed by no authority that is trusted here"),
-        ("server", "other_ca", "signed by no authority that is trusted here"),
+        ("server", None, "signed by no CA that is trusted here"),
+        ("server", "other_ca", "signed by no CA that is trusted here"),
         ("expired", "ca", "its certificate has expired"),
         ("wrong_name", "ca", "its certificate is for another host"),
     ],
@@ -670,7 +670,7 @@ def test_a_name_is_given_again_to_the_next_connection() -> None:
         assert server.commands[2] == ["CLIENT", "SETNAME", "ours"]
 
 
-# ---- fleet ---------------------------------------------------------------------------------------------------------
+# ---- pool ---------------------------------------------------------------------------------------------------------
 
 MAP = {
     "10.0.0.1:6379": "127.0.0.1:7001",
@@ -708,7 +708,7 @@ def test_two_names_of_one_server_are_one() -> None:
         pool.close()
 
 
-def test_several_are_asked_side_by_side() -> None:
+def test_several_are_asked_in_parallel() -> None:
     """Two servers answer only when both were asked. The third one does not answer, which is the business of nobody else."""
     both_asked = threading.Barrier(2, timeout=10)
 
@@ -819,7 +819,7 @@ def test_what_is_published_on_a_node_is_heard_until_it_is_enough() -> None:
     assert time.monotonic() - began_s < 4
 
 
-def test_events_end_with_the_fleet_and_what_is_no_event_is_left_out() -> None:
+def test_events_end_with_the_pool_and_what_is_no_event_is_left_out() -> None:
     heard: list[str] = []
     arrived = threading.Event()
 

@@ -18,7 +18,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.progress
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline, TimelineEntry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import TELL_EVERY_S, Run, Wait
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import REPORT_EVERY_S, Run, Wait
 from unit.builders import NAME, OM
 from unit.fake_connection import FakeClock, FakePool
 from unit.runs import run
@@ -107,7 +107,7 @@ def waiting_run(clock: Clock | None = None) -> tuple[Run, list[TimelineEntry]]:
 def test_a_short_wait_says_nothing() -> None:
     run_, told = waiting_run()
     wait = Wait(run_, "it is late")
-    run_.clock.sleep(TELL_EVERY_S - 0.01)
+    run_.clock.sleep(REPORT_EVERY_S - 0.01)
     wait.report()
     assert not told
 

@@ -78,8 +78,8 @@ def answer_as_node(follower: Address | None, command: Sequence[object]) -> Any:
     return f"redis_version:7.0.15\r\nrun_id:\r\nrole:master\r\nmaster_repl_offset:7{attached}"
 
 
-class CensusFleet(ScriptedFleet):
-    """A fleet with the Sentinels that are given. Every other address is a healthy node."""
+class ManyMastersPool(ScriptedFleet):
+    """A pool with the Sentinels that are given. Every other address is a healthy node."""
 
     def __init__(self, given: Sequence[Address], sentinels: dict[Address, Answer | None], **options: Any) -> None:
         self.dead: set[Address] = options.pop("dead", set())
@@ -108,7 +108,7 @@ def three(watched: Sequence[str], **changes: Any) -> dict[Address, Answer | None
 
 def test_sentinels_are_asked_once_for_fifty_masters_and_nodes_once_for_all() -> None:
     watched = names(2 * MASTERS_AT_ONCE + 1)
-    pool = CensusFleet([S1, S2, S3], three(watched))
+    pool = ManyMastersPool([S1, S2, S3], three(watched))
     found = take_snapshots(pool, watched, settings=False)
     assert found.keys() == set(watched)
     assert {sentinel: pool.asked(sentinel) for sentinel in (S1, S2, S3)} == dict.fromkeys((S1, S2, S3), 1 + 3)
@@ -135,7 +135,7 @@ class ProbedSentinel(SentinelScript):
 
 def test_what_a_sentinel_permits_is_asked_once_and_stands_in_the_snapshot_of_each_master() -> None:
     sentinel = ProbedSentinel(S1, names(3), {})
-    pool = CensusFleet([S1], {S1: sentinel})
+    pool = ManyMastersPool([S1], {S1: sentinel})
     found = take_snapshots(pool, names(3), settings=False, probe=True, hosts=["10.0.0.1"])
     assert pool.asked(S1) == 2
     for name in names(3):
@@ -149,13 +149,13 @@ def test_what_a_sentinel_permits_is_asked_once_and_stands_in_the_snapshot_of_eac
 
 def test_a_place_that_the_user_wants_for_a_master_is_resolved() -> None:
     replica, by_name = node_of("cache-1", 1), Address("db-2.example", node_of("cache-1", 1).port)
-    pool = CensusFleet([S1], three(names(2)), address_map={by_name.host: replica.host})
+    pool = ManyMastersPool([S1], three(names(2)), address_map={by_name.host: replica.host})
     found = take_snapshots(pool, names(2), settings=False, targets={"cache-1": by_name})
     assert found["cache-1"].same(by_name, replica)
 
 
 def test_connections_to_nodes_do_not_stay_open() -> None:
-    pool = CensusFleet([S1], three(names(2)))
+    pool = ManyMastersPool([S1], three(names(2)))
     take_snapshots(pool, names(2), settings=False)
     assert sorted(pool.closed) == sorted(node_of(name, number) for name in names(2) for number in (0, 1))
 
@@ -167,7 +167,7 @@ def test_one_sentinel_is_enough_and_each_is_asked_about_the_masters_that_it_is_k
         S2: SentinelScript(S2, own[:1], {own[0]: [S1]}),
         S3: SentinelScript(S3, own[1:], {own[1]: [S1]}),
     }
-    pool = CensusFleet([S1], sentinels)
+    pool = ManyMastersPool([S1], sentinels)
     found = ask_sentinels(pool, own)
     assert {name: [view.address for view in views] for name, views in found.items()} == {
         own[0]: [S1, S2],
@@ -184,13 +184,13 @@ def test_one_sentinel_is_enough_and_each_is_asked_about_the_masters_that_it_is_k
 def test_a_sentinel_with_two_addresses_is_one() -> None:
     inner = Address("127.0.0.1", 26379)
     sentinels = three(names(1))
-    pool = CensusFleet([inner, S1], {**sentinels, inner: sentinels[S1]})
+    pool = ManyMastersPool([inner, S1], {**sentinels, inner: sentinels[S1]})
     assert [view.address for view in ask_sentinels(pool, names(1))["cache-0"]] == [inner, S2, S3]
 
 
 def test_two_names_of_one_address_are_asked_once() -> None:
     other = Address("sentinel-1", 26379)
-    pool = CensusFleet([S1, other], three(names(1)), address_map={"sentinel-1": S1.host})
+    pool = ManyMastersPool([S1, other], three(names(1)), address_map={"sentinel-1": S1.host})
     assert [view.address for view in ask_sentinels(pool, names(1))["cache-0"]] == [S1, S2, S3]
 
 
@@ -208,7 +208,7 @@ def test_two_names_of_one_address_are_asked_once() -> None:
 def test_a_sentinel_that_cannot_be_asked_is_listed_with_the_reason_for_each_master(
     answer: Answer | None, code: str, error: str
 ) -> None:
-    found = ask_sentinels(CensusFleet([S1], {**three(names(3)), S2: answer}), names(3))
+    found = ask_sentinels(ManyMastersPool([S1], {**three(names(3)), S2: answer}), names(3))
     for name in names(3):
         views = {view.address: view for view in found[name]}
         assert (views[S2].error_code, views[S2].error) == (code, error)
@@ -216,7 +216,7 @@ def test_a_sentinel_that_cannot_be_asked_is_listed_with_the_reason_for_each_mast
 
 
 def test_a_master_that_a_sentinel_does_not_know_is_no_error() -> None:
-    pool = CensusFleet([S1], {S1: SentinelScript(S1, ["cache-0"], {})})
+    pool = ManyMastersPool([S1], {S1: SentinelScript(S1, ["cache-0"], {})})
     (view,) = ask_sentinels(pool, ["cache-1"])["cache-1"]
     assert (view.reachable, view.master, view.current, view.quorum_ok) == (True, None, None, False)
     assert UNKNOWN in view.quorum_detail
@@ -224,21 +224,21 @@ def test_a_master_that_a_sentinel_does_not_know_is_no_error() -> None:
 
 def test_a_lost_quorum_is_what_the_sentinel_says_of_the_master() -> None:
     lost = ReplyError(str(S1), "NOQUORUM", "1 usable Sentinels.")
-    (view,) = ask_sentinels(CensusFleet([S1], {S1: SentinelScript(S1, ["cache-0"], {}, CKQUORUM=lost)}), ["cache-0"])[
-        "cache-0"
-    ]
+    (view,) = ask_sentinels(
+        ManyMastersPool([S1], {S1: SentinelScript(S1, ["cache-0"], {}, CKQUORUM=lost)}), ["cache-0"]
+    )["cache-0"]
     assert (view.reachable, view.current) == (True, node_of("cache-0"))
     assert (view.quorum_ok, view.quorum_detail) == (False, "1 usable Sentinels.")
 
 
 def test_no_masters_no_questions() -> None:
-    pool = CensusFleet([S1], three([]))
+    pool = ManyMastersPool([S1], three([]))
     assert take_snapshots(pool, []) == {}
     assert pool.exchanges == []
 
 
 def test_a_node_that_cannot_be_asked_is_listed_with_the_reason() -> None:
-    pool = CensusFleet([S1], three(names(1)), dead={node_of("cache-0", 1)})
+    pool = ManyMastersPool([S1], three(names(1)), dead={node_of("cache-0", 1)})
     found = take_snapshots(pool, names(1))["cache-0"]
     assert {node.address: (node.error, node.error_code) for node in found.nodes} == {
         node_of("cache-0"): ("", ""),
@@ -247,7 +247,7 @@ def test_a_node_that_cannot_be_asked_is_listed_with_the_reason() -> None:
 
 
 def test_settings_are_asked_of_those_that_answer_only() -> None:
-    pool = CensusFleet([S1], three(names(2)), dead={node_of("cache-0", 1)})
+    pool = ManyMastersPool([S1], three(names(2)), dead={node_of("cache-0", 1)})
     found = take_snapshots(pool, names(2))
     assert found["cache-1"].nodes[0].modules == ()
     assert {pool.asked(node_of(name)) for name in names(2)} == {2}
@@ -256,7 +256,7 @@ def test_settings_are_asked_of_those_that_answer_only() -> None:
 
 def test_a_replica_that_no_sentinel_shows_is_asked_too() -> None:
     hidden = Address("10.0.0.9", 7001)
-    pool = CensusFleet([S1], three(names(1)), attached={node_of("cache-0"): hidden})
+    pool = ManyMastersPool([S1], three(names(1)), attached={node_of("cache-0"): hidden})
     found = take_snapshots(pool, names(1), settings=False)["cache-0"]
     assert hidden in {node.address for node in found.nodes}
     assert pool.asked(hidden) == 1
@@ -272,7 +272,9 @@ def watching(*masters: str) -> Answer:
 
 
 def test_the_masters_of_all_given_sentinels_are_found_once_each() -> None:
-    pool = CensusFleet([S1, S2, S3], {S1: watching("cache-2", "cache-0"), S2: watching("cache-0", "cache-1"), S3: None})
+    pool = ManyMastersPool(
+        [S1, S2, S3], {S1: watching("cache-2", "cache-0"), S2: watching("cache-0", "cache-1"), S3: None}
+    )
     assert watched_masters(pool) == ["cache-0", "cache-1", "cache-2"], "one that is down hides nothing"
 
 
@@ -294,14 +296,14 @@ def test_where_no_sentinel_tells_its_masters_the_first_reason_is_given(
     answer: Answer | None, code: str, words: str
 ) -> None:
     with pytest.raises(RefusedError) as caught:
-        watched_masters(CensusFleet([S1, S2], {S1: answer, S2: None}))
+        watched_masters(ManyMastersPool([S1, S2], {S1: answer, S2: None}))
     assert caught.value.code == code
     assert str(S1) in caught.value.sentence
     assert words in caught.value.sentence
 
 
 def test_a_node_that_falls_silent_before_its_settings_are_asked_is_listed_with_the_reason() -> None:
-    pool = CensusFleet([S1], three(names(1)))
+    pool = ManyMastersPool([S1], three(names(1)))
     seen = take_snapshots(pool, names(1), settings=False)
     pool.dead.add(node_of("cache-0", 1))
     found = with_settings(pool, seen)["cache-0"]

@@ -29,7 +29,7 @@ from unit.world import Node, World
 LOOPBACK = Address("127.0.0.1", 26379)
 
 
-class FleetOnTheHostOfASentinel(FakePool):
+class PoolOnTheHostOfASentinel(FakePool):
     """L0 also answers at the loopback address, which is the one that was given."""
 
     def __init__(self, world: World) -> None:
@@ -42,7 +42,7 @@ def test_a_sentinel_with_two_addresses_is_one(tells_its_id: bool) -> None:
     world = World()
     for sentinel in world.sentinels.values():
         sentinel.tells_its_id = tells_its_id
-    snapshot = take_snapshot(FleetOnTheHostOfASentinel(world), NAME)
+    snapshot = take_snapshot(PoolOnTheHostOfASentinel(world), NAME)
     assert [view.address for view in snapshot.sentinels] == [LOOPBACK, L1, L2]
     asked = {server for _at_s, server, _commands in world.exchanges if server in world.sentinels}
     assert asked == {L0, L1, L2}

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Many moves at once: how many run side by side, in which order, when no further one begins, and which events each gets."""
+"""Many moves at once: how many run in parallel, in which order, when no further one begins, and which events each gets."""
 
 from __future__ import annotations
 
@@ -19,7 +19,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshot_one import take_snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.main import EVENTS_LOST, Events, Moves, drain
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.main import (
+    EVENTS_LOST_CHANNEL,
+    Events,
+    Moves,
+    drain,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.placement import DrainPlan, DrainRequest, Row
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.result import Ended
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
@@ -93,7 +98,7 @@ def test_never_more_at_once_than_may_be() -> None:
 
 
 def test_one_at_a_time_once_everybody_answers_slowly() -> None:
-    """The first two moves may begin side by side. All others begin after the first one has ended, and that one was slow."""
+    """The first two moves may begin in parallel. All others begin after the first one has ended, and that one was slow."""
     made = moves(max_parallel=2)
     made.lasts_s, made.recheck_ms = 0.001, 500.0
     made.make(rows(60))
@@ -137,8 +142,8 @@ def test_nothing_to_do_is_done_at_once() -> None:
 # ---- one of the moves ------------------------------------------------------------------------------------------------
 
 
-def test_a_move_takes_the_snapshot_that_it_is_handed_and_has_the_write_stop_to_itself() -> None:
-    """A move holds the shared write stop from the last look before the fence until every Sentinel names the new master."""
+def test_a_move_takes_the_snapshot_that_it_is_handed_and_has_the_write_pause_to_itself() -> None:
+    """A move holds the shared write pause from the last poll before the fence until every Sentinel names the new master."""
     world = World()
     pool, clock = FakePool(world), FakeClock(world)
     snapshot = take_snapshot(pool, NAME, PROBED_COMMANDS)
@@ -146,12 +151,12 @@ def test_a_move_takes_the_snapshot_that_it_is_handed_and_has_the_write_stop_to_i
     kinds: dict[str, list[str]] = {}
 
     @contextmanager
-    def write_stop() -> Iterator[None]:
+    def write_pause() -> Iterator[None]:
         kinds["before"] = [entry["kind"] for entry in timeline.as_result()]
         yield
         kinds["after"] = [entry["kind"] for entry in timeline.as_result()]
 
-    run = Run(pool, Request(NAME), clock, timeline, shared=Shared(snapshot, write_stop=write_stop))
+    run = Run(pool, Request(NAME), clock, timeline, shared=Shared(snapshot, write_pause=write_pause))
     try:
         result = fail_over(run)
     finally:
@@ -165,15 +170,15 @@ def test_a_move_takes_the_snapshot_that_it_is_handed_and_has_the_write_stop_to_i
     assert EntryKind.DISCONNECTED not in held
 
 
-def test_where_sentinel_promotes_nobody_waits_for_the_write_stop_of_another() -> None:
+def test_where_sentinel_promotes_nobody_waits_for_the_write_pause_of_another() -> None:
     world = World()
     pool, clock = FakePool(world), FakeClock(world)
 
-    def write_stop() -> AbstractContextManager[object]:
+    def write_pause() -> AbstractContextManager[object]:
         raise AssertionError("it takes more than a second, and is Sentinel's own time")
 
     request = Request(NAME, promotion="sentinel")
-    run = Run(pool, request, clock, Timeline(clock), shared=Shared(write_stop=write_stop))
+    run = Run(pool, request, clock, Timeline(clock), shared=Shared(write_pause=write_pause))
     try:
         assert fail_over(run)["outcome"] == "switched"
     finally:
@@ -186,13 +191,13 @@ def test_where_sentinel_promotes_nobody_waits_for_the_write_stop_of_another() ->
 class Stations(ConnectionPool):
     """Sentinels that send the events that a test chooses."""
 
-    def __init__(self, *deaf: Address) -> None:
+    def __init__(self, *unsubscribed: Address) -> None:
         super().__init__(ConnectionOptions(()))
-        self.deaf = deaf
+        self.unsubscribed = unsubscribed
         self.on_event: list[Callable[[Address, float, Event], None]] = []
 
     def listen(self, address: Address, on_event: Callable[[Address, float, Event], None]) -> None:
-        if address in self.deaf:
+        if address in self.unsubscribed:
             raise LinkError(str(address), "it sends no events: no")
         self.on_event.append(on_event)
 
@@ -224,7 +229,7 @@ def test_each_sentinel_is_listened_to_once_and_again_when_it_has_gone() -> None:
     for name in ("m-0", "m-1"):
         events.subscribe(name, L0, lambda *_event: None)
     assert len(pool.on_event) == 1
-    pool.send(EVENTS_LOST, "")
+    pool.send(EVENTS_LOST_CHANNEL, "")
     events.subscribe("m-2", L0, lambda *_event: None)
     assert len(pool.on_event) == 2
 
@@ -239,7 +244,7 @@ def test_a_sentinel_that_sends_no_events_is_asked_once_and_every_run_is_told() -
 # ---- a whole drain ---------------------------------------------------------------------------------------------------
 
 
-class DrainedFleet(FakePool):
+class DrainedPool(FakePool):
     """The clients of a drain. Each thread has its own clients, on the same model."""
 
     def __init__(self, world: World) -> None:
@@ -255,7 +260,7 @@ def drained(
     world: World, hosts: tuple[str, ...], check_mode: bool = False, **request: Any
 ) -> tuple[DrainPlan, dict[str, dict[str, Any]], list[Ended]]:
     """Drain hosts of the model, one move at a time, because the model knows no threads."""
-    pool, ended = DrainedFleet(world), list[Ended]()
+    pool, ended = DrainedPool(world), list[Ended]()
     wanted = DrainRequest(hosts, Request(""), (NAME,), max_parallel=1, **request)
     try:
         plan, results = drain(pool, wanted, FakeClock(world), check_mode, on_ended=ended.append)
@@ -293,7 +298,7 @@ def test_a_replica_that_does_not_keep_up_makes_way_for_another() -> None:
     assert world.lost() == 0
 
 
-def test_where_sentinel_promoted_another_replica_the_master_goes_on_to_the_one_that_it_was_given() -> None:
+def test_where_sentinel_promoted_another_replica_the_master_moves_on_to_the_one_that_it_was_given() -> None:
     world = World()
     late(world)
     _plan, results, ended = drained(world, (OM.host,))
@@ -364,7 +369,7 @@ def test_a_replica_that_was_to_follow_is_left_alone_if_the_master_was_moved_to_i
     assert (results[NAME]["outcome"], results[NAME]["new_master"], masters(world)) == ("unchanged", S.as_result(), [S])
 
 
-def test_what_was_put_back_before_somebody_moved_the_master_is_told_though_nothing_is_left_to_do() -> None:
+def test_what_was_restored_before_somebody_moved_the_master_is_told_though_nothing_is_left_to_do() -> None:
     world = World()
     world.nodes[S].settings["replica-priority"] = "1000000100"
 
@@ -376,6 +381,6 @@ def test_what_was_put_back_before_somebody_moved_the_master_is_told_though_nothi
     _plan, results, ended = drained(world, (OM.host,))
     assert (results[NAME]["outcome"], results[NAME]["error"], masters(world)) == ("unchanged", None, [R])
     assert world.nodes[S].settings["replica-priority"] == "100"
-    assert results[NAME]["repaired"] == [f"put back on {S}: replica-priority 100"]
+    assert results[NAME]["repaired"] == [f"restore on {S}: replica-priority 100"]
     assert results[NAME]["changed"]
     assert ended[0].as_result()["master"]["changed"]

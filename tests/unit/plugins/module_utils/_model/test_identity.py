@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which servers belong to a deployment, by replication history and run id, and which only seem to."""
+"""Which servers belong to a deployment, by replid and run id, and which only seem to."""
 
 from __future__ import annotations
 
@@ -273,7 +273,7 @@ def test_a_node_shows_who_watches_it(
 
 @pytest.mark.parametrize(("count", "suspicious"), [(2, False), (3, True)])
 def test_names_that_a_sentinel_tells_explain_its_connections(count: int, suspicious: bool) -> None:
-    """The program does not listen for a name that a Sentinel has told already."""
+    """The module does not listen for a name that a Sentinel has told already."""
     seen = watched({**ALL, IDS[L1]: count})
     telling = [
         replace(view, masters=(OURS, replace(OURS, name="other"))) if view.address == L1 else view
@@ -322,7 +322,7 @@ def hidden(node: NodeView) -> Snapshot:
 
 
 @pytest.mark.parametrize("priority", [10, 100, 500])
-def test_a_hidden_replica_in_step_is_waited_for_and_never_steered(priority: int) -> None:
+def test_a_hidden_replica_in_sync_is_waited_for_and_never_overridden(priority: int) -> None:
     plan = decide(hidden(replica_node(S2, link={"priority": priority})), Request(NAME))
     assert plan.new_master in (R, S)
     assert S2 in plan.other_candidates
@@ -366,7 +366,7 @@ def outcome(node: NodeView, **options: Any) -> Plan | str:
         (10, {"avoid": (OM.host,)}, R),
         (10, {"target": S}, "hidden_replica"),
         (500, {"target": S}, S),
-        # The program promotes the wanted replica itself. The leading Sentinel accepts that, whichever replica it had chosen.
+        # The module promotes the wanted replica itself. The leading Sentinel accepts that, whichever replica it had chosen.
         (10, {"target": S, "promotion": "program"}, S),
         (10, {"avoid": (OM.host, S2.host), "promotion": "program"}, R),
     ],

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whole runs in deployments where the news cannot be carried, or somebody else is at work at the same time."""
+"""Whole runs in deployments where the hello cannot be published, or somebody else is at work at the same time."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from lab.machine import HOST_TOO_SLOW
 NOPERM = "NOPERM No permissions to access a channel"
 HELLO = "PUBLISH __sentinel__:hello 10.0.0."
 TRIGGER = f"SENTINEL FAILOVER {NAME}"
-NEWS = f",{NAME},{R.host},{R.port},"
+NEW_MASTER_HELLO = f",{NAME},{R.host},{R.port},"
 """Part of each hello that says that R is the master."""
 PROMOTE = "REPLICAOF NO ONE"
 NEXT_HELLO_S = 2.2
@@ -36,7 +36,7 @@ def assert_moved(world: World, result: dict[str, Any], by: str) -> None:
     assert world.lost() == 0
 
 
-# ---- the news cannot be carried ------------------------------------------------------------------------------------
+# ---- the hello cannot be published ------------------------------------------------------------------------------------
 
 
 def forbid_publish(world: World) -> None:
@@ -49,7 +49,7 @@ def show_script(world: World) -> None:
 
 
 @pytest.mark.parametrize("hurt", [forbid_publish, show_script], ids=["no publish", "client-reconfig-script"])
-def test_sentinel_promotes_where_the_news_cannot_be_carried(hurt: Callable[[World], None]) -> None:
+def test_sentinel_promotes_where_the_hello_cannot_be_published(hurt: Callable[[World], None]) -> None:
     world = World(1)
     hurt(world)
     result = run(world)
@@ -63,7 +63,7 @@ def test_a_sentinel_alone_promotes_by_itself() -> None:
     assert_moved(world, run(world), "sentinel")
 
 
-def test_a_script_is_no_hindrance_where_the_program_is_told_to_promote() -> None:
+def test_a_script_is_no_hindrance_where_the_module_is_told_to_promote() -> None:
     world = World(1)
     show_script(world)
     assert_moved(world, run(world, promotion="program"), "program")
@@ -76,7 +76,7 @@ def test_sentinel_promotes_where_one_of_them_cannot_be_told(closed: Address) -> 
     world.sentinels[closed].refuses_hello = NOPERM
     result = run(world)
     assert result["write_gap_ms"] <= 1600
-    assert not world.sent(NEWS)
+    assert not world.sent(NEW_MASTER_HELLO)
     assert_moved(world, result, "sentinel")
 
 
@@ -96,16 +96,16 @@ def test_a_sentinel_of_an_old_file_is_refused_before_anything_is_touched(low: Ad
     assert_moved(world, run(world), "program")
 
 
-def test_the_leader_stands_still_between_its_trigger_and_the_news() -> None:
+def test_the_leader_stalls_between_its_trigger_and_the_hello() -> None:
     world = World(1)
 
     def stand_still() -> None:
         world.sentinels[L0].frozen = True
         world.at(world.now_s + 8.0, world.sentinels[L0].thaw)
 
-    world.faults.append(Fault("run", NEWS, L0, action=stand_still))
+    world.faults.append(Fault("run", NEW_MASTER_HELLO, L0, action=stand_still))
     result = run(world)
-    assert set(world.sent(NEWS)) <= {L0}, "nobody else is told before the leader has given in"
+    assert set(world.sent(NEW_MASTER_HELLO)) <= {L0}, "nobody else is told before the leader has given in"
     assert len(world.sent(TRIGGER)) == 1
     assert_moved(world, result, "sentinel")
 
@@ -115,7 +115,7 @@ def test_the_leader_stands_still_between_its_trigger_and_the_news() -> None:
     [
         (Fault("stall", TRIGGER, L0, delay_s=0.15), "this host did not promote within 100 ms of the trigger"),
         (Fault("lose_before", "INFO server", R, alone=True, times=2), f"{R} could not be asked before its promotion"),
-        (Fault("lose_before", NEWS, L0), f"Sentinel {L0} did not take the news over"),
+        (Fault("lose_before", NEW_MASTER_HELLO, L0), f"Sentinel {L0} did not accept the hello"),
     ],
     ids=["slow", "silent replica", "lost hello"],
 )
@@ -131,9 +131,9 @@ def test_why_it_was_left_to_sentinel_is_told(fault: Fault, reason: str) -> None:
 
 @pytest.mark.parametrize("other", [L1, L2])
 @pytest.mark.parametrize("comes_back", [True, False], ids=["it comes back during the run", "it stays silent"])
-def test_another_stands_still_while_it_is_told(other: Address, comes_back: bool) -> None:
+def test_another_stalls_while_it_is_told(other: Address, comes_back: bool) -> None:
     world = World(1)
-    world.faults.append(Fault("freeze", NEWS, other, delay_s=8.0 if comes_back else 15.0))
+    world.faults.append(Fault("freeze", NEW_MASTER_HELLO, other, delay_s=8.0 if comes_back else 15.0))
     result = run(world)
     if comes_back:
         assert (result["outcome"], result["error"], result["lossless"]) == ("switched", None, True)
@@ -265,10 +265,10 @@ def healthy_run() -> World:
 
 PATTERN = healthy_run()
 DEMOTED = message(PATTERN, "REPLICAOF 10.0.0.", OM)
-LAST_LOOK_BEFORE = max(number for number in range(DEMOTED) if PATTERN.exchanges[number][1] == L2)
-"""The message to L2 in the last look before the demotion. L1 has answered by then, so this look does not see a failover that L1 begins now."""
-LEADER_TOLD = message(PATTERN, NEWS, L0)
-OTHERS_TOLD = message(PATTERN, NEWS, L1)
+LAST_POLL_BEFORE = max(number for number in range(DEMOTED) if PATTERN.exchanges[number][1] == L2)
+"""The message to L2 in the last poll before the demotion. L1 has answered by then, so this look does not see a failover that L1 begins now."""
+LEADER_TOLD = message(PATTERN, NEW_MASTER_HELLO, L0)
+OTHERS_TOLD = message(PATTERN, NEW_MASTER_HELLO, L1)
 
 
 def prefer(world: World, leader: Address, replica: Address) -> None:
@@ -296,7 +296,7 @@ def rival_at(number: int, ours: Address, theirs: Address, seed: int = 1) -> Worl
 
 
 @pytest.mark.parametrize(("ours", "theirs"), [(R, R), (S, S), (R, S), (S, R)])
-def test_an_operators_failover_after_the_last_look_gives_in_to_the_news(ours: Address, theirs: Address) -> None:
+def test_an_operators_failover_after_the_last_poll_yields_to_the_hello(ours: Address, theirs: Address) -> None:
     for number in range(LEADER_TOLD, OTHERS_TOLD + 1):
         world = rival_at(number, ours, theirs, seed=number)
         result = run(world)
@@ -315,14 +315,16 @@ def test_the_epoch_is_taken_everywhere_before_anybody_hears_of_the_new_master(ah
     world.sentinels[L0].current_epoch += ahead
     known: list[set[int]] = []
     epochs = world.sentinels.values()
-    world.faults.append(Fault("run", NEWS, L0, action=lambda: known.append({one.current_epoch for one in epochs})))
+    world.faults.append(
+        Fault("run", NEW_MASTER_HELLO, L0, action=lambda: known.append({one.current_epoch for one in epochs}))
+    )
     run(world)
     assert known == [{2 + ahead}]
 
 
 @pytest.mark.parametrize("preferred", [R, S])
-def test_an_operators_failover_between_the_looks_is_joined(preferred: Address) -> None:
-    for number in range(LAST_LOOK_BEFORE, LEADER_TOLD):
+def test_an_operators_failover_between_the_polls_is_joined(preferred: Address) -> None:
+    for number in range(LAST_POLL_BEFORE, LEADER_TOLD):
         world = rival_at(number, preferred, preferred, seed=number)
         result = run(world)
         assert (result["outcome"], result["lossless"]) == ("switched", True), (number, result)
@@ -332,18 +334,18 @@ def test_an_operators_failover_between_the_looks_is_joined(preferred: Address) -
 
 
 def stalled_after_the_demotion(meanwhile: Callable[[World], None]) -> World:
-    """Let something happen right after the demotion, and let this host stand still for 1.5 s before it looks at the Sentinels again."""
+    """Let something happen right after the demotion, and let this host stall for 1.5 s before it looks at the Sentinels again."""
     world = World(1)
 
     def disturb() -> None:
         meanwhile(world)
         world.advance(1.5)
 
-    def let_the_last_look_grow_old() -> None:
+    def let_the_last_poll_grow_old() -> None:
         world.advance(0.07)
         world.faults.append(Fault("run", "INFO replication", OM, action=disturb))
 
-    world.faults.append(Fault("run", "", skip=DEMOTED + 1, action=let_the_last_look_grow_old))
+    world.faults.append(Fault("run", "", skip=DEMOTED + 1, action=let_the_last_poll_grow_old))
     return world
 
 
@@ -374,7 +376,7 @@ def test_an_old_master_that_has_gone_on_in_another_way_stops_the_run(meanwhile: 
     world = stalled_after_the_demotion(meanwhile)
     result = run(world)
     assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "promotion_in_doubt", None)
-    assert "it went on to" in result["msg"]
+    assert "its offset has grown to" in result["msg"]
     assert not world.sent(TRIGGER)
 
 
@@ -393,7 +395,7 @@ def test_a_second_failover_to_another_replica_is_never_called_lossless() -> None
 
 @pytest.mark.parametrize("theirs", [R, S])
 def test_an_operators_failover_before_the_demotion_stops_ours(theirs: Address) -> None:
-    for number in range(0, LAST_LOOK_BEFORE, 3):
+    for number in range(0, LAST_POLL_BEFORE, 3):
         world = rival_at(number, R, theirs)
         result = run(world)
         assert not world.sent(TRIGGER), number
@@ -416,7 +418,7 @@ def test_a_master_that_an_operator_has_replaced_is_demoted_although_one_message_
     kind: str, word: str, server: Address
 ) -> None:
     """Sentinel would leave two masters for ten seconds."""
-    world = rival_at(LAST_LOOK_BEFORE - 3, R, S)
+    world = rival_at(LAST_POLL_BEFORE - 3, R, S)
     fault = Fault(kind, word, server, skip=1 if server == L1 else 0)
     world.faults.append(Fault("run", "CLIENT UNPAUSE", OM, alone=True, action=lambda: world.faults.append(fault)))
     result = run(world)
@@ -425,7 +427,7 @@ def test_a_master_that_an_operator_has_replaced_is_demoted_although_one_message_
 
 
 def test_a_leader_that_has_died_in_its_failover_is_not_waited_for() -> None:
-    world = rival_at(LAST_LOOK_BEFORE - 3, R, S)
+    world = rival_at(LAST_POLL_BEFORE - 3, R, S)
     dies = Fault("die_before", "SENTINEL MASTER", L1, skip=1)
     world.faults.append(Fault("run", "CLIENT UNPAUSE", OM, alone=True, action=lambda: world.faults.append(dies)))
     began_s = world.now_s
@@ -434,9 +436,9 @@ def test_a_leader_that_has_died_in_its_failover_is_not_waited_for() -> None:
 
 
 @pytest.mark.parametrize("preferred", [R, S])
-@pytest.mark.parametrize("word", [PROMOTE, NEWS])
-def test_late_news_and_an_operators_failover(word: str, preferred: Address) -> None:
-    """The program stands still right before it promotes or tells the leader, until both leaders have gone on by themselves."""
+@pytest.mark.parametrize("word", [PROMOTE, NEW_MASTER_HELLO])
+def test_a_late_hello_and_an_operators_failover(word: str, preferred: Address) -> None:
+    """The module stalls right before it promotes or tells the leader, until both leaders have gone on by themselves."""
     for delay_s in (0.06, 0.15, 0.4, 1.5):
         world = rival_at(DEMOTED + 1, preferred, preferred)
         world.faults.append(Fault("stall", word, R if word == PROMOTE else L0, delay_s=delay_s, alone=word == PROMOTE))
@@ -448,7 +450,7 @@ def test_late_news_and_an_operators_failover(word: str, preferred: Address) -> N
 
 
 TAKEN = f",4,{NAME},"
-"""Part of each hello with epoch 4. The two leaders share epoch 3, and the program brings them together with the next one."""
+"""Part of each hello with epoch 4. The two leaders share epoch 3, and the module brings them together with the next one."""
 
 
 def two_leaders(seed: int = 1) -> World:
@@ -493,7 +495,7 @@ def test_of_two_leaders_the_only_master_is_kept() -> None:
     assert {node.master for node in world.nodes.values()} == {None, S}
 
 
-def test_from_the_only_master_that_is_no_target_the_run_goes_on_to_it() -> None:
+def test_from_the_only_master_that_is_no_target_the_run_moves_on_to_it() -> None:
     world = two_leaders()
     world.faults.append(Fault("run", TAKEN, L2, action=lambda: world.promote(world.nodes[S])))
     result = run(world, target=R)
@@ -544,7 +546,9 @@ def test_a_node_that_sentinels_spell_in_two_ways_is_one() -> None:
 
 @pytest.mark.parametrize("late_s", [0.15, 0.3, 0.4])
 @pytest.mark.parametrize("seed", range(1, 9))
-def test_a_rival_of_a_later_epoch_that_leads_each_to_the_other_leaves_a_master(seed: int, late_s: float) -> None:
+def test_a_concurrent_failover_of_a_later_epoch_that_leads_each_to_the_other_leaves_a_master(
+    seed: int, late_s: float
+) -> None:
     world = rival_at(DEMOTED + 1, R, S, seed)
     world.sentinels[L1].current_epoch += 3
     world.faults.append(Fault("stall", TRIGGER, L0, delay_s=late_s))
@@ -584,7 +588,7 @@ def test_a_node_that_cannot_be_made_a_master_again_is_left_to_do() -> None:
 
 @pytest.mark.parametrize("seed", range(1, 13))
 @pytest.mark.parametrize("late_s", [0.15, 0.4])
-def test_two_leaders_behind_a_host_that_stands_still_end_with_one_master(late_s: float, seed: int) -> None:
+def test_two_leaders_behind_a_host_that_stalls_end_with_one_master(late_s: float, seed: int) -> None:
     """All Sentinels name the node that is the master in the end, whichever it is. They do so at once, not half a minute later."""
     world = rival_at(DEMOTED + 1, R, S, seed)
     world.sentinels[L0].current_epoch += 1
@@ -652,7 +656,7 @@ def test_where_the_old_master_was_not_demoted_first_nobody_is_told_otherwise() -
 def test_an_operators_failover_by_a_sentinel_that_fell_silent_under_the_fence_is_not_met(
     promotion: str, delay_s: float
 ) -> None:
-    """Nobody can see the operator's failover. Beside the program's own failover of the same epoch, it would make a second master."""
+    """Nobody can see the operator's failover. Beside the module's own failover of the same epoch, it would make a second master."""
     world = World(2)
 
     def rival() -> None:
@@ -698,7 +702,7 @@ def test_a_replica_that_was_named_beside_one_that_is_finished_is_told(seed: int)
 # A kill after a message leaves the servers as a kill before the next one does. So only one of the two is tried.
 
 
-def test_killed_at_any_message_it_heals_alone() -> None:
+def test_killed_at_any_message_it_recovers_alone() -> None:
     for number in range(LENGTH):
         world = World(number)
         fault = Fault("kill_before", "", skip=number)
@@ -731,7 +735,7 @@ def run_again_after_a_kill(number: int, preferred: Address = R) -> float:
     return world.now_s - began_s
 
 
-SIBLING_FOLLOWS = message(PATTERN, "REPLICAOF 10.0.0.2 6379", S)
+OTHER_FOLLOWS = message(PATTERN, "REPLICAOF 10.0.0.2 6379", S)
 
 
 @pytest.mark.parametrize("preferred", [R, S])
@@ -741,7 +745,7 @@ def test_killed_at_any_message_and_run_again_it_is_finished(preferred: Address) 
 
 
 def test_a_replica_that_a_killed_run_had_not_yet_told_is_told_by_the_next_at_once() -> None:
-    assert run_again_after_a_kill(SIBLING_FOLLOWS) <= 5.0
+    assert run_again_after_a_kill(OTHER_FOLLOWS) <= 5.0
 
 
 @pytest.mark.parametrize("seed", range(20))

@@ -42,11 +42,11 @@ def test_a_second_master_that_nobody_names_becomes_a_replica_and_what_it_had_tak
     assert masters(world) == [R]
     assert EntryKind.STRAY_DEMOTED in kinds(result)
     assert result["lossless"] is (written_bytes == 0)
-    assert (f"went on for {written_bytes} bytes" in result["lossless_reason"]) is (written_bytes > 0)
+    assert (f"grew by {written_bytes} bytes" in result["lossless_reason"]) is (written_bytes > 0)
 
 
-def test_a_second_master_that_had_the_history_of_the_new_master_already_is_no_stranger() -> None:
-    """It has got that history through the demoted master. After its own promotion it remembers none that the run had seen at its beginning."""
+def test_a_second_master_that_had_the_replid_of_the_new_master_already_is_no_stranger() -> None:
+    """It has got that replid through the demoted master. After its own promotion it remembers none that the run had seen at its beginning."""
     world = World(1)
 
     def promoted_late() -> None:
@@ -60,7 +60,7 @@ def test_a_second_master_that_had_the_history_of_the_new_master_already_is_no_st
     assert result["timeline"][-1]["at_ms"] < 5000, "Sentinel would need ten seconds"
 
 
-def without_history(world: World, address: Address) -> None:
+def without_replid(world: World, address: Address) -> None:
     """Let a replica need a full synchronisation, which does not come as long as the replica is stuck."""
     world.nodes[address].data = [("history-of-its-own", 5.0)]
     world.nodes[address].linked, world.nodes[address].stuck = False, True
@@ -68,7 +68,7 @@ def without_history(world: World, address: Address) -> None:
 
 def test_a_copy_that_does_not_come_in_time_is_named_as_left_to_do() -> None:
     world = World(1)
-    without_history(world, S)
+    without_replid(world, S)
     result = run(world, timeout_s=8.0)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
     assert str(S) in result["msg"]
@@ -84,7 +84,7 @@ def test_a_copy_that_does_not_come_in_time_is_named_as_left_to_do() -> None:
 @pytest.mark.parametrize("when", ["before it is told", "while it gets its copy"])
 def test_a_replica_that_dies_before_it_has_its_copy_is_left_to_sentinel(when: str) -> None:
     world = World(1)
-    without_history(world, S)
+    without_replid(world, S)
     kind = "die_before" if when == "before it is told" else "die_after"
     world.faults.append(Fault(kind, f"REPLICAOF {R.host}", S, alone=True))
     result = run(world, timeout_s=8.0)
@@ -111,7 +111,7 @@ def test_a_sentinel_that_sends_no_events_is_named_and_does_not_stop_the_run(
     world = World(1)
     result = run(world)
     assert (result["outcome"], result["lossless"]) == ("switched", True)
-    assert f"{deaf}: it sends no events: NOPERM; the run goes on without its events" in result["notes"]
+    assert f"{deaf}: it sends no events: NOPERM; the run continues without its events" in result["notes"]
     assert EntryKind.EVENTS_LOST in kinds(result)
     assert result["leader"] != str(deaf), "without its events nobody knows the epoch that it takes"
     assert_never_split(world)
@@ -180,7 +180,7 @@ def test_a_new_master_that_is_lost_right_after_it_was_made_one_again_has_its_fil
 
 @pytest.mark.parametrize("answers", [True, False])
 def test_a_new_master_that_has_become_a_replica_is_left_alone_while_another_node_may_be_a_master(answers: bool) -> None:
-    """The program may not reach the other master, and clients may write to it all the same."""
+    """The module may not reach the other master, and clients may write to it all the same."""
     world = World(1)
 
     def hand_over_to_s() -> None:

@@ -20,7 +20,9 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import UnknownOutcomeError, failure
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.commands.replica_priority import raised_priorities
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.commands.replica_priority import (
+    priority_overrides,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps.find_demotion import _has_everything
@@ -61,14 +63,14 @@ def test_a_healthy_deployment_is_switched_without_loss(seed: int, modern: bool) 
     assert world.lost() == 0
 
 
-def test_the_write_stop_is_what_the_model_measured() -> None:
+def test_the_write_pause_is_what_the_model_measured() -> None:
     world = World(3)
     result = run(world)
     assert result["write_gap_ms"] == pytest.approx(world.writes_refused_s * 1000, abs=10)
 
 
 @pytest.mark.parametrize("target", [R, S])
-def test_the_named_target_is_promoted_and_the_priorities_are_put_back(target: Address) -> None:
+def test_the_named_target_is_promoted_and_the_priorities_are_restored(target: Address) -> None:
     world = World(2)
     result = run(world, target=target)
     assert (result["outcome"], result["lossless"], result["new_master"]) == ("switched", True, target.as_result())
@@ -125,7 +127,7 @@ def test_promoted_by_sentinel_it_loses_nothing_either() -> None:
 
 
 @pytest.mark.parametrize("modern", [True, False], ids=["pause", "min_replicas"])
-def test_coordinated_lowers_failover_timeout_and_puts_it_back(modern: bool) -> None:
+def test_coordinated_lowers_failover_timeout_and_restores_it(modern: bool) -> None:
     world = World(1, modern=modern)
     for sentinel in world.sentinels.values():
         sentinel.coordinated = True
@@ -138,7 +140,7 @@ def test_coordinated_lowers_failover_timeout_and_puts_it_back(modern: bool) -> N
 
 
 @pytest.mark.parametrize("refused", [False, True])
-def test_a_failover_timeout_that_a_killed_run_left_lowered_is_put_back_by_the_next(refused: bool) -> None:
+def test_a_failover_timeout_that_a_killed_run_left_lowered_is_restored_by_the_next(refused: bool) -> None:
     world = World(1)
     for sentinel in world.sentinels.values():
         sentinel.coordinated = True
@@ -250,7 +252,7 @@ def test_plain_says_that_writes_may_be_lost() -> None:
     world = World(1)
     result = run(world, strategy="plain", accept_loss=True)
     assert (result["changed"], result["lossless"]) == (True, False)
-    assert "eleven seconds" in result["lossless_reason"]
+    assert "until Sentinel demotes it" in result["lossless_reason"]
     assert world.violations, "the old master goes on taking writes"
 
 
@@ -270,7 +272,7 @@ KINDS = (
 )
 HELLO = "PUBLISH __sentinel__:hello 10.0.0."
 BY_SENTINEL: dict[str, Any] = {"promotion": "sentinel"}
-STEERED: dict[str, Any] = {"promotion": "sentinel", "target": R}
+OVERRIDDEN: dict[str, Any] = {"promotion": "sentinel", "target": R}
 
 
 @dataclass(frozen=True)
@@ -311,8 +313,8 @@ STEPS = {
     "trigger by sentinel": Exchange(TRIGGER, None, request=BY_SENTINEL),
     "promote by sentinel": Exchange("ROLE", R, alone=True, request=BY_SENTINEL),
     "agree": Exchange("GET-MASTER", L1, alone=True, request=BY_SENTINEL),
-    "steer": Exchange("CONFIG SET replica-priority 1000", S, request=STEERED),
-    "unsteer": Exchange("CONFIG SET replica-priority 100", S, request=STEERED),
+    "steer": Exchange("CONFIG SET replica-priority 1000", S, request=OVERRIDDEN),
+    "unsteer": Exchange("CONFIG SET replica-priority 100", S, request=OVERRIDDEN),
 }
 
 
@@ -335,7 +337,7 @@ def test_one_fault_in_one_step(step: str, kind: str) -> None:
     assert fault.struck == 1
     if result is not None:
         assert_truthful(world, result)
-    # Sentinel heals whatever is left, even after the program was killed, without a loss and without two masters.
+    # Sentinel heals whatever is left, even after the module was killed, without a loss and without two masters.
     died = kind.startswith("die")
     assert_never_split(world)
     if not died:
@@ -364,7 +366,7 @@ def test_the_next_run_finishes_what_a_killed_one_left(step: str, kind: str) -> N
         assert node.settings["replica-priority"] == "100"
 
 
-def test_killed_between_demotion_and_trigger_sentinel_heals_alone() -> None:
+def test_killed_between_demotion_and_trigger_sentinel_recovers_alone() -> None:
     world, _fault = faulty("trigger", "kill_before")
     killed(world)
     assert masters(world) == []
@@ -546,7 +548,7 @@ def test_a_host_with_leader_and_replica_that_we_lose_is_not_robbed_of_the_master
 
 
 def lose_when_told(world: World, whom: Callable[[Address], tuple[Address, ...]], after_s: float) -> None:
-    """Cut the program off from some servers once a Sentinel was told to fail over."""
+    """Cut the module off from some servers once a Sentinel was told to fail over."""
 
     def lose(leader: Address) -> Callable[[], None]:
         def cut() -> None:
@@ -616,7 +618,7 @@ def test_where_no_replica_keeps_up_the_best_one_is_named() -> None:
     assert world.writes_refused_s == 0
 
 
-def test_a_sibling_that_lags_is_steered_and_not_waited_for() -> None:
+def test_a_candidate_that_lags_is_overridden_and_not_waited_for() -> None:
     world = World(1)
     world.nodes[S].delay_s = 3.0
     result = run(world, target=R)
@@ -627,7 +629,7 @@ def test_a_sibling_that_lags_is_steered_and_not_waited_for() -> None:
 
 
 def test_what_was_written_after_a_lease_that_ended_unnoticed_is_not_lost() -> None:
-    """The program stands still between the fence and the demotion until the lease is over."""
+    """The module stalls between the fence and the demotion until the lease is over."""
     world = World(1)
     world.faults.append(Fault("stall", DEMOTE, OM, delay_s=2.0))
     result = run(world)
@@ -747,7 +749,7 @@ BEFORE_THE_FENCE = {
 
 
 def before_the_fence(world: World, step: str, action: Callable[[], None]) -> None:
-    """Call ``action`` when the program sends the first command of a step."""
+    """Call ``action`` when the module sends the first command of a step."""
     word, server = BEFORE_THE_FENCE[step]
     world.faults.append(Fault("run", word, server, alone=True, action=action))
 
@@ -763,7 +765,7 @@ def test_a_failover_by_sentinel_in_the_middle_stops_ours_before_writes_stop(step
 
 
 def test_a_failover_by_sentinel_that_begins_under_the_fence_leaves_no_second_master() -> None:
-    """Sentinel would leave the old master writable for eleven seconds."""
+    """Sentinel would leave the old master writable until it demotes it."""
     world = World(1)
     world.faults.append(Fault("run", PAUSE, OM, action=lambda: world.start_failover(world.sentinels[L1])))
     result = run(world, target=S)
@@ -776,7 +778,7 @@ def test_a_failover_by_sentinel_that_begins_under_the_fence_leaves_no_second_mas
     assert {node.settings["replica-priority"] for node in world.nodes.values()} == {"100"}
 
 
-def test_an_election_that_begins_under_the_fence_and_is_lost_lets_writes_go_on() -> None:
+def test_an_election_that_begins_under_the_fence_and_is_lost_lets_writes_resume() -> None:
     world = World(1, quorum=1)
 
     def begin_an_election() -> None:
@@ -810,7 +812,7 @@ def test_two_runs_do_not_meet() -> None:
     assert not world.sent(PAUSE)
 
 
-def test_a_run_that_came_later_gives_way_to_ours() -> None:
+def test_a_run_that_came_later_yields_to_ours() -> None:
     world = World(1)
     world.nodes[OM].strangers.append((10**6, LOCK_NAME))
     assert run(world)["outcome"] == "switched"
@@ -844,7 +846,7 @@ def test_a_dead_master_is_moved_plainly_and_the_loss_is_not_denied() -> None:
 
 
 @pytest.mark.parametrize("leftover", ["steering", "fence"])
-def test_what_a_killed_run_left_is_put_back(leftover: str) -> None:
+def test_what_a_killed_run_left_is_restored(leftover: str) -> None:
     world = World(1)
     if leftover == "steering":
         world.nodes[S].settings["replica-priority"] = "1000000100"
@@ -863,7 +865,7 @@ def test_what_a_killed_run_left_is_put_back(leftover: str) -> None:
 
 
 def test_a_finished_run_promotes_the_replica_that_the_killed_one_had_chosen() -> None:
-    """If the priorities were put back before the trigger, Sentinel could choose a replica that lags, and lose acknowledged writes."""
+    """If the priorities were restored before the trigger, Sentinel could choose a replica that lags, and lose acknowledged writes."""
     world = World(1, priorities={R: 50, S: 100})
     world.nodes[R].stuck = True
     world.faults.append(Fault("kill_after", DEMOTE, OM))
@@ -887,8 +889,8 @@ def test_of_equal_priorities_the_finished_run_promotes_the_one_that_was_chosen()
 
 
 @pytest.mark.parametrize("seed", range(4))
-def test_steering_left_on_the_replica_to_promote_is_off_before_the_trigger(seed: int) -> None:
-    """If the priority of R is put back, but the leader has not seen that yet, Sentinel promotes the other replica."""
+def test_an_override_left_on_the_replica_to_promote_is_off_before_the_trigger(seed: int) -> None:
+    """If the priority of R is restored, but the leader has not seen that yet, Sentinel promotes the other replica."""
     world = World(seed, priorities={R: 1_000_000_100, S: 200})
     for sentinel in world.sentinels.values():
         sentinel.seen[R].at_s = sentinel.seen[S].at_s = world.now_s - 0.1 * (seed + 1)
@@ -897,7 +899,7 @@ def test_steering_left_on_the_replica_to_promote_is_off_before_the_trigger(seed:
 
 
 def test_the_old_master_is_not_given_back_while_a_lost_trigger_may_still_take_effect() -> None:
-    """The leader stands still for 8 s with the trigger in its socket, and no other Sentinel takes it."""
+    """The leader stalls for 8 s with the trigger in its socket, and no other Sentinel takes it."""
     world = World(1)
     world.faults.append(Fault("freeze", TRIGGER, delay_s=8.0))
     world.faults.append(Fault("refuse", TRIGGER, times=9, error="NOGOODSLAVE No suitable replica to promote"))
@@ -951,7 +953,7 @@ def test_a_repair_that_fails_is_not_called_a_move() -> None:
 
 @pytest.mark.parametrize("down_after_ms", [1000, 2000, 5000, 20000])
 def test_no_pause_is_asked_for_beyond_half_of_down_after(down_after_ms: int) -> None:
-    """If the program is killed after its last renewal, Sentinel must not take the pause that is left for a dead master."""
+    """If the module is killed after its last renewal, Sentinel must not take the pause that is left for a dead master."""
     world = World(1, down_after_ms=down_after_ms)
 
     def stick() -> None:
@@ -972,7 +974,7 @@ def test_no_pause_is_asked_for_beyond_half_of_down_after(down_after_ms: int) -> 
     assert max(asked_until_s) - fenced_at_s[0] <= down_after_ms / 2000 + 0.002
 
 
-def test_a_lock_that_was_lost_with_its_connection_is_looked_at_anew() -> None:
+def test_a_lock_that_was_lost_with_its_connection_is_checked_anew() -> None:
     """The server closes the connection that holds the lock, and another run takes the lock meanwhile. That run goes on, so this one must not."""
     world = World(1)
     old = world.nodes[OM]
@@ -1010,7 +1012,7 @@ def test_a_sentinel_that_the_caller_can_do_without_may_stop_answering() -> None:
     assert world.lost() == 0
 
 
-def test_a_plain_failover_gives_way_to_one_that_began_meanwhile() -> None:
+def test_a_plain_failover_yields_to_one_that_began_meanwhile() -> None:
     """A leader that names the new master already would take a later trigger as an order to move away from it, though it is healthy."""
     world = with_master_called_dead()
     world.faults.append(
@@ -1040,7 +1042,7 @@ def test_a_killed_run_that_left_writes_behind_is_undone_and_not_finished() -> No
     assert world.lost() == 0
 
 
-def test_steering_stands_as_long_as_the_demotion_may() -> None:
+def test_an_override_stands_as_long_as_the_demotion_may() -> None:
     """Sentinel heals this by itself. Without the raised priority number it could choose another replica than the one that has everything."""
     world = World(1)
     world.faults += [
@@ -1061,7 +1063,7 @@ def test_steering_stands_as_long_as_the_demotion_may() -> None:
 
 
 @pytest.mark.parametrize("seed", range(4))
-def test_a_master_that_nobody_names_gives_way_to_the_one_that_sentinel_chooses(seed: int) -> None:
+def test_a_master_that_nobody_names_yields_to_the_one_that_sentinel_chooses(seed: int) -> None:
     """If the run took that master for the new one, it would demote the one that every Sentinel names."""
     world = World(seed, priorities={R: 100, S: 50}, proxy=False)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
@@ -1079,7 +1081,7 @@ def test_a_master_that_nobody_names_gives_way_to_the_one_that_sentinel_chooses(s
 
 
 def test_the_old_master_is_not_given_back_once_a_sentinel_names_another() -> None:
-    """Every trigger is refused. Between the last look and the end of the run, an operator's failover has begun and ended."""
+    """Every trigger is refused. Between the last poll and the end of the run, an operator's failover has begun and ended."""
     world = World(1, priorities={R: 100, S: 50})
 
     def overtake() -> None:
@@ -1100,14 +1102,14 @@ def test_the_old_master_is_not_given_back_once_a_sentinel_names_another() -> Non
     assert world.lost() == 0
 
 
-def test_priorities_are_put_back_where_a_run_ends_in_doubt_after_the_move() -> None:
-    """Split Sentinels stop the next run, too, before it could put the priorities back."""
+def test_priorities_are_restored_where_a_run_ends_in_doubt_after_the_move() -> None:
+    """Split Sentinels stop the next run, too, before it could restore the priorities."""
     world = World(1)
     clock = FakeClock(world)
     moved = Run(FakePool(world), Request(NAME), clock, Timeline(clock))
 
     def end_in_doubt() -> None:
-        with raised_priorities(moved) as raised:
+        with priority_overrides(moved) as raised:
             raised.raise_all((PriorityOverride(S, 100),))
             world.nodes[S].rewritten["replica-priority"] = "1000000100"
             moved.record.moved_to(R)
@@ -1186,7 +1188,7 @@ def test_a_server_of_another_deployment_that_comes_up_at_a_dead_replicas_address
 
 
 def test_a_master_that_a_sentinel_names_by_now_is_not_made_a_replica() -> None:
-    """This host stands still after the news and before the replicas are told. Meanwhile an operator fails over again."""
+    """This host stalls after the hello and before the replicas are told. Meanwhile an operator fails over again."""
     world = World(1, priorities={R: 100, S: 50})
 
     def overtake() -> None:
@@ -1305,7 +1307,7 @@ def test_a_replaced_master_is_not_made_to_copy_a_successor_that_has_restarted() 
     assert any(f"{S} has restarted" in note for note in result["notes"])
 
 
-def test_a_third_failover_while_the_run_looks_again_is_the_one_that_is_told() -> None:
+def test_a_third_failover_while_the_run_polls_again_is_the_one_that_is_told() -> None:
     def back_to_r(world: World) -> None:
         world.faults.append(Fault("hang_before", "ROLE", R, times=99))
         prefer(world, R)
@@ -1358,7 +1360,7 @@ def test_a_failover_of_a_later_epoch_while_the_sentinels_agree_is_told_and_not_w
     rival = world.sentinels[L2]
 
     def overtake() -> None:
-        rival.deaf, rival.current_epoch = True, 5
+        rival.drops_hellos, rival.current_epoch = True, 5
         rival.seen[S].priority, world.nodes[S].settings["replica-priority"] = 1, "1"
         world.at(world.now_s + 0.5, lambda: world.start_failover(rival))
 
@@ -1398,8 +1400,8 @@ def test_a_repair_that_cannot_be_written_to_the_file_is_not_called_unchanged() -
     assert "No space left" in result["msg"]
 
 
-def test_offsets_of_another_history_are_not_compared() -> None:
-    """The master has restarted empty right before the fence. The offsets of the replicas are higher, but belong to another history."""
+def test_offsets_of_another_replid_are_not_compared() -> None:
+    """The master has restarted empty right before the fence. The offsets of the replicas are higher, but belong to another replid."""
     world = World(1)
     om = world.nodes[OM]
 
@@ -1411,7 +1413,7 @@ def test_offsets_of_another_history_are_not_compared() -> None:
     before_the_fence(world, "recheck", restart)
     result = run(world)
     assert (result["outcome"], result["error"]) == ("aborted", "catch_up_timeout")
-    assert "another history" in result["msg"]
+    assert "another replid" in result["msg"]
     assert om.is_master
 
 
@@ -1558,7 +1560,7 @@ def world_with_a_sentinel_that_is_back(behind: Address = L2) -> World:
 
 
 def disconnected(world: World) -> list[Address]:
-    """The nodes whose clients were disconnected. A node where the program only tried whether it may do that does not count."""
+    """The nodes whose clients were disconnected. A node where the module only tried whether it may do that does not count."""
     kills = [
         (address, commands)
         for _at_s, address, commands in world.exchanges
@@ -1592,7 +1594,7 @@ def test_another_master_than_the_expected_one_is_refused_there_too(request_of: d
 
 def test_a_sentinel_that_does_not_hear_is_not_waited_for_without_end() -> None:
     world = world_with_a_sentinel_that_is_back()
-    world.sentinels[L2].deaf = True
+    world.sentinels[L2].drops_hellos = True
     began_s = world.now_s
     result = run(world, expected_master=R)
     assert (result["outcome"], result["error"]) == ("refused", "sentinels_disagree")
@@ -1678,7 +1680,7 @@ def test_the_fence_of_6_0_does_not_outlast_a_joined_failover_that_came_to_nothin
     result = run(world, target=R)
     assert (result["outcome"], result["error"], result["changed"]) == ("aborted", "joined_failover_failed", True)
     assert not world.nodes[OM].fenced
-    assert result["repaired"] == [f"put back on {OM}: min-replicas-to-write 1, min-replicas-max-lag 7"]
+    assert result["repaired"] == [f"restore on {OM}: min-replicas-to-write 1, min-replicas-max-lag 7"]
 
 
 def test_a_fence_that_stands_while_a_joined_failover_goes_on_is_named() -> None:
@@ -1687,7 +1689,7 @@ def test_a_fence_that_stands_while_a_joined_failover_goes_on_is_named() -> None:
     killed_with_a_stuck_leader(world, "kill_after", FENCE, OM)
     result = run(world, target=R, timeout_s=5.0)
     assert (result["outcome"], result["error"]) == ("unknown", "joined_failover_unfinished")
-    assert f"{OM} refuses writes until what an interrupted run left is put back" in result["msg"]
+    assert f"{OM} refuses writes until what an interrupted run left is restored" in result["msg"]
     assert world.nodes[OM].fenced
 
 
@@ -1766,16 +1768,16 @@ def test_what_it_took_is_told_where_the_run_itself_makes_it_a_replica_again() ->
     world.faults.append(Fault("run", TRIGGER, action=interfere))
     result = run(world, promotion="sentinel")
     assert (result["outcome"], result["new_master"], result["lossless"]) == ("switched", S.as_result(), False)
-    assert result["lossless_reason"].startswith(f"{OM} was a master for a moment, too, and its history went on for ")
+    assert result["lossless_reason"].startswith(f"{OM} was a master for a moment, too, and its offset grew by ")
     assert world.lost() > 0, "not by this run"
 
 
-def test_what_it_took_is_told_where_sentinel_has_made_it_a_replica_before_the_run_looks() -> None:
+def test_what_it_took_is_told_where_sentinel_has_made_it_a_replica_before_the_run_polls() -> None:
     """A Sentinel that does not hear of the new master is waited for. Meanwhile another Sentinel finds two masters."""
     world = World(1)
-    world.sentinels[L2].deaf = True
-    # If it stayed deaf, it would make the new master a replica of the old one.
-    world.at(world.now_s + 30.0, lambda: setattr(world.sentinels[L2], "deaf", False))
+    world.sentinels[L2].drops_hellos = True
+    # If it kept dropping hellos, it would make the new master a replica of the old one.
+    world.at(world.now_s + 30.0, lambda: setattr(world.sentinels[L2], "drops_hellos", False))
     result = run_with_a_stuck_leader(world, go_on)
     assert (result["outcome"], result["new_master"], result["lossless"]) == ("switched", R.as_result(), False)
     assert "stray_demoted" not in [entry["kind"] for entry in result["timeline"]]
@@ -1784,8 +1786,8 @@ def test_what_it_took_is_told_where_sentinel_has_made_it_a_replica_before_the_ru
 
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
-def test_no_first_trigger_goes_to_it_either_where_this_host_stood_still(promotion: str) -> None:
-    """This host stands still between the demotion and the trigger, until somebody loses patience and makes the old master a master again."""
+def test_no_first_trigger_goes_to_it_either_where_this_host_stalled(promotion: str) -> None:
+    """This host stalls between the demotion and the trigger, until somebody loses patience and makes the old master a master again."""
     world = World(1)
 
     def stand_still() -> None:
@@ -1858,7 +1860,7 @@ def test_an_old_master_that_does_not_answer_right_after_its_demotion_keeps_write
     assert world.lost() == 0
 
 
-# ---- the program has a fault ---------------------------------------------------------------------------------------
+# ---- the module has a fault ---------------------------------------------------------------------------------------
 
 
 MODULES = "ansible_collections.redis_ha.sentinel.plugins.module_utils._move"
@@ -1876,7 +1878,7 @@ def fault(*_: object) -> None:
         ("strategies.completion.settle", "unknown"),
     ],
 )
-def test_a_fault_of_the_program_hides_nothing_and_the_next_run_puts_it_right(
+def test_a_fault_of_the_module_hides_nothing_and_the_next_run_puts_it_right(
     where: str, outcome: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world = World(0)
@@ -1909,7 +1911,7 @@ def test_a_fault_while_a_killed_run_is_finished_does_not_say_that_nothing_was_tr
     world.faults.append(Fault("kill_before", TRIGGER))
     killed(world)
     with monkeypatch.context() as patched:
-        patched.setattr(f"{MODULES}.strategies.agree", fault)
+        patched.setattr(f"{MODULES}.strategies.completion.agree", fault)
         result = attempt(world)
     assert (result["outcome"], result["error"]) == ("unknown", "program_failed")
 
@@ -1927,11 +1929,11 @@ def test_who_promotes_depends_on_how_far_away_the_sentinels_are(round_trip_s: fl
     result = run(world, target=R)
     assert (result["outcome"], result["promotion"], result["lossless"]) == ("switched", promotion, True)
     assert masters(world) == [R]
-    assert not [note for note in result["notes"] if "went on from there" in note], "writes stand still once"
+    assert not [note for note in result["notes"] if "made a second move" in note], "writes are paused once"
     assert ("this host is far away" in result["promotion_reason"]) == (promotion == "sentinel")
 
 
-def test_a_caller_who_wants_the_program_to_promote_gets_that_from_far_away_too() -> None:
+def test_a_caller_who_wants_the_module_to_promote_gets_that_from_far_away_too() -> None:
     assert run(far_away(0.045), check_mode=True, promotion="program")["promotion"] == "program"
 
 
@@ -1966,7 +1968,7 @@ def test_no_replica_is_promoted_for_the_leader_while_the_old_master_may_be_a_mas
 
 
 def test_a_far_away_host_that_may_not_raise_priorities_promotes_all_the_same() -> None:
-    """Sentinel could not be made to choose the target. The program may come too late, and then the master is moved on."""
+    """Sentinel could not be made to choose the target. The module may come too late, and then the master is moved on."""
     world = far_away(0.040)
     world.faults.append(Fault("refuse", "CONFIG SET replica-priority", error="NOPERM no permission", times=99))
     result = run(world, target=R)

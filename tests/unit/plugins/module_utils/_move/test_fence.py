@@ -56,7 +56,7 @@ def test_writes_stop_at_the_offset_that_is_told(modern: bool) -> None:
 
 
 @MODERN
-def test_lifted_writes_go_on_and_nothing_is_left(modern: bool) -> None:
+def test_lifted_writes_resume_and_nothing_is_left(modern: bool) -> None:
     world, fence = fenced(modern)
     fence.raise_up()
     fence.lift()
@@ -154,7 +154,7 @@ def test_not_raised_it_leaves_nothing(modern: bool, kind: str) -> None:
 
 
 @pytest.mark.parametrize("kind", ["refuse", "lose_before", "hang_before"])
-def test_settings_are_put_back_although_the_first_try_fails(kind: str) -> None:
+def test_settings_are_restored_although_the_first_try_fails(kind: str) -> None:
     world, fence = fenced(modern=False)
     fence.raise_up()
     fault = Fault(kind, "CONFIG SET min-replicas-to-write", OM)
@@ -164,7 +164,7 @@ def test_settings_are_put_back_although_the_first_try_fails(kind: str) -> None:
     assert written(world, 0.5) > 0
 
 
-def test_settings_that_cannot_be_put_back_are_told() -> None:
+def test_settings_that_cannot_be_restored_are_told() -> None:
     world, fence = fenced(modern=False)
     fence.raise_up()
     world.nodes[OM].alive = False

@@ -238,7 +238,7 @@ def test_a_demotion_that_cannot_be_revoked_is_in_doubt() -> None:
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
 @pytest.mark.parametrize("after_s", [0.0, 0.0001, 0.0003, 0.1, 0.2, 0.4])
-def test_a_leader_that_stands_still_and_goes_into_tilt_costs_a_few_seconds(after_s: float, promotion: str) -> None:
+def test_a_leader_that_stalls_and_goes_into_tilt_costs_a_few_seconds(after_s: float, promotion: str) -> None:
     world = contested()
 
     def stand_still() -> None:

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.queries.settling import NodeStates, notice_silence
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.values import Look, SentinelSaid
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.values import SentinelPoll, SentinelReply
 from unit.builders import L0, L2, NAME, OM, R, S, master_entry
 from unit.faults import Fault
 from unit.runs import assert_never_split, killed, masters, prefer, run
@@ -56,7 +56,7 @@ def test_a_run_leaves_it_to_sentinel_to_choose_a_replica_that_has_the_data(
     assert all(held.get(history, 0.0) >= upto - LAST_MOMENTS_BYTES for history, upto in acknowledged.items())
 
 
-def test_a_restart_that_comes_after_the_look_is_noticed_too() -> None:
+def test_a_restart_that_comes_after_the_poll_is_noticed_too() -> None:
     world = World()
     assert run(world)["outcome"] == "switched"
     world.advance(60)
@@ -65,7 +65,7 @@ def test_a_restart_that_comes_after_the_look_is_noticed_too() -> None:
     world.nodes[R].started_at_s = 0.0
     result = run(world)
     assert (result["outcome"], result["error"]) == ("refused", "master_changed")
-    assert "has another history of writes" in result["msg"]
+    assert "has another replid" in result["msg"]
     assert masters(world) == []
 
 
@@ -194,7 +194,7 @@ def world_whose_replica_dies(
             return
         world.nodes[R].alive = False
         world.kill_clients(world.nodes[R])
-        # The old master may close the connection of the program at any time, too.
+        # The old master may close the connection of the module at any time, too.
         world.kill_clients(world.nodes[OM])
         world.faults.extend(then)
         if back is not None:
@@ -299,7 +299,7 @@ def test_a_run_fails_if_the_replica_has_copied_an_old_master_that_came_back_empt
     result = run(world)
     assert "history-0" not in held_by_the_master(world)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "new_master_restarted", False)
-    assert f"does not go on with the writes of {OM}" in result["lossless_reason"]
+    assert f"does not continue the writes of {OM}" in result["lossless_reason"]
 
 
 @pytest.mark.parametrize(("kill", "action"), [("kill_before", "finish"), ("kill_after", "join")])
@@ -327,7 +327,7 @@ def test_a_run_that_joins_checks_a_new_master_that_was_away_when_it_began() -> N
 
 
 def test_a_late_sentinel_is_told_of_a_master_that_has_restarted_since() -> None:
-    """The move may be long over. A master that has loaded its append-only file shows no earlier history either, so that is no sign of a loss."""
+    """The move may be long over. A master that has loaded its append-only file shows no earlier replid either, so that is no sign of a loss."""
     world = World(replicas=(R,))
     world.faults.append(Fault("kill_after", f",{NAME},{R.host},{R.port},"))
     killed(world)
@@ -538,7 +538,7 @@ def test_a_new_master_that_does_not_answer_counts_only_if_a_sentinel_has_heard_i
     """It may have died right after the last thing that could be seen. Its replicas and the Sentinels notice that only some seconds later."""
     run_of = SimpleNamespace(clock=SimpleNamespace(now_s=lambda: 11.0), same_now=lambda one, other: one == other)
     entry = master_entry(**{"address": R, **row})
-    seen = Look(11.0, {L0: SentinelSaid(entry, R)}, {})
+    seen = SentinelPoll(11.0, {L0: SentinelReply(entry, R)}, {})
     waiting = NodeStates((), (R,), (), silent_since_s=10.0)
     notice_silence(cast(Run, run_of), R, waiting, seen)
     assert (R in waiting.unsettled(R)) is not heard
@@ -564,7 +564,7 @@ EVERY_NTH_MESSAGE = 3
 
 
 def run_with_restart(world: World, address: Address, message: int, saved: list[tuple[str, float]] | None) -> Fault:
-    """Run the program. Before its nth message, a node crashes. The node comes back with its configuration file and with the data that it had saved."""
+    """Run the module. Before its nth message, a node crashes. The node comes back with its configuration file and with the data that it had saved."""
     node = world.nodes[address]
 
     def crash() -> None:
@@ -572,7 +572,7 @@ def run_with_restart(world: World, address: Address, message: int, saved: list[t
         world.kill_clients(node)
         data = saved or list(node.data)
         if saved and node.is_master:
-            # It comes back before any Sentinel misses it, and its replicas copy its old data. That would happen without this program, too.
+            # It comes back before any Sentinel misses it, and its replicas copy its old data. That would happen without the module, too.
             world.acknowledged.clear()
         world.at(world.now_s + RESTART_S, lambda: world.restart(node, node.rewritten_master, data))
 
@@ -599,7 +599,7 @@ def test_whenever_a_node_restarts_one_master_with_the_data_is_left(
         assert world.lost() <= LAST_MOMENTS_BYTES, message
 
 
-def test_a_replica_that_only_stands_still_counts_as_a_master_that_it_may_yet_become() -> None:
+def test_a_replica_that_only_stalls_counts_as_a_master_that_it_may_yet_become() -> None:
     """The order to promote it waits in its socket. If the old master became a master again, two masters would take writes."""
     world = World(replicas=(R,))
     for sentinel in world.sentinels.values():

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Much can happen before a move is given up, if this host stands still: Sentinel may fail over, and a node may restart."""
+"""Much can happen before a move is given up, if this host stalls: Sentinel may fail over, and a node may restart."""
 
 from __future__ import annotations
 
@@ -27,9 +27,9 @@ def world_that_refuses_the_trigger() -> World:
     return world
 
 
-def test_a_host_that_stood_still_until_sentinel_has_promoted_rolls_nothing_back() -> None:
+def test_a_host_that_stalled_until_sentinel_has_promoted_rolls_nothing_back() -> None:
     world = World(1)
-    # A plain stall would let the time pass only after the answers, because the nodes are asked side by side.
+    # A plain stall would let the time pass only after the answers, because the nodes are asked in parallel.
     after_the_demotion(
         world, Fault("run", "INFO", R, action=lambda: world._advance(world.now_s + UNTIL_SENTINEL_HAS_PROMOTED_S))
     )
@@ -89,7 +89,7 @@ def test_a_master_that_was_replaced_while_its_demotion_was_in_doubt_is_demoted()
 
 
 def test_a_fence_that_sentinel_has_written_to_the_file_is_taken_out() -> None:
-    """An operator fails over while this host stands still under the fence of Redis 6.0. Sentinel demotes the old master, and writes its file."""
+    """An operator fails over while this host stalls under the fence of Redis 6.0. Sentinel demotes the old master, and writes its file."""
     world = World(1, modern=False)
     in_file = []
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the program decides from a snapshot and a request, with one row for each outcome."""
+"""What the module decides from a snapshot and a request, with one row for each outcome."""
 
 from __future__ import annotations
 
@@ -225,7 +225,7 @@ def test_what_no_demotion_survives_is_not_left_to_coordinated(row: str, strategy
     assert refusal(seen, strategy=strategy).code == code
 
 
-def test_who_one_sentinel_sees_down_may_be_chosen_by_another_and_is_steered() -> None:
+def test_who_one_sentinel_sees_down_may_be_chosen_by_another_and_is_overridden() -> None:
     seen = one_view(replicas=(replica_entry(R), replica_entry(S, flags=frozenset({"slave", "s_down"}))))
     it = plan(seen, target=R)
     assert [steer.address for steer in it.priority_overrides] == [S]
@@ -303,7 +303,7 @@ def test_a_master_that_only_some_call_down_is_not_moved_plainly() -> None:
 
 
 def heard(ms: int, node: NodeView | None = None) -> Snapshot:
-    """A deployment whose master the program cannot ask, but which the Sentinels heard so many milliseconds ago."""
+    """A deployment whose master the module cannot ask, but which the Sentinels heard so many milliseconds ago."""
     seen = views(lambda view: replace(view, master=master_entry(last_ok_ping_ms=ms)))
     return replace(seen, nodes=(node or gone(OM), replica_node(R), replica_node(S)))
 
@@ -351,7 +351,7 @@ def test_a_sentinel_that_was_asked_on_the_loopback_interface_does_not_tell_which
 
 
 def asked_at(*hosts: str, **changes: Any) -> Snapshot:
-    """The nodes, and the Sentinels among themselves, use another network than the program."""
+    """The nodes, and the Sentinels among themselves, use another network than the module."""
     views = [
         replace(sentinel_view(listed, **changes), address=Address(host, 26379))
         for listed, host in zip((L0, L1, L2), hosts, strict=True)
@@ -460,7 +460,7 @@ def test_the_smallest_down_after_of_all_counts() -> None:
 
 
 @pytest.mark.parametrize(
-    ("priorities", "request_of", "chosen", "steered"),
+    ("priorities", "request_of", "chosen", "overridden"),
     [
         ({R: 100, S: 100}, {}, R, ()),
         ({R: 50, S: 100}, {}, R, ()),
@@ -476,29 +476,32 @@ def test_the_smallest_down_after_of_all_counts() -> None:
         ({R: 100, S: 100 + OVERRIDE_PRIORITY}, {"target": R}, R, (PriorityOverride(S, 100),)),
     ],
 )
-def test_choice_and_steering_where_sentinel_promotes(
-    priorities: dict[Address, int], request_of: dict[str, Any], chosen: Address, steered: tuple[PriorityOverride, ...]
+def test_choice_and_overrides_where_sentinel_promotes(
+    priorities: dict[Address, int],
+    request_of: dict[str, Any],
+    chosen: Address,
+    overridden: tuple[PriorityOverride, ...],
 ) -> None:
     seen = views(
         lambda view: replace(view, replicas=tuple(replica_entry(a, priority=p) for a, p in priorities.items()))
     )
     seen = replace(seen, nodes=(master_node(), *(replica_node(a, link={"priority": p}) for a, p in priorities.items())))
     it = plan(seen, promotion="sentinel", **request_of)
-    assert (it.new_master, it.priority_overrides) == (chosen, steered)
+    assert (it.new_master, it.priority_overrides) == (chosen, overridden)
     for steer in it.priority_overrides:
         assert steer.raised - OVERRIDE_PRIORITY == steer.priority
-    # The program promotes the chosen replica itself. The leading Sentinel accepts that, whichever replica it had chosen.
+    # The module promotes the chosen replica itself. The leading Sentinel accepts that, whichever replica it had chosen.
     it = plan(seen, **request_of)
     assert (it.new_master, it.priority_overrides, it.any_candidate) == (chosen, (), True)
 
 
-def test_a_lagging_sibling_is_steered_and_not_waited_for() -> None:
+def test_a_lagging_candidate_is_overridden_and_not_waited_for() -> None:
     it = plan(nodes(replica_node(S, link={"applied_offset": 0})), target=R, max_lag_bytes=100)
     assert (it.other_candidates, it.lagging, it.priority_overrides) == ((), (S,), (PriorityOverride(S, 100),))
     assert any(str(S) in note for note in it.notes)
 
 
-def test_a_sibling_that_sentinel_would_not_choose_is_left_alone() -> None:
+def test_a_candidate_that_sentinel_would_not_choose_is_left_alone() -> None:
     seen = views(
         lambda view: replace(view, replicas=(replica_entry(R), replica_entry(S, flags=frozenset({"slave", "s_down"}))))
     )
@@ -564,8 +567,8 @@ def test_the_target_that_was_named_goes_before_the_version() -> None:
 # ---- who leads -----------------------------------------------------------------------------------------------------
 
 
-def test_the_first_sentinel_given_leads_where_the_program_promotes_and_last_where_sentinel_does() -> None:
-    """If the program promotes, the leader hears of it first. If Sentinel promotes, the leader names the old master for longer than the others."""
+def test_the_first_sentinel_given_leads_where_the_module_promotes_and_last_where_sentinel_does() -> None:
+    """If the module promotes, the leader hears of it first. If Sentinel promotes, the leader names the old master for longer than the others."""
     assert plan().leaders == (L0, L1, L2)
     assert plan(promotion="sentinel").leaders == (L1, L2, L0)
     assert plan(strategy="plain", accept_loss=True).leaders == (L1, L2, L0)
@@ -585,7 +588,7 @@ def test_an_unfit_sentinel_does_not_lead(unfit: dict[str, Any]) -> None:
     assert (it.new_master, it.leaders) == (R, (L1, L0))
 
 
-def test_the_first_leads_where_no_other_is_fit() -> None:
+def test_the_first_leads_where_no_other_is_eligible() -> None:
     seen = snapshot([sentinel_view(L0), *(sentinel_view(a, failover_refused="NOPERM no") for a in (L1, L2))])
     assert plan(seen).leaders == plan(seen, promotion="sentinel").leaders == (L0,)
 
@@ -642,31 +645,31 @@ def test_addresses_by_name() -> None:
     assert plan(snapshot(identities={name: OM}), expected_master=name).action == "move"
 
 
-STEERED = replica_node(
+OVERRIDDEN = replica_node(
     S, config={"replica-priority": str(OVERRIDE_PRIORITY + 100)}, link={"priority": OVERRIDE_PRIORITY + 100}
 )
 FENCED = master_node(config={"min-replicas-to-write": "2000000001", "min-replicas-max-lag": "1000000010"})
 
 
-def test_leftover_steering_is_put_back_and_nothing_moved() -> None:
-    it = plan(nodes(STEERED))
+def test_a_leftover_override_is_restored_and_nothing_moved() -> None:
+    it = plan(nodes(OVERRIDDEN))
     assert it.action == "repair"
-    assert [str(repair) for repair in it.repairs] == [f"put back on {S}: replica-priority 100"]
+    assert [str(repair) for repair in it.repairs] == [f"restore on {S}: replica-priority 100"]
 
 
 @pytest.mark.parametrize("request_of", [{"target": R}, {"avoid": (OM.host,)}, {"expected_master": OM}])
-def test_leftover_steering_is_put_back_on_the_way(request_of: dict[str, Any]) -> None:
-    it = plan(nodes(STEERED), **request_of)
+def test_a_leftover_override_is_restored_on_the_way(request_of: dict[str, Any]) -> None:
+    it = plan(nodes(OVERRIDDEN), **request_of)
     assert it.action == "move"
     assert it.repairs
-    assert it.as_result()["steps"][0] == f"put back on {S}: replica-priority 100"
+    assert it.as_result()["steps"][0] == f"restore on {S}: replica-priority 100"
 
 
 def test_leftover_fence_shows_that_nothing_was_moved() -> None:
     it = plan(nodes(FENCED))
     assert it.action == "move"
     assert [str(repair) for repair in it.repairs] == [
-        f"put back on {OM}: min-replicas-to-write 1, min-replicas-max-lag 10"
+        f"restore on {OM}: min-replicas-to-write 1, min-replicas-max-lag 10"
     ]
 
 
@@ -715,7 +718,7 @@ def test_it_is_not_finished_where_the_replica_follows_another() -> None:
 
 @pytest.mark.parametrize("request_of", [{"target": OM}, {"avoid": (R.host,)}, {}], ids=["target", "avoid", "repair"])
 def test_a_named_master_that_is_a_replica_is_not_left_as_it_is(request_of: dict[str, Any]) -> None:
-    seen = nodes(DEMOTED, gone(R), STEERED)
+    seen = nodes(DEMOTED, gone(R), OVERRIDDEN)
     assert refusal(seen, **request_of).code == "master_is_replica"
 
 
@@ -729,7 +732,7 @@ def test_what_is_probed_can_do_no_harm_by_itself() -> None:
 
 
 @pytest.mark.parametrize("strategy", ["plain", "coordinated"])
-def test_a_replica_on_a_host_to_leave_is_steered_away_from_also_without_a_fence(strategy: str) -> None:
+def test_a_replica_on_a_host_to_leave_gets_a_priority_override_also_without_a_fence(strategy: str) -> None:
     """Sentinel chooses by itself, and R is first in its order, although R is to be avoided."""
     replicas = (replica_entry(R, priority=50), replica_entry(S))
     seen = views(lambda view: replace(view, replicas=replicas, coordinated=True))
@@ -764,11 +767,11 @@ def test_a_run_needs_connections(used: str, expected: str | None) -> None:
     [
         ((7, 0, 0), 1000, 31_000, "Sentinel promotes a replica by itself within 31 s of the demotion"),
         ((6, 2, 6), 4000, 34_000, "Sentinel promotes a replica by itself within 34 s"),
-        ((6, 2, 6), 3999, None, "writes may stand still for good"),
+        ((6, 2, 6), 3999, None, "the write pause may never end"),
         ((6, 0, 16), 5000, None, "Sentinel promotes a replica by itself within 35 s"),
     ],
 )
-def test_a_plan_promises_no_end_of_a_write_stop_that_only_the_next_run_ends(
+def test_a_plan_promises_no_end_of_a_write_pause_that_only_the_next_run_ends(
     version: tuple[int, int, int], down_after_ms: int, if_killed_ms: int | None, if_left_alone: str
 ) -> None:
     """Before 6.2.6 Sentinel replaces a demoted master, too. But a run that is killed before the demotion leaves its fence."""

@@ -295,5 +295,5 @@ def test_giving_up_says_what_is_left_and_what_to_do() -> None:
     assert said["msg"] == (
         f"Gave up after 12 s: nothing has changed for too long. Still missing: replica {R} cannot be asked: Connection refused. {said['remedy']}"
     )
-    assert said["remedy"].startswith("Start it, or mend the way to it; it then follows by itself.")
+    assert said["remedy"].startswith("Start it, or make it reachable; it then follows by itself.")
     assert gave_up(Verdict.TIMED_OUT, look(unreachable(R)), 12.3)["error"] == "replicas_timeout"

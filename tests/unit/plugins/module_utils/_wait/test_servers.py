@@ -154,19 +154,19 @@ def look(text: str = "x") -> dict[str, Any]:
 
 
 def test_it_waits_as_long_as_something_moves() -> None:
-    patience = ServersWait(100.0, 10.0)
-    assert patience.assess(0.0, look("down"))[0] == Verdict.WAIT
-    assert patience.assess(9.0, look("loads"))[0] == Verdict.WAIT
-    assert patience.assess(18.0, look("loads"))[0] == Verdict.WAIT
-    assert patience.assess(19.0, look("loads"))[0] == Verdict.STALLED
-    assert patience.assess(100.0, look("links"))[0] == Verdict.TIMED_OUT
-    assert patience.assess(100.0, look(""))[0] == Verdict.SETTLED
+    deadline = ServersWait(100.0, 10.0)
+    assert deadline.assess(0.0, look("down"))[0] == Verdict.WAIT
+    assert deadline.assess(9.0, look("loads"))[0] == Verdict.WAIT
+    assert deadline.assess(18.0, look("loads"))[0] == Verdict.WAIT
+    assert deadline.assess(19.0, look("loads"))[0] == Verdict.STALLED
+    assert deadline.assess(100.0, look("links"))[0] == Verdict.TIMED_OUT
+    assert deadline.assess(100.0, look(""))[0] == Verdict.SETTLED
 
 
 def test_a_line_is_shown_when_something_changes_and_now_and_then() -> None:
-    patience = ServersWait(100.0, 100.0, report_interval_s=10.0)
+    deadline = ServersWait(100.0, 100.0, report_interval_s=10.0)
     lines = [
-        "".join(patience.assess(at_s, look(text))[1])
+        "".join(deadline.assess(at_s, look(text))[1])
         for at_s, text in ((0, "down"), (1, "down"), (2, "loads"), (12, "loads"), (13, ""))
     ]
     assert [bool(line) for line in lines] == [True, False, True, True, True]
@@ -208,7 +208,7 @@ def test_who_does_not_answer_comes_before_those_who_do_not_see_him_and_each_serv
 
 def look_at(error: LinkError, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     """Look once without ``expected``, while the only named Sentinel gives this error."""
-    monkeypatch.setattr(ConnectionPool, "gather", lambda _fleet, keys, _ask: dict.fromkeys(keys, error))
+    monkeypatch.setattr(ConnectionPool, "gather", lambda _pool, keys, _ask: dict.fromkeys(keys, error))
     pool = ConnectionPool(ConnectionOptions((L0,)))
     try:
         module: Any = SimpleNamespace(params={"expected": {}, "max_lag_bytes": 0})

@@ -24,7 +24,7 @@ from unit.situations import dead, nodes, unreachable, views
 BEGAN_S = 100.0
 REAL_S = time.monotonic
 AGAIN = 2
-"""How many further looks to wait for. The first begins after whatever a test has changed. Once the second begins, the first has been noted."""
+"""How many further polls to wait for. The first begins after whatever a test has changed. Once the second begins, the first has been noted."""
 
 
 def as_node(master: Address | None, offset: int = 700, link: str = "up", second_offset: int = -1) -> Answer:
@@ -46,19 +46,19 @@ def stopped(_command: object) -> Any:
     raise LinkError(str(OM), "it does not answer in time", sent=True)
 
 
-class WatchedFleet(ScriptedFleet):
+class WatchedPool(ScriptedFleet):
     """A healthy deployment that can be watched."""
 
     def __init__(self) -> None:
         servers: dict[Address, Answer | None] = {OM: as_node(None), R: as_node(OM), S: as_node(OM)}
         servers.update({sentinel: as_sentinel(OM) for sentinel in (L0, L1, L2)})
         super().__init__([L0], servers)
-        self.looks: dict[Address, int] = dict.fromkeys(servers, 0)
+        self.polls: dict[Address, int] = dict.fromkeys(servers, 0)
         self.without_events: set[Address] = set()
         self.listeners: dict[Address, Callable[[Address, float, Event], None]] = {}
 
     def answer(self, address: Address) -> Answer | None:
-        self.looks[address] += 1
+        self.polls[address] += 1
         return super().answer(address)
 
     def listen(self, address: Address, on_event: Callable[[Address, float, Event], None]) -> None:
@@ -75,19 +75,19 @@ class Watch:
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.now_s = BEGAN_S
-        self.pool = WatchedFleet()
+        self.pool = WatchedPool()
         monkeypatch.setattr(time, "monotonic", lambda: self.now_s)
 
     def of(self, seen: Snapshot | None = None) -> Poller:
         return Poller(self.pool, seen or snapshot(), OM)
 
-    def look(self, *servers: Address) -> None:
+    def poll(self, *servers: Address) -> None:
         """Wait until each of these servers was looked at, and its answer was noted."""
-        looks = self.pool.looks
-        wanted = {server: looks[server] + AGAIN for server in servers or looks}
+        polls = self.pool.polls
+        wanted = {server: polls[server] + AGAIN for server in servers or polls}
         limit_s = REAL_S() + 20
-        while any(looks[server] < number for server, number in wanted.items()):
-            assert REAL_S() < limit_s, f"no more looks at {wanted}: {looks}"
+        while any(polls[server] < number for server, number in wanted.items()):
+            assert REAL_S() < limit_s, f"no more looks at {wanted}: {polls}"
             time.sleep(0.002)
 
 
@@ -100,9 +100,9 @@ def watch(monkeypatch: pytest.MonkeyPatch) -> Iterator[Watch]:
 
 def test_what_stays_as_it_is_is_noted_once(watch: Watch) -> None:
     with watch.of() as poller:
-        watch.look()
+        watch.poll()
         watch.now_s += 0.5
-        watch.look()
+        watch.poll()
         seen = poller.watched()
     assert seen.states == {
         OM: (NodeState(BEGAN_S, True, is_master=True),),
@@ -111,14 +111,14 @@ def test_what_stays_as_it_is_is_noted_once(watch: Watch) -> None:
     }
     assert seen.named == dict.fromkeys((L0, L1, L2), ((BEGAN_S, OM),))
     assert seen.last_answers[OM] == LastAnswer(BEGAN_S + 0.5, 700)
-    assert (seen.began_s, seen.old_master, seen.history_ended_at) == (BEGAN_S, OM, None)
+    assert (seen.began_s, seen.old_master, seen.replid_ended_at) == (BEGAN_S, OM, None)
     assert seen.waited_for == {R, S}
     assert seen.asked == {L0, L1, L2}
 
 
 def test_servers_are_asked_nothing_but_who_is_master(watch: Watch) -> None:
     with watch.of():
-        watch.look()
+        watch.poll()
     assert {command for node in (OM, R, S) for command in watch.pool.sent(node)} == {("INFO", "replication")}
     assert {command for sentinel in (L0, L1, L2) for command in watch.pool.sent(sentinel)} == {
         ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME)
@@ -129,7 +129,7 @@ def test_nobody_is_asked_any_more_when_the_watch_is_over(watch: Watch) -> None:
     # Threads of other tests may end meanwhile.
     before = set(threading.enumerate())
     with watch.of():
-        watch.look()
+        watch.poll()
         asking = set(threading.enumerate()) - before
         assert len(asking) == len((OM, R, S, L0, L1, L2))
     assert not any(thread.is_alive() for thread in asking)
@@ -138,15 +138,15 @@ def test_nobody_is_asked_any_more_when_the_watch_is_over(watch: Watch) -> None:
 @pytest.mark.parametrize("silence", [stopped, None], ids=["process stopped", "connection refused"])
 def test_a_silence_counts_from_the_last_answer_and_only_where_it_is_long(watch: Watch, silence: Answer | None) -> None:
     with watch.of() as poller:
-        watch.look()
+        watch.poll()
         watch.now_s += 7.0
-        watch.look()
+        watch.poll()
         watch.pool.servers[OM] = silence
         watch.now_s += SILENT_S - 0.01
-        watch.look()
+        watch.poll()
         assert poller.watched().states[OM] == (NodeState(BEGAN_S, True, is_master=True),)
         watch.now_s += 0.02
-        watch.look()
+        watch.poll()
         seen = poller.watched()
     assert seen.states[OM][1:] == (NodeState(BEGAN_S + 7.0, answers=False),)
     assert seen.last_answers[OM] == LastAnswer(BEGAN_S + 7.0, 700)
@@ -155,13 +155,13 @@ def test_a_silence_counts_from_the_last_answer_and_only_where_it_is_long(watch: 
 def test_what_the_old_master_writes_as_a_replica_is_not_among_its_last_writes(watch: Watch) -> None:
     """It comes back before every other replica follows the new master, and has received new writes by then."""
     with watch.of() as poller:
-        watch.look()
+        watch.poll()
         watch.pool.servers[OM] = None
         watch.now_s += SILENT_S
-        watch.look()
+        watch.poll()
         watch.pool.servers[OM] = as_node(R, offset=900)
         watch.now_s += 1.0
-        watch.look()
+        watch.poll()
         seen = poller.watched()
     assert seen.states[OM][-1].follows == R
     assert seen.last_answers[OM] == LastAnswer(BEGAN_S, 700)
@@ -170,10 +170,10 @@ def test_what_the_old_master_writes_as_a_replica_is_not_among_its_last_writes(wa
 def test_a_server_that_never_answers_is_silent_since_the_watch_began(watch: Watch) -> None:
     watch.pool.servers.update({S: None, L2: None})
     with watch.of() as poller:
-        watch.look()
+        watch.poll()
         assert S not in poller.watched().states
         watch.now_s += SILENT_S
-        watch.look()
+        watch.poll()
         seen = poller.watched()
     assert seen.states[S] == (NodeState(BEGAN_S, answers=False),)
     assert seen.named[L2] == ((BEGAN_S, None),)
@@ -185,28 +185,28 @@ def test_a_server_that_answers_with_an_error_is_as_good_as_silent(watch: Watch) 
     watch.pool.servers[L1] = lambda _command: ReplyError(str(L1), "NOPERM", "no")
     with watch.of() as poller:
         watch.now_s += SILENT_S
-        watch.look()
+        watch.poll()
         seen = poller.watched()
     assert seen.states[R] == (NodeState(BEGAN_S, answers=False),)
     assert seen.asked == {L0, L2}
 
 
-def test_a_promotion_is_noted_with_the_end_of_the_old_history(watch: Watch) -> None:
+def test_a_promotion_is_noted_with_the_end_of_the_old_replid(watch: Watch) -> None:
     with watch.of() as poller:
-        watch.look()
+        watch.poll()
         watch.now_s += 1.0
         watch.pool.servers[R] = as_node(None, offset=720, second_offset=701)
         watch.pool.servers[L0] = as_sentinel(R)
-        watch.look()
+        watch.poll()
         watch.now_s += 1.0
         watch.pool.servers[S] = as_node(R, link="down")
-        watch.look()
+        watch.poll()
         watch.now_s += 1.0
         watch.pool.servers[S] = as_node(R)
-        watch.look()
+        watch.poll()
         seen = poller.watched()
     assert seen.states[R][1:] == (NodeState(BEGAN_S + 1.0, True, is_master=True),)
-    assert seen.history_ended_at == 700, "its own history begins with the next byte"
+    assert seen.replid_ended_at == 700, "its own history begins with the next byte"
     assert seen.named[L0] == ((BEGAN_S, OM), (BEGAN_S + 1.0, R))
     assert seen.states[S][1:] == (
         NodeState(BEGAN_S + 2.0, True, follows=R, link_up=False),
@@ -214,22 +214,22 @@ def test_a_promotion_is_noted_with_the_end_of_the_old_history(watch: Watch) -> N
     )
 
 
-def test_two_new_masters_have_no_history_in_common_to_be_compared(watch: Watch) -> None:
+def test_two_new_masters_have_no_replid_in_common_to_be_compared(watch: Watch) -> None:
     watch.pool.servers[R] = as_node(None, second_offset=701)
     watch.pool.servers[S] = as_node(None, second_offset=651)
     with watch.of() as poller:
-        watch.look()
-        assert poller.watched().history_ended_at is None
+        watch.poll()
+        assert poller.watched().replid_ended_at is None
 
 
 def test_a_sentinel_that_answers_again_counts_again(watch: Watch) -> None:
     watch.pool.servers[L2] = None
     with watch.of() as poller:
         watch.now_s += SILENT_S
-        watch.look()
+        watch.poll()
         watch.pool.servers[L2] = as_sentinel(OM)
         watch.now_s += 1.0
-        watch.look()
+        watch.poll()
         seen = poller.watched()
     assert seen.named[L2] == ((BEGAN_S, None), (BEGAN_S + SILENT_S + 1.0, OM))
     assert L2 in seen.asked
@@ -238,7 +238,7 @@ def test_a_sentinel_that_answers_again_counts_again(watch: Watch) -> None:
 def test_a_sentinel_that_does_not_know_the_master_names_nobody(watch: Watch) -> None:
     watch.pool.servers[L1] = as_sentinel(None)
     with watch.of() as poller:
-        watch.look()
+        watch.poll()
         assert poller.watched().named[L1] == ((BEGAN_S, None),)
 
 
@@ -246,7 +246,7 @@ def test_a_master_by_another_name_is_the_same_master(watch: Watch) -> None:
     name = Address("redis-1", OM.port)
     watch.pool.servers.update({R: as_node(name), L1: as_sentinel(name), S: as_node(Address("10.0.9.9", 1))})
     with watch.of() as poller:
-        watch.look()
+        watch.poll()
         seen = poller.watched()
     assert seen.states[R][0].follows == OM
     assert seen.named[L1] == ((BEGAN_S, OM),)
@@ -256,9 +256,9 @@ def test_a_master_by_another_name_is_the_same_master(watch: Watch) -> None:
 def test_who_could_not_be_asked_before_is_neither_asked_nor_waited_for(watch: Watch) -> None:
     known = views()
     with watch.of(snapshot([*known[:2], dead(known[2])], nodes(unreachable(S)))) as poller:
-        watch.look(OM, R, L0, L1)
+        watch.poll(OM, R, L0, L1)
         seen = poller.watched()
-    assert watch.pool.looks[S] == watch.pool.looks[L2] == 0
+    assert watch.pool.polls[S] == watch.pool.polls[L2] == 0
     assert seen.waited_for == {R}
     assert seen.asked == {L0, L1}
 

@@ -54,7 +54,7 @@ def whole() -> Watched:
             (S1, 15.3, parse_event("+odown", f"{ABOUT} #quorum 2/2")),
             (S1, 15.4, parse_event("+elected-leader", ABOUT)),
         ),
-        history_ended_at=680,
+        replid_ended_at=680,
         waited_for=frozenset({NEW, OTHER}),
         asked=frozenset({S1, S2}),
     )
@@ -127,8 +127,8 @@ def test_an_old_master_that_falls_silent_again_as_a_replica_did_not_stop_later()
 
 def test_what_the_new_master_never_got_is_counted_where_it_can_be() -> None:
     assert missing_bytes(whole()) == 20
-    assert missing_bytes(replace(whole(), history_ended_at=705)) == 0
-    assert missing_bytes(replace(whole(), history_ended_at=None)) is None
+    assert missing_bytes(replace(whole(), replid_ended_at=705)) == 0
+    assert missing_bytes(replace(whole(), replid_ended_at=None)) is None
 
 
 def test_the_story_is_told_in_the_order_of_time_and_of_this_master_alone() -> None:

@@ -22,7 +22,7 @@ DEMOTE = "REPLICAOF 10."
 PAST_THE_LEASE_S = 1.5
 
 
-def stall_at_the_last_look(world: World, times: int) -> None:
+def stall_at_the_last_poll(world: World, times: int) -> None:
     def arm() -> None:
         world.faults.append(Fault("stall", "GET-MASTER-ADDR-BY-NAME", L0, delay_s=PAST_THE_LEASE_S))
 
@@ -31,7 +31,7 @@ def stall_at_the_last_look(world: World, times: int) -> None:
 
 def test_the_master_is_not_demoted_after_the_lease_but_fenced_again() -> None:
     world = world_with_quick_copies()
-    stall_at_the_last_look(world, times=1)
+    stall_at_the_last_poll(world, times=1)
     result = run(world)
     assert (result["outcome"], result["lossless"]) == ("switched", True)
     assert (kinds(result).count("fence_raised"), len(world.demotions)) == (2, 1)
@@ -55,7 +55,7 @@ def test_if_the_second_attempt_chooses_another_replica_that_one_is_promoted() ->
 
 def test_a_host_that_is_too_slow_each_time_demotes_nothing() -> None:
     world = world_with_quick_copies()
-    stall_at_the_last_look(world, times=9)
+    stall_at_the_last_poll(world, times=9)
     result = run(world)
     assert (result["outcome"], result["error"]) == ("aborted", "fence_lapsed")
     assert not world.demotions

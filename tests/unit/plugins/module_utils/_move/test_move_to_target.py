@@ -16,7 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move import move_to_target
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.move_to_target import GO_ON_WAIT_S
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.move_to_target import SECOND_MOVE_WAIT_S
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Plan
 from unit.builders import L0, L1, NAME, OM, S2, R, S
@@ -46,7 +46,7 @@ def steps(result: dict[str, Any]) -> list[str]:
     return [entry["step"] for entry in result["timeline"] if entry["kind"] == "step_begins"]
 
 
-def test_it_goes_on_to_the_target() -> None:
+def test_it_moves_on_to_the_target() -> None:
     world = World(1)
     late(world)
     result = run(world, target=R, expected_master=OM)
@@ -64,7 +64,7 @@ def test_the_result_tells_of_both_moves() -> None:
     late(world)
     result = run(world, target=R)
     assert f"Sentinel promoted {S} instead of {R}" in result["notes"]
-    assert [note for note in result["notes"] if "writes stood still twice" in note]
+    assert [note for note in result["notes"] if "writes were paused twice" in note]
     assert steps(result).count("fence") == 2
     assert [entry["subject"] for entry in result["timeline"] if entry["kind"] == "goes_on"] == [str(S)]
     assert result["plan"]["new_master"] == R.as_result()
@@ -114,7 +114,7 @@ def test_finished_on_a_host_to_leave_it_leaves_that_host() -> None:
     assert world.lost() == 0
 
 
-def test_it_stays_on_a_host_to_leave_where_no_other_is_fit() -> None:
+def test_it_stays_on_a_host_to_leave_where_no_other_is_eligible() -> None:
     world = World(1)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
     killed(world, target=R)
@@ -135,7 +135,7 @@ def test_it_waits_for_a_sentinel_that_does_not_see_the_replica_yet() -> None:
 
 
 @pytest.mark.parametrize("how", ["dead", "silent"])
-def test_it_stays_where_it_is_if_the_target_is_no_longer_fit(how: str) -> None:
+def test_it_stays_where_it_is_if_the_target_is_no_longer_eligible(how: str) -> None:
     world = World(1)
 
     def fall() -> None:
@@ -150,16 +150,16 @@ def test_it_stays_where_it_is_if_the_target_is_no_longer_fit(how: str) -> None:
     assert (result["outcome"], result["new_master"], result["lossless"]) == ("incomplete", S.as_result(), True)
     assert named(world) == {S}
     assert world.lost() == 0
-    assert world.now_s - began_s < 45 + GO_ON_WAIT_S + 10
+    assert world.now_s - began_s < 45 + SECOND_MOVE_WAIT_S + 10
 
 
 def test_it_is_moved_on_behind_a_fence_or_not_at_all(monkeypatch: pytest.MonkeyPatch) -> None:
-    """If the master dies before it is moved on, Sentinel heals that. Nobody has asked for a failover that may lose writes."""
+    """If the master dies before it is moved on, Sentinel recovers from that. Nobody has asked for a failover that may lose writes."""
     asked: list[Request] = []
 
-    def decided(snapshot: Snapshot, request: Request, deaf: Collection[Address]) -> Plan:
+    def decided(snapshot: Snapshot, request: Request, unsubscribed: Collection[Address]) -> Plan:
         asked.append(request)
-        return decide(snapshot, request, deaf)
+        return decide(snapshot, request, unsubscribed)
 
     monkeypatch.setattr(move_to_target, "decide", decided)
     world = World(1)
@@ -187,7 +187,7 @@ def run_told(
     stop_requested: Callable[[], bool] = lambda: False,
     **request: Any,
 ) -> dict[str, Any]:
-    """Run the program, and hand on each entry of its timeline."""
+    """Run the module, and hand on each entry of its timeline."""
     clock, pool = FakeClock(world), FakePool(world)
     wanted = Request(NAME, **{"timeout_s": LONG_ENOUGH_S, **request})
     try:
@@ -216,7 +216,7 @@ def test_what_a_move_on_that_came_to_nothing_has_left_is_told() -> None:
     assert [note for note in result["notes"] if note.startswith(f"{OM}: set replica-priority back to 100")]
 
 
-def test_how_long_writes_stood_still_for_a_move_on_that_was_given_up_counts_too() -> None:
+def test_how_long_writes_were_paused_for_a_move_on_that_was_given_up_counts_too() -> None:
     world = World(1)
     late(world)
 
@@ -227,11 +227,11 @@ def test_how_long_writes_stood_still_for_a_move_on_that_was_given_up_counts_too(
     result = run_told(world, stick, target=R, catch_up_timeout_s=2.0)
     assert (result["outcome"], result["new_master"]) == ("incomplete", S.as_result())
     assert 1900 < result["write_gap_ms"] < 2100
-    assert [note for note in result["notes"] if "writes stood still twice: 11" in note and " ms and 20" in note]
+    assert [note for note in result["notes"] if "writes were paused twice: 11" in note and " ms and 20" in note]
 
 
 @pytest.mark.parametrize("kind", ["unknown", "aborted"])
-def test_where_it_is_not_known_how_long_writes_stood_still_no_time_is_told(kind: str) -> None:
+def test_where_it_is_not_known_how_long_writes_were_paused_no_time_is_told(kind: str) -> None:
     world = World(1)
     late(world)
     lost = Fault("hang_before", DEMOTE, S) if kind == "unknown" else Fault("refuse", DEMOTE, S, error="ERR no")
@@ -249,7 +249,7 @@ def test_where_it_is_not_known_how_long_writes_stood_still_no_time_is_told(kind:
     assert [note for note in result["notes"] if note.endswith("ms and a time that is not known")]
 
 
-def test_how_long_writes_stood_still_before_an_interrupted_run_was_finished_is_not_known() -> None:
+def test_how_long_writes_were_paused_before_an_interrupted_run_was_finished_is_not_known() -> None:
     world = World(1)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
     killed(world, target=S)
@@ -257,7 +257,7 @@ def test_how_long_writes_stood_still_before_an_interrupted_run_was_finished_is_n
     result = run(world, target=R)
     assert (result["outcome"], result["write_gap_ms"]) == ("switched", None)
     assert result["fenced_at"] is not None
-    assert [note for note in result["notes"] if "writes stood still twice: a time that is not known and " in note]
+    assert [note for note in result["notes"] if "writes were paused twice: a time that is not known and " in note]
 
 
 def test_a_master_that_somebody_moved_while_it_was_to_be_moved_on_is_named() -> None:
@@ -282,11 +282,11 @@ def test_a_master_that_somebody_moved_while_it_was_to_be_moved_on_is_named() -> 
     assert result["way_back"] is None
 
 
-def test_a_fault_of_the_program_in_the_move_on_is_to_be_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_fault_of_the_module_in_the_move_on_is_to_be_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     def fault(*_: object) -> None:
         raise KeyError("a fault")
 
-    monkeypatch.setattr(move_to_target, "_objection", fault)
+    monkeypatch.setattr(move_to_target, "_refusal", fault)
     world = World(1)
     late(world)
     result = attempt(world, target=R)
@@ -294,7 +294,7 @@ def test_a_fault_of_the_program_in_the_move_on_is_to_be_reported(monkeypatch: py
     assert [note for note in result["notes"] if "KeyError in fault" in note and "please report it" in note]
 
 
-def test_it_goes_on_once_only() -> None:
+def test_it_moves_on_once_only() -> None:
     world = World(1)
     late(world)
     world.faults.append(Fault("run", DEMOTE, S, action=lambda: prefer(world, OM)))
@@ -331,7 +331,7 @@ def test_what_was_not_fenced_is_not_moved_on() -> None:
     assert len(world.sent(TRIGGER)) == 1
 
 
-def test_it_does_not_go_on_to_a_target_on_a_host_to_leave() -> None:
+def test_it_does_not_move_on_to_a_target_on_a_host_to_leave() -> None:
     """The run first finishes what an interrupted run began, whatever is asked for."""
     world = World(1)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
@@ -346,7 +346,7 @@ def test_it_does_not_go_on_to_a_target_on_a_host_to_leave() -> None:
     assert masters(world) == [S]
 
 
-def test_it_does_not_wait_to_go_on_where_the_servers_have_another_name_too() -> None:
+def test_it_does_not_wait_to_move_on_where_the_servers_have_another_name_too() -> None:
     """A master with two names is never moved, and the second name does not go away by itself."""
     world = World(1)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
@@ -361,7 +361,7 @@ def test_it_does_not_wait_to_go_on_where_the_servers_have_another_name_too() -> 
         S.as_result(),
     )
     assert f"the master is {S}, not {R}" in result["msg"]
-    assert world.now_s - began_s < GO_ON_WAIT_S
+    assert world.now_s - began_s < SECOND_MOVE_WAIT_S
 
 
 def test_a_failover_that_was_joined_is_not_worked_against() -> None:
@@ -376,7 +376,7 @@ def test_a_failover_that_was_joined_is_not_worked_against() -> None:
 
 
 def test_a_coordinated_failover_of_somebody_else_is_not_moved_on() -> None:
-    """A coordinated failover makes the old master a replica first, as this program does. So it looks like an interrupted run."""
+    """A coordinated failover makes the old master a replica first, as the module does. So it looks like an interrupted run."""
     world = World(1)
     prefer(world, S)
     leader = world.sentinels[L1]

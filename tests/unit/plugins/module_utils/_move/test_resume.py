@@ -22,7 +22,7 @@ from unit.world import World
 
 TRIGGER = f"SENTINEL FAILOVER {NAME}"
 HELLO = "PUBLISH __sentinel__:hello 10.0.0."
-NEWS = f",{NAME},{R.host},{R.port},"
+NEW_MASTER_HELLO = f",{NAME},{R.host},{R.port},"
 """Part of each hello that says that R is the master."""
 
 
@@ -61,8 +61,8 @@ def test_every_sentinel_is_told_and_none_leads_a_failover(seed: int) -> None:
     assert_told(world, result)
 
 
-@pytest.mark.parametrize("word", [HELLO, NEWS], ids=["before all know of the epoch", "before it is told"])
-def test_a_host_that_stands_still_meanwhile_does_no_harm(word: str) -> None:
+@pytest.mark.parametrize("word", [HELLO, NEW_MASTER_HELLO], ids=["before all know of the epoch", "before it is told"])
+def test_a_host_that_stalls_meanwhile_does_no_harm(word: str) -> None:
     world = promoted_already()
     world.faults.append(Fault("stall", word, delay_s=2.0))
     result = run(world)
@@ -72,7 +72,7 @@ def test_a_host_that_stands_still_meanwhile_does_no_harm(word: str) -> None:
 
 def test_one_that_is_not_told_hears_it_from_the_others() -> None:
     world = promoted_already()
-    world.faults.append(Fault("refuse", NEWS, L2))
+    world.faults.append(Fault("refuse", NEW_MASTER_HELLO, L2))
     result = run(world)
     assert not world.sent(TRIGGER)
     assert_told(world, result)
@@ -82,11 +82,11 @@ def refuse_to_hear(world: World) -> None:
     world.faults.append(Fault("refuse", HELLO, L1))
 
 
-def refuse_the_news(world: World) -> None:
-    world.faults.append(Fault("refuse", NEWS, times=3))
+def refuse_the_hello(world: World) -> None:
+    world.faults.append(Fault("refuse", NEW_MASTER_HELLO, times=3))
 
 
-@pytest.mark.parametrize("hurt", [refuse_to_hear, refuse_the_news])
+@pytest.mark.parametrize("hurt", [refuse_to_hear, refuse_the_hello])
 def test_a_failover_is_led_where_that_is_not_certain(hurt: Callable[[World], None]) -> None:
     world = promoted_already()
     hurt(world)
@@ -106,22 +106,22 @@ def test_a_failover_is_led_where_a_sentinel_does_not_answer() -> None:
     assert world.lost() == 0
 
 
-def rival_before_it_is_taught(world: World) -> Fault:
+def failover_before_the_reservation(world: World) -> Fault:
     return Fault("run", HELLO, L0, action=lambda: world.start_failover(world.sentinels[L1]))
 
 
-def rival_after_all_are_taught(world: World) -> Fault:
+def failover_after_the_reservation(world: World) -> Fault:
     return Fault("run", "SENTINEL MASTER", L0, skip=3, action=lambda: world.start_failover(world.sentinels[L1]))
 
 
-@pytest.mark.parametrize("rival", [rival_before_it_is_taught, rival_after_all_are_taught])
+@pytest.mark.parametrize("concurrent", [failover_before_the_reservation, failover_after_the_reservation])
 @pytest.mark.parametrize("seed", range(4))
 def test_nobody_is_triggered_beside_a_failover_that_somebody_else_begins_meanwhile(
-    rival: Callable[[World], Fault], seed: int
+    concurrent: Callable[[World], Fault], seed: int
 ) -> None:
     """Sentinel decides which replica that failover promotes. The result says how it ended."""
     world = promoted_already(seed)
-    world.faults.append(rival(world))
+    world.faults.append(concurrent(world))
     result = run(world)
     assert any(entry["kind"] == "rival_seen" for entry in result["timeline"])
     assert not world.sent(TRIGGER)
@@ -131,7 +131,7 @@ def test_nobody_is_triggered_beside_a_failover_that_somebody_else_begins_meanwhi
 
 def test_where_all_have_heard_and_no_reply_comes_it_is_seen_that_they_have() -> None:
     world = promoted_already()
-    world.faults += [Fault("lose_after", NEWS, sentinel) for sentinel in (L0, L1, L2)]
+    world.faults += [Fault("lose_after", NEW_MASTER_HELLO, sentinel) for sentinel in (L0, L1, L2)]
     result = run(world)
     assert not world.sent(TRIGGER)
     assert result["new_master"] == R.as_result()
@@ -145,7 +145,7 @@ def test_nobody_is_told_once_somebody_has_made_the_old_master_a_master_again() -
     result = run(world)
     assert (result["outcome"], result["error"]) == ("unknown", "promotion_in_doubt"), result
     assert f"somebody has made {OM} a master again" in result["msg"]
-    assert not [commands for _s, _to, commands in world.exchanges if NEWS in str(commands)]
+    assert not [commands for _s, _to, commands in world.exchanges if NEW_MASTER_HELLO in str(commands)]
     assert not world.sent(TRIGGER)
 
 
@@ -168,7 +168,7 @@ def test_one_that_becomes_a_master_after_the_plan_is_told_of_as_well() -> None:
 
 
 @pytest.mark.parametrize("seed", range(4))
-def test_looks_that_take_long_change_nothing(seed: int) -> None:
+def test_polls_that_take_long_change_nothing(seed: int) -> None:
     world = promoted_already(seed)
     slow = Fault("stall", "GET-MASTER-ADDR", L0, delay_s=0.07, times=25)
     world.faults.append(Fault("run", HELLO, L0, action=lambda: world.faults.append(slow)))
