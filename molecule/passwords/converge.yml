@@ -52,7 +52,7 @@
     set_node: Set redis_username and redis_password to a user that this server accepts, or leave them out if it requires no login.
     set_sentinel: Set sentinel_username and sentinel_password to a user that this server accepts, or leave them out if it requires no login.
     no_way: no strategy is left that loses nothing, and the master is not down.
-    no_way_remedy: "Mend what is named: the master is up, and SENTINEL FAILOVER alone would throw away what it acknowledges meanwhile."
+    no_way_remedy: "Fix what is named: the master is up, and SENTINEL FAILOVER alone would throw away what it acknowledges meanwhile."
     invalid: "{{ 'invalid username-password pair' ~ ('' if deployment == 'old' else ' or user is disabled') }}"
     not_wanted: AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?
     # A server's answer depends on its version and on whether it requires a password. So each of these combinations is tried once.

@@ -314,7 +314,7 @@ def test_a_host_that_is_far_away_leaves_the_promotion_to_sentinel(deployment: De
     assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "sentinel"), str(result)
     assert "this host is far away" in result["promotion_reason"]
     assert deployment.master().address == target
-    assert not any("went on from there" in note for note in result["notes"])
+    assert not any("made a second move" in note for note in result["notes"])
 
 
 def test_a_target_and_the_second_run_changes_nothing(deployment: Deployment) -> None:
