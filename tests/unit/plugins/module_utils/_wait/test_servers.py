@@ -212,7 +212,7 @@ def look_at(error: LinkError, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]
     pool = ConnectionPool(ConnectionOptions((L0,)))
     try:
         module: Any = SimpleNamespace(params={"expected": {}, "max_lag_bytes": 0})
-        return wait_for_servers.look(module, pool)
+        return wait_for_servers.poll(module, pool)
     finally:
         pool.close()
 
