@@ -32,7 +32,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kin
     WHO_MODULE,
     EntryKind,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.hello import Route, routes
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.hello import Route, routes_to
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import MasterEntry, parse_master_entry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import STEPS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
@@ -97,7 +97,7 @@ def _mislead(sentinel: str, run: Run, led_away: bool) -> bool:
         # This run finishes the move of an earlier run, and has no failover of its own.
         return False
     theirs = next(node.address for node in run.snapshot.nodes if node.address not in (ours, old_master))
-    way = routes(run.snapshot, theirs)[misled]
+    way = routes_to(run.snapshot, theirs)[misled]
     assert isinstance(way, Route), way
     master_name = run.request.master_name
     _order(misled, *way.new_master_hello(master_name, _entry_of(run.record.leader, master_name).config_epoch))
