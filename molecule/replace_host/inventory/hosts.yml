@@ -17,8 +17,6 @@ fleet:
 clients:
   children:
     fresh:
-      vars:
-        image: redis-8.2-valkey-8.1
       hosts:
         fresh-1:
         fresh-2:

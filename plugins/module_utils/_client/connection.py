@@ -19,10 +19,6 @@ from typing import Any, Callable, TypeVar
 from .._model.address import Address
 from .._model.errors import LinkError, ReplyError
 from .._model.reply_forms import why_garbled
-from . import error_translation as former_error_translation
-from . import options as former_options
-from . import redis_py as former_redis_py
-from . import tls as former_tls
 from .error_translation import ClosedError, link_error, reply_error
 from .options import Access
 
@@ -225,9 +221,6 @@ class Client:
         """Send MULTI alone, and wait for the reply. If it went out with the commands and were refused, they would run one by one."""
         raise_first_error(self._exchange([("MULTI",)], deadline_s))
 
-    # Former names, until their users have the new ones.
-    ask, ask_many, order = query, query_many, execute_once
-
     def set_name(self, name: str) -> None:
         """Name this connection in ``CLIENT LIST``. If this client has to reconnect, the new connection gets the same name."""
         self.query("CLIENT", "SETNAME", name)
@@ -347,14 +340,3 @@ class Client:
 
     def _link_error(self, error: BaseException, sent: bool) -> LinkError:
         return link_error(self.address, self._access, error, sent, self._answered)
-
-
-# Former names, until their users have the new ones.
-Tls = former_tls.Tls
-ConnectionOptions = former_options.ConnectionOptions
-REDIS_IMPORT_ERROR = former_redis_py.REDIS_IMPORT_ERROR
-MINIMUM_REDIS_PY = former_redis_py.MINIMUM_REDIS_PY
-redis_py_to_install = former_redis_py.redis_py_to_install
-redis_py_version = former_redis_py.redis_py_version
-open_connection = former_redis_py.open_connection
-is_refused = former_error_translation.is_refused

@@ -12,7 +12,6 @@ import threading
 from dataclasses import dataclass
 from typing import Any, Callable
 
-from .._model import entry_kinds as former_entry_kinds
 from .._model.address import Address
 from .._model.entry_kinds import ENTRY_KINDS, WHO_MODULE, EntryKind
 from .._model.replies import Event
@@ -148,8 +147,3 @@ class Timeline:
         """All entries as plain data, sorted by time."""
         with self._lock:
             return [entry.as_result() for entry in sorted(self._entries, key=lambda entry: entry.at_ms)]
-
-
-# Former names, until their users have the new ones.
-Entry = TimelineEntry
-PROGRAM = former_entry_kinds.WHO_MODULE

@@ -136,7 +136,7 @@ def _wait_until_in_sync(job: Job, request: AttachRequest) -> None:
     watch = ReplicasWait(job.deadline_s - job.clock.now_s(), request.stall_timeout_s)
     for waited_s in polling_loop(job.clock, POLL_S):
         result = _progress(job, request).as_result()
-        verdict, lines = watch.look(job.clock.now_s(), result)
+        verdict, lines = watch.assess(job.clock.now_s(), result)
         for line in lines:
             job.say("attach", " ".join(line.split()[2:]))
         if verdict == Verdict.SETTLED:

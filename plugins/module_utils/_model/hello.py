@@ -16,7 +16,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Union
 
-from . import strategy as former_strategy
 from .address import Address
 from .replies import HELLO_CHANNEL, Event, PeerEntry
 from .snapshot import SentinelView, Snapshot
@@ -51,8 +50,6 @@ class Route:
     def new_master_hello(self, master_name: str, epoch: int) -> tuple[str, str, str]:
         """The command that tells the receiver that the candidate is the master since this epoch."""
         return self._hello(epoch, master_name, self.candidate, epoch)
-
-    news = new_master_hello  # Former name.
 
     def epoch_hello(self, master_name: str, epoch: int) -> tuple[str, str, str]:
         """The command that tells the receiver that this epoch is taken, and nothing else that is new to it.
@@ -129,10 +126,3 @@ def epoch_of(events: Sequence[Event], master_name: str) -> int | None:
         if event.channel == "+try-failover" and event.master_name == master_name and before.channel == "+new-epoch":
             return int(before.payload) if before.payload.isdigit() else None
     return None
-
-
-# Former names, until their users have the new ones.
-PROGRAM = former_strategy.PromotedBy.MODULE.value
-SENTINEL = former_strategy.PromotedBy.SENTINEL.value
-Promoter = former_strategy.Promoter
-routes = routes_to

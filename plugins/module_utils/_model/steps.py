@@ -10,8 +10,6 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from . import entry_kinds as former_entry_kinds
-
 
 @dataclass(frozen=True)
 class Step:
@@ -159,35 +157,3 @@ STEPS: tuple[Step, ...] = (
     SETTLE,
 )
 """Every step, in the order in which a run can come to them."""
-
-
-# Former names, until their users have the new ones.
-STEP_BEGINS = former_entry_kinds.EntryKind.STEP_BEGINS.value
-REPAIRED = former_entry_kinds.EntryKind.REPAIRED.value
-PRIORITY_RAISED = former_entry_kinds.EntryKind.PRIORITY_RAISED.value
-PRIORITY_RESTORED = former_entry_kinds.EntryKind.PRIORITY_RESTORED.value
-FENCE_RAISED = former_entry_kinds.EntryKind.FENCE_RAISED.value
-FENCE_LIFTED = former_entry_kinds.EntryKind.FENCE_LIFTED.value
-LATE_WRITES = former_entry_kinds.EntryKind.LATE_WRITES.value
-DEMOTED = former_entry_kinds.EntryKind.DEMOTED.value
-DEMOTION_IN_DOUBT = former_entry_kinds.EntryKind.DEMOTION_IN_DOUBT.value
-ROLLED_BACK = former_entry_kinds.EntryKind.ROLLED_BACK.value
-TRIGGERED = former_entry_kinds.EntryKind.TRIGGERED.value
-TRIGGER_REFUSED = former_entry_kinds.EntryKind.TRIGGER_REFUSED.value
-TRIGGER_IN_DOUBT = former_entry_kinds.EntryKind.TRIGGER_IN_DOUBT.value
-TRIGGER_NOT_REACHED = former_entry_kinds.EntryKind.TRIGGER_NOT_REACHED.value
-CONCURRENT_FAILOVER_SEEN = former_entry_kinds.EntryKind.CONCURRENT_FAILOVER_SEEN.value
-PROMOTED = former_entry_kinds.EntryKind.PROMOTED.value
-ANNOUNCED = former_entry_kinds.EntryKind.ANNOUNCED.value
-ANNOUNCE_FAILED = former_entry_kinds.EntryKind.ANNOUNCE_FAILED.value
-STRAY_DEMOTED = former_entry_kinds.EntryKind.STRAY_DEMOTED.value
-AGREED = former_entry_kinds.EntryKind.AGREED.value
-FOLLOWING = former_entry_kinds.EntryKind.FOLLOWING.value
-DISCONNECTED = former_entry_kinds.EntryKind.DISCONNECTED.value
-SETTLED = former_entry_kinds.EntryKind.SETTLED.value
-NOT_SETTLED = former_entry_kinds.EntryKind.NOT_SETTLED.value
-MOVED_ON = former_entry_kinds.EntryKind.MOVED_ON.value
-GOES_ON = former_entry_kinds.EntryKind.GOES_ON.value
-EVENTS_LOST = former_entry_kinds.EntryKind.EVENTS_LOST.value
-WAITING = former_entry_kinds.EntryKind.WAITING.value
-ENTRY_KINDS = former_entry_kinds.ENTRY_KINDS

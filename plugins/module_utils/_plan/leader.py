@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from .._model.address import Address
 from .._model.snapshot import SentinelView, Snapshot
-from . import promoter as former_promoter
 
 
 def eligible_leaders(snapshot: Snapshot, target: Address) -> list[SentinelView]:
@@ -33,8 +32,3 @@ def eligible_leaders(snapshot: Snapshot, target: Address) -> list[SentinelView]:
             if view.replica(snapshot.aliases(target)) is not None and not view.tilt
         ]
     return eligible
-
-
-# Former names, until their users have the new ones.
-fit_leaders = eligible_leaders
-find_promoter = former_promoter.find_promoter

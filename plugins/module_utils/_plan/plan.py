@@ -16,7 +16,6 @@ from .._model.address import Address
 from .._model.snapshot import NodeView
 from .._model.strategy import PromotedBy, Strategy
 from .._model.text_enum import TextEnum, text_or_none
-from . import fence as former_fence
 from .fence import FenceKind
 
 SENTINEL_WRITE_PAUSE_MS = 1_400
@@ -125,9 +124,6 @@ class Plan:
     master_reachable: bool = True
     known_losses: tuple[tuple[Address, str], ...] = ()
     rewrites: bool = True
-
-    siblings = property(lambda self: self.other_candidates)  # Former name.
-    steering = property(lambda self: self.priority_overrides)  # Former name.
 
     def known_loss(self, new_master: Address | None) -> str:
         """Why this node is known to have lacked data before it was promoted; empty if it is not."""
@@ -249,13 +245,3 @@ def _steps_after(plan: Plan) -> list[str]:
     if not plan.rewrites:
         demoted = f"close the connections of the clients of {plan.old_master}"
     return [*([demoted] if plan.strategy == Strategy.FENCED else []), f"see every replica follow {plan.new_master}"]
-
-
-# Former names, until their users have the new ones.
-MOVE = Action.MOVE
-FINISH = Action.FINISH
-JOIN = Action.JOIN
-REPAIR = Action.REPAIR
-NOTHING = Action.NOTHING
-PAUSE_FENCE = former_fence.FenceKind.PAUSE
-MIN_REPLICAS_FENCE = former_fence.FenceKind.MIN_REPLICAS

@@ -77,10 +77,3 @@ def in_vain(
         "error": errors[verdict],
         "remedy": remedy,
     }
-
-
-# Former names, until their users have the new ones.
-SETTLED = Verdict.SETTLED
-WAIT = Verdict.WAIT
-STALLED = Verdict.STALLED
-TIMED_OUT = Verdict.TIMED_OUT

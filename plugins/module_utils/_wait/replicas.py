@@ -338,8 +338,6 @@ class ReplicasWait(Deadline):
         """
         return self.verdict(now_s, result), self._lines(now_s, result)
 
-    look = assess  # Former name.
-
     def _lines(self, now_s: float, result: Mapping[str, Any]) -> list[str]:
         rows = [
             (str(Address(row["host"], row["port"])), str(row["state"]), str(row["detail"]))
@@ -376,7 +374,3 @@ def nobody_knows(result: Mapping[str, Any]) -> dict[str, Any]:
         "error": "master_unknown",
         "remedy": row["remedy"],
     }
-
-
-# Former names, until their users have the new ones.
-Watch = ReplicasWait

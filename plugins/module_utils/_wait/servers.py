@@ -202,8 +202,6 @@ class ServersWait(Deadline):
         """
         return self.verdict(now_s, result), self._lines(now_s, result)
 
-    look = assess  # Former name.
-
     def _lines(self, now_s: float, result: Mapping[str, Any]) -> list[str]:
         text = short(result["missing"]) if result["missing"] else "everything is back"
         shown, shown_s = self._shown
@@ -236,8 +234,3 @@ def gave_up(verdict: str, result: Mapping[str, Any], waited_s: float) -> dict[st
     """The further fields of a result if the wait was given up."""
     missing_rows = causes_first(result["missing"])
     return in_vain(verdict, ERRORS, short(missing_rows), (row["remedy"] for row in missing_rows), waited_s)
-
-
-# Former names, until their users have the new ones.
-Watch = ServersWait
-mark = progress_token

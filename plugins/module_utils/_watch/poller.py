@@ -92,9 +92,6 @@ class Poller:
                 asked=frozenset(address for address, rows in self._named.items() if rows[-1][1] is not None),
             )
 
-    seen = watched  # Former name.
-    deaf = property(lambda self: self.unsubscribed)  # Former name.
-
     def _on_event(self, sentinel: Address, at_s: float, event: Event) -> None:
         with self._lock:
             self._events.append((sentinel, at_s, event))

@@ -235,11 +235,3 @@ def _state_text(state: NodeState) -> str:
 def replicas_to_wait_for(nodes: Iterable[tuple[Address, bool]], old_master: Address) -> frozenset[Address]:
     """The nodes that are to follow the new master: all that answered before, except the old master."""
     return frozenset(address for address, answered in nodes if answered and address != old_master)
-
-
-# Former names, until their users have the new ones.
-WAIT = WatchState.WAIT
-DONE = WatchState.DONE
-NOT_STOPPED = WatchState.NOT_STOPPED
-CAME_BACK = WatchState.CAME_BACK
-TIMED_OUT = WatchState.TIMED_OUT

@@ -125,7 +125,9 @@ def test_a_brief_move_fits_on_a_screen(deployment: Deployment) -> None:
     code, output = typed(*ad_hoc_command("failover", options))
     assert code == 0, output
     (result,) = read_results(output)
-    assert result["msg"].startswith(f"cache was moved from {old} to {deployment.master('cache').address}; writes stood")
+    assert result["msg"].startswith(
+        f"cache was moved from {old} to {deployment.master('cache').address}; writes paused"
+    )
     assert result["msg"].endswith("; no write was lost.")
     assert not {"timeline", "plan"} & set(result)
     # On a slow machine a line says every few seconds that the run goes on.

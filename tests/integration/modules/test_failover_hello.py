@@ -287,6 +287,7 @@ def test_a_sentinel_of_a_low_epoch_hears_of_it_all_the_same() -> None:
         first = deployment.sentinels[0]
         old_file = first.config_path.read_text()
         assert fail_over(deployment)["outcome"] == "switched"
+        deployment.wait_ready()
         assert fail_over(deployment, expected_master=deployment.master().address)["outcome"] == "switched"
         deployment.wait_ready()
         first.stop()
