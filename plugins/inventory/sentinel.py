@@ -118,14 +118,13 @@ from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
 from ..plugin_utils._guard.names import nearest
 from ..plugin_utils._inventory.connect import opened_fleet
+from ..plugin_utils._inventory.groups import GroupNameTakenError
 from ..plugin_utils._inventory.hosts import (
-    GroupNameTakenError,
     Inventory,
-    ServerRow,
     inventory_of,
-    server_rows,
-    warnings,
 )
+from ..plugin_utils._inventory.server_rows import ServerRow, server_rows
+from ..plugin_utils._inventory.warnings import warnings
 
 ENDINGS = ("sentinel.yml", "sentinel.yaml")
 BRACES = "If it has braces of its own, write !unsafe before it, or give it in the environment."

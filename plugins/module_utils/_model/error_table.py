@@ -254,7 +254,7 @@ SECTIONS = (
             ),
             "target_lagging": Row("It is too far behind.", "Wait until it has caught up, or raise `max_lag_bytes`."),
             "target_not_catching_up": Row(
-                "It does not catch up within `catch_up_timeout`.",
+                "Before the write pause, it does not catch up within `catch_up_timeout`.",
                 "Wait, or raise that option.",
                 "Wait until the replica has caught up, or raise catch_up_timeout: the write pause may then last that long.",
                 code="target_lagging",
@@ -351,7 +351,7 @@ SECTIONS = (
                 " down-after-milliseconds: the lease is a quarter of it.",
             ),
             "catch_up_timeout": Row(
-                "The replicas did not catch up in time.",
+                "During the write pause, the replicas did not catch up in time.",
                 "Find what slows them, or raise `catch_up_timeout`.",
                 "Nothing was moved; writes were paused for {stood_ms} ms. Look at what slows this replica, or raise catch_up_timeout.",
             ),

@@ -4,7 +4,7 @@
 """Compute the position of everything in the SVG of the timeline.
 
 The milliseconds that matter are a hundredth of a run. So the axis has up to three panels (before, close up and after), each with
-its own scale. Pure. This module is private to the collection redis_ha.sentinel.
+its own scale. Pure. Its colours are in roles/report/templates/report.css. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations

@@ -13,8 +13,8 @@ from __future__ import annotations
 from ..._checks.commands import is_asked
 from ..._model.address import Address
 from ..._model.errors import FailoverError, ReplyError, ServerError, failure
-from ..commands.close_connections import close_connections
 from ..commands.config_files import rewrite
+from ..commands.disconnect_clients import close_connections
 from ..context import Run
 from ..queries.crashes import has_restarted, has_sentinel_crashed
 from ..queries.nodes import role

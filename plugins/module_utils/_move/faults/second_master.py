@@ -12,7 +12,7 @@ from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ServerError
 from ..._plan.plan import Plan
-from ..commands.close_connections import close_connections
+from ..commands.disconnect_clients import close_connections
 from ..commands.replicaof import let_follow_anew
 from ..context import Run
 from ..queries.nodes import role

@@ -16,8 +16,8 @@ from ..._model.replies import Replication
 from ..._model.steps import FOLLOW
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
-from ..commands.close_connections import send_away_if_due
 from ..commands.config_files import save_role
+from ..commands.disconnect_clients import send_away_if_due
 from ..commands.replicaof import let_follow, let_follow_anew, not_to_follow
 from ..context import Run, each
 from ..queries.nodes import FAST_ANSWER_S, replication, role, why_not_following

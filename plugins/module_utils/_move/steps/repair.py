@@ -17,8 +17,8 @@ from ..._model.identity import own_nodes
 from ..._model.replies import parse_info, parse_role
 from ..._model.steps import REPAIR
 from ..._plan.plan import Repair
-from ..commands.close_connections import watch_old_master
 from ..commands.config_files import rewrite, save_other_roles
+from ..commands.disconnect_clients import watch_old_master
 from ..context import Run
 
 ROLE_COMMANDS = ("cmdstat_replicaof", "cmdstat_failover")

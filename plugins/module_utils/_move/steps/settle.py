@@ -20,8 +20,8 @@ from ..._model.errors import FailoverError
 from ..._model.steps import SETTLE
 from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.plan import Action, Plan
-from ..commands.close_connections import send_away_if_due, wait_until_clients_left, watch_old_master
 from ..commands.config_files import NOT_REWRITTEN, save_other_roles
+from ..commands.disconnect_clients import send_away_if_due, wait_until_clients_left, watch_old_master
 from ..commands.replica_priority import PriorityOverrides
 from ..commands.replicaof import let_follow_anew
 from ..context import Run, each

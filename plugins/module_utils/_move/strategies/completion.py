@@ -15,9 +15,9 @@ from ..context import Run
 from ..faults.crash import spare_last_copy
 from ..queries.lossless import record_promotion
 from ..steps.agree import agree
-from ..steps.disconnect import disconnect_clients
 from ..steps.follow import follow, follow_in_turn
 from ..steps.lock import lock_new_master
+from ..steps.release_old_master import disconnect_clients
 from ..steps.settle import settle
 from ..values import Demotion, Promotion
 

@@ -15,16 +15,15 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import INVENTORY_VARIABLES
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.groups import GroupNameTakenError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.hosts import (
     MACHINE,
     SERVER,
-    GroupNameTakenError,
     InventoryHost,
-    ServerRow,
     inventory_of,
-    server_rows,
-    warnings,
 )
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.server_rows import ServerRow, server_rows
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.warnings import warnings
 from unit.builders import (
     L0,
     L1,

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The step ``disconnect``: closes the connections of clients that have stayed at the old master.
+"""The step ``disconnect``: sees that the old master follows, saves its role, and has its clients disconnected.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -13,8 +13,8 @@ from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ServerError
 from ..._model.steps import DISCONNECT
 from ..._plan.plan import Plan
-from ..commands.close_connections import close_connections
 from ..commands.config_files import save_role
+from ..commands.disconnect_clients import close_connections
 from ..commands.replicaof import let_follow_anew
 from ..context import Run
 from ..queries.nodes import replication

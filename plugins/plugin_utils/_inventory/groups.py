@@ -1,0 +1,67 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decides which groups of the inventory a host belongs to, and what they are called.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+
+from .server_rows import MASTER, REPLICA, SENTINEL, ServerRow
+
+FIXED_GROUPS = {MASTER: "redis_masters", REPLICA: "redis_replicas", SENTINEL: "redis_sentinels"}
+PARTS = {MASTER: "master_of_", REPLICA: "replicas_of_", SENTINEL: "sentinels_of_"}
+
+
+class GroupNameTakenError(ValueError):
+    """Two different things would have the same group name."""
+
+
+# ---- rows ----------------------------------------------------------------------------------------------------------
+
+
+class Groups:
+    """The names of the groups. Each name stands for one thing only."""
+
+    def __init__(self, prefix: str) -> None:
+        self._prefix = prefix
+        self._taken = {name: f"every {role}" for role, name in FIXED_GROUPS.items()}
+        self.parents: dict[str, str] = {}
+
+    def of(self, row: ServerRow) -> Iterable[str]:
+        """The groups that a server's host is directly in."""
+        if row["role"] is not None:
+            yield FIXED_GROUPS[row["role"]]
+        if row["deployment"]:
+            yield self._of_deployment(row["deployment"])
+        for name in row["master_names"]:
+            yield self._of_part(row["deployment"], name, PARTS.get(row["role"], ""))
+
+    def _of_part(self, deployment: str | None, name: str, part: str) -> str:
+        """The group of the servers with one role for a master, such as its replicas. It is a child of the group of that master."""
+        called = f"{deployment}_{name}" if deployment else name
+        thing = f"master {name} of deployment {deployment}" if deployment else f"master {name}"
+        whole = self._take(called, thing)
+        if deployment:
+            self.parents[whole] = self._of_deployment(deployment)
+        if not part:
+            return whole
+        group = self._take(part + called, f"{part.replace('_', ' ')}{thing}")
+        self.parents[group] = whole
+        return group
+
+    def _of_deployment(self, deployment: str) -> str:
+        return self._take(deployment, f"deployment {deployment}")
+
+    def _take(self, wanted: str, thing: str) -> str:
+        group = re.sub(r"[^A-Za-z0-9_]", "_", self._prefix + wanted)
+        if self._taken.setdefault(group, thing) != thing:
+            raise GroupNameTakenError(f"The group {group} would be for {self._taken[group]} and for {thing}")
+        return group
+
+
+# ---- what is worth a warning ---------------------------------------------------------------------------------------

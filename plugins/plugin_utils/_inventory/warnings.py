@@ -1,0 +1,42 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The warnings of the inventory: servers that did not answer, and Sentinels that disagree.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from ...module_utils._model.address import Address
+from ...module_utils._model.identity import foreign_nodes
+from ...module_utils._model.snapshot import Snapshot
+from .groups import FIXED_GROUPS
+from .server_rows import MASTER, votes
+
+
+def warnings(snapshots: Mapping[str, Snapshot]) -> list[str]:
+    """The warnings for the person who asked for the inventory. All Sentinels that cannot be asked share one, and so do all nodes."""
+    found = [
+        f"{voted.reason} None of its nodes is in {FIXED_GROUPS[MASTER]}."
+        for voted in map(votes, snapshots.values())
+        if voted.master is None
+    ]
+    found += [
+        f"The Sentinels of {name} list {node.address}, but it belongs to another deployment. It is left out."
+        for name, snapshot in snapshots.items()
+        for node in foreign_nodes(snapshot)
+    ]
+    sentinels = {view.address: view.error for snapshot in snapshots.values() for view in snapshot.present_sentinels}
+    nodes = {node.address: node.error for snapshot in snapshots.values() for node in snapshot.nodes}
+    return found + [text for text in (_unasked("Sentinels", sentinels), _unasked("nodes", nodes)) if text]
+
+
+def _unasked(kind: str, errors: Mapping[Address, str]) -> str:
+    failed = {address: error for address, error in errors.items() if error}
+    if not failed:
+        return ""
+    address, error = next(iter(failed.items()))
+    return f"{len(failed)} of {len(errors)} {kind} cannot be asked. {address}: {error.rstrip('.')}."
