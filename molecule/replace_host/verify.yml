@@ -29,7 +29,7 @@
   tasks:
     - name: Check the master
       redis_ha.sentinel.health_check:
-        sentinels: "{{ hostvars['fresh-1'].sentinels }}"
+        sentinels: ["{{ hostvars['fresh-1'].address }}:{{ sentinel_port }}"]
         master_name: "{{ master_name }}"
         patience: 30
       register: checked

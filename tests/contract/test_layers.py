@@ -32,6 +32,7 @@ BELOW = {package: re.findall(r"`(\w+)`", imported) for package, imported in ROWS
 PURE_PACKAGES = ("_model", "_checks", "_plan", "_info", "_wait", "_health")
 PURE_FILES = (
     "_watch.timing",
+    "_move.record",
     "_move.result",
     "_drain.placement",
     "_drain.result",
