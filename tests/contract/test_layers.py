@@ -34,6 +34,7 @@ PURE_FILES = (
     "_watch.timing",
     "_move.record",
     "_move.result",
+    "_move.values",
     "_drain.placement",
     "_drain.result",
     "_status.rows",
