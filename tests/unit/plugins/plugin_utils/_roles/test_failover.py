@@ -198,7 +198,7 @@ def test_after_an_interruption_a_master_in_another_place_is_no_success(
     assert (result["changed"], found["after"]) == (True, ["see"])
 
 
-@pytest.mark.parametrize("action", [_plan.NOTHING, _plan.REPAIR])
+@pytest.mark.parametrize("action", [_plan.Action.NOTHING, _plan.Action.REPAIR])
 def test_after_an_interruption_a_master_in_its_place_is_a_success(action: str) -> None:
     found = run(first=KILLED, move=UNCHANGED, place={**PLANNED, "plan": {"action": action}}, request={"target": "a:1"})
     assert (found["result"]["outcome"], found["result"]["failed"]) == ("switched", False)
