@@ -20,6 +20,8 @@ from ansible_collections.redis_ha.sentinel.plugins.doc_fragments.connection impo
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory import hosts as _hosts
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.groups import FIXED_GROUPS, PARTS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.server_rows import server_rows
 from unit.builders import L0, NAME, snapshot
 
 from lab.modules import COLLECTIONS, modules_that_run
@@ -92,7 +94,7 @@ def test_the_choices_are_those_that_the_code_knows() -> None:
 
 
 def test_every_variable_of_a_host_is_documented_and_no_other() -> None:
-    rows = _hosts.server_rows("shop", {NAME: snapshot()}, ConnectionOptions((L0,)))
+    rows = server_rows("shop", {NAME: snapshot()}, ConnectionOptions((L0,)))
     (host, *_others) = _hosts.inventory_of(rows, _hosts.MACHINE, "redis_").hosts
     notes = " ".join(documentation("inventory")["notes"])
     assert set(re.findall(r"C\((ansible_host|redis_\w+)\)", notes)) == set(host.variables)
@@ -103,8 +105,8 @@ def test_every_variable_of_a_host_is_documented_and_no_other() -> None:
 def test_every_group_is_documented() -> None:
     text = " ".join(documentation("inventory")["description"])
     named = set(re.findall(r"C\((redis_\w+)\)", text)) - {"redis_ha_sentinel"}
-    parts = {f"redis_{part}NAME" for part in _hosts.PARTS.values()}
-    assert named == {*_hosts.FIXED_GROUPS.values(), "redis_NAME", *parts}
+    parts = {f"redis_{part}NAME" for part in PARTS.values()}
+    assert named == {*FIXED_GROUPS.values(), "redis_NAME", *parts}
 
 
 def test_what_comes_first_in_every_role_has_loaded_all_filters() -> None:

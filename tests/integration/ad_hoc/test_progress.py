@@ -26,7 +26,7 @@ from lab.modules import PYTHON
 from lab.playbooks import Workspace
 
 LONGEST_SILENCE_S = 3.0
-TOLD = ("discover    Ask", "discover    still at work")
+TOLD = ("discover    Query", "discover    still at work")
 # A line that tells of a step. Before the first step a line says only that the run is at work, and does not match.
 STEP = re.compile(rf" *\d+\.\d+ s +({'|'.join(step.name for step in STEPS)}) +(.+)")
 

@@ -138,9 +138,9 @@ def test_who_cannot_be_asked_is_listed_with_the_reason(shared: Deployment) -> No
         alpha = masters(shared)["alpha"]
         lost = by_address(alpha["nodes"])[replica.address]
         assert (lost["error"], lost["error_code"]) == ("Connection refused", "unreachable")
-        assert {
-            value for name, value in lost.items() if name not in ("address", "host", "port", "error", "error_code")
-        } == {None}
+        assert lost["cordoned"] is False, "the Sentinels have read its priority"
+        known = ("address", "host", "port", "error", "error_code", "cordoned")
+        assert {value for name, value in lost.items() if name not in known} == {None}
         lost = by_address(alpha["sentinels"])[sentinel.address]
         assert (lost["error"], lost["error_code"]) == ("Connection refused", "unreachable")
         assert alpha["master"] == shared.master("alpha").address
