@@ -16,9 +16,9 @@ from .._model.snapshot import Snapshot
 from .context import CheckContext
 from .result import CRITICAL, WARNING, Check, Status
 
-OfContext = Callable[[CheckContext], "list[Check]"]
+OfContext = Callable[[CheckContext], list[Check]]
 """A check returns several findings if it looks at each replica or finds several faults, and none if there is nothing to look at."""
-OfSnapshot = Callable[[Snapshot], "list[Check]"]
+OfSnapshot = Callable[[Snapshot], list[Check]]
 
 
 class Required(Enum):

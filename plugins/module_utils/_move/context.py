@@ -111,7 +111,7 @@ class Run:
     ) -> Iterator[Wait]:
         """The loop of ``_client/polling.py`` on the clock of this run. It reports what the caller puts into ``Wait.pending``."""
         wait = Wait(self)
-        for _ in polling_loop(
+        for _waited_s in polling_loop(
             self.clock, interval_s, timeout_s, deadline_s=deadline_s, strict=strict, before_sleep=wait.report
         ):
             yield wait

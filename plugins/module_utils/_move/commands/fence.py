@@ -330,7 +330,7 @@ class SettingsFence(Fence):
 
     def _not_lifted(self, error: ServerError) -> float:
         """Try again for some seconds: these settings do not end by themselves. To restore them twice does no harm."""
-        for _ in polling_loop(self._clock, LIFT_POLL_S, LIFT_AGAIN_FOR_S, strict=True):
+        for _waited_s in polling_loop(self._clock, LIFT_POLL_S, LIFT_AGAIN_FOR_S, strict=True):
             try:
                 self.lift()
                 return self._clock.now_s()

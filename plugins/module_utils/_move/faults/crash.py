@@ -57,7 +57,7 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
 
 
 def _wait_until_given_up(run: Run, plan: Plan, replica: Address, leader: Address) -> bool:
-    for _ in run.polling_loop(FOLLOW_POLL_S, GIVES_UP_MS / 1000 + NOTICED_S, strict=True):
+    for _waited_s in run.polling_loop(FOLLOW_POLL_S, GIVES_UP_MS / 1000 + NOTICED_S, strict=True):
         if role(run, replica) == "master":
             if _is_promoted_with_everything(run, plan, replica):
                 return False

@@ -185,7 +185,7 @@ def _announce(run: Run, split: SplitBrain, kept: Address, epoch: int) -> Resolut
 
 def _wait_for_the_others(run: Run, master: Address, sentinels: list[Address]) -> list[Address]:
     """Wait until these Sentinels hear the hello from the others. Return those that still do not name ``master``."""
-    for _ in run.polling_loop(SPREAD_POLL_S, SPREAD_S):
+    for _waited_s in run.polling_loop(SPREAD_POLL_S, SPREAD_S):
         sentinels = list(dissenting_sentinels(run, master, sentinels))
         if not sentinels:
             break

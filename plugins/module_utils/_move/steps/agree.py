@@ -128,7 +128,7 @@ def _bring_together(run: Run, promotion: Promotion, dissents: Mapping[Address, D
         IncompleteError: Sentinel has moved the master on meanwhile.
     """
     tried: Resolution | None = None
-    for _ in run.polling_loop(SENTINEL_POLL_S, RESOLVE_FOR_S):
+    for _waited_s in run.polling_loop(SENTINEL_POLL_S, RESOLVE_FOR_S):
         poll = poll_sentinels(run)
         ours = _epoch_of(run, promotion, poll)
         _raise_if_moved_on(run, promotion.master, ours, poll, dissents)
@@ -172,7 +172,7 @@ def wait_for_leaders_hello(
     heard_s = run.clock.now_s()
     deadline_s = heard_s + LEADER_SILENCE_S
     with run.step(AGREE):
-        for _ in run.polling_loop(PROMOTION_POLL_S, deadline_s=deadline_s, strict=True):
+        for _waited_s in run.polling_loop(PROMOTION_POLL_S, deadline_s=deadline_s, strict=True):
             poll = poll_sentinels(run)
             if _has_spread(run, led.leader, promotion.master, poll):
                 return True

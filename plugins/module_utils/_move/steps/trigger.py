@@ -137,7 +137,7 @@ def _certainly_not_taken(run: Run, plan: Plan, leader: Address, connection_id: i
     If it cannot be revoked, the Sentinel must answer and do nothing for 3 s. One that does not answer may still receive the order.
     """
     revoked = False
-    for _ in run.polling_loop(SENTINEL_POLL_S, LEADER_SILENCE_S):
+    for _waited_s in run.polling_loop(SENTINEL_POLL_S, LEADER_SILENCE_S):
         revoked = revoked or _is_revoked(run, leader, connection_id)
         poll = poll_sentinels(run)
         reply = poll.replies.get(leader)

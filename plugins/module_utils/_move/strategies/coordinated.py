@@ -55,7 +55,7 @@ def _wait_until_heard(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
         RefusedError: The leader does not hear the master, or something else has changed.
     """
     began_s = run.clock.now_s()
-    for _ in run.polling_loop(HEARD_POLL_S, HEARD_WAIT_S):
+    for _waited_s in run.polling_loop(HEARD_POLL_S, HEARD_WAIT_S):
         poll = refuse_if_disturbed(run, plan, leader)
         heard_ms = poll.replies[leader].entry.last_ok_ping_ms
         if heard_ms < 1000 * (poll.sent_at_s - began_s):
