@@ -102,6 +102,12 @@ has_master:
   returned: always
   type: bool
   sample: true
+unfinished:
+  description: The masters whose move an earlier run has left half done. M(redis_ha.sentinel.drain) finishes it.
+  returned: always
+  type: list
+  elements: str
+  sample: []
 sentinels:
   description: The Sentinels on the old host that run, or that the others still list.
   returned: always

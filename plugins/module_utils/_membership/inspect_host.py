@@ -25,7 +25,15 @@ from .detach import COMMANDS
 from .forget import prepare, survey
 from .job import Job
 from .named_node import require_commands
-from .replacement import Pair, ReplaceRequest, pairs_of, require_quorum_without, sentinels_on, too_new_for_a_master
+from .replacement import (
+    Pair,
+    ReplaceRequest,
+    has_unfinished_move,
+    pairs_of,
+    require_quorum_without,
+    sentinels_on,
+    too_new_for_a_master,
+)
 from .stale_entries import Selection, plan_reset
 
 
@@ -34,6 +42,7 @@ def nothing_found() -> dict[str, Any]:
     return {
         "nodes": [],
         "has_master": False,
+        "unfinished": [],
         "sentinels": [],
         "sentinel_runs": False,
         "prefer": [],
@@ -54,7 +63,11 @@ def inspect_host(job: Job, request: ReplaceRequest) -> dict[str, Any]:
     found = nothing_found()
     for snapshot in snapshots:
         pairs, sentinels = pairs_of(snapshot, request), sentinels_on(snapshot, old)
-        if pairs or sentinels:
+        if not request.compare and has_unfinished_move(snapshot, pairs):
+            # Nothing can be judged before the move is finished. The comparison then checks all of it.
+            found["unfinished"].append(snapshot.master_name)
+            _add(found, snapshot, pairs, request)
+        elif pairs or sentinels:
             _add(found, _with_successors(job, snapshot, pairs, request), pairs, request)
     is_avoided = any(job.pool.resolve(host) == job.pool.resolve(new) for host in found["avoid"])
     found["prefer"] = [new] if found["has_master"] and not is_avoided else []

@@ -9,7 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from .._checks.result import joined
@@ -68,6 +68,22 @@ def require_quorum_without(snapshot: Snapshot, host: str) -> None:
             f"without {joined(view.address for view in leaving)}, {snapshot.master_name} would have {staying} of the"
             f" {max(quorum, majority)} Sentinels that quorum and majority need",
         )
+
+
+def has_unfinished_move(snapshot: Snapshot, pairs: Sequence[Pair]) -> bool:
+    """Whether an earlier run has attached the new server, and was killed while it moved the master. A dead master does not count."""
+    named = [snapshot.node(view.current) for view in snapshot.informed_sentinels]
+    if not pairs or not all(snapshot.node(it.new) for it in pairs) or not all(it and it.reachable for it in named):
+        return False
+    master, old = snapshot.node(snapshot.master_address), {snapshot.identity(it.old) for it in pairs}
+    if (
+        master is None
+        or not master.is_master
+        or any(it.master and it.master.failover_in_progress for it in snapshot.sentinels)
+    ):
+        return True
+    staying = [it for it in own_nodes(snapshot) if it is not master and snapshot.identity(it.address) not in old]
+    return any(it.role is not None and not snapshot.same(it.role.master, master.address) for it in staying)
 
 
 def too_new_for_a_master(snapshot: Snapshot, old_host: str) -> list[str]:

@@ -123,7 +123,7 @@ class Stranded:
 
     def wait(self, client: Client, stop_requested: Callable[[], bool], meanwhile: Callable[[], None]) -> str:
         """Poll until nobody is refused any more, or the time is over. Return a note for the caller, or an empty text if nobody came back."""
-        for sleeps, _ in enumerate(polling_loop(self._clock, self._until_next_poll_s, before_sleep=meanwhile)):
+        for sleeps, _unused in enumerate(polling_loop(self._clock, self._until_next_poll_s, before_sleep=meanwhile)):
             if sleeps:
                 self.poll_if_due(client)
             if not self.is_pending or stop_requested():

@@ -20,13 +20,13 @@ def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) ->
     """Sum up the results of the role's tasks so far.
 
     Args:
-        results: ``plan``, ``attached``, ``compared``, ``drained``, ``detached``, ``forgotten`` and ``failure``. One that has not run is empty.
+        results: ``plan``, ``finished``, ``attached``, ``compared``, ``drained``, ``detached``, ``forgotten`` and ``failure``. One that has not run is empty.
         options: The options of the role.
         check_mode: Whether the role only plans.
     """
-    plan, drained = results["plan"], results["drained"]
+    plan, drains = results["plan"], (results["finished"], results["drained"])
     planned = _planned_steps(plan, options)
-    taken = [*(results["attached"].get("results") or ()), drained, results["detached"], results["forgotten"]]
+    taken = [*(results["attached"].get("results") or ()), *drains, results["detached"], results["forgotten"]]
     changed = any(it.get("changed") for it in taken)
     failure = failure_of(results["failure"])
     keeps_sentinel = bool(plan.get("sentinel_runs")) and not options["stop_sentinel_tasks"]
@@ -40,7 +40,7 @@ def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) ->
             "changed": changed,
             "is_unfinished": keeps_sentinel,
             "has_plan": bool(planned),
-            "results": [drained] if "masters" in drained else [],
+            "results": [it for it in drains if "masters" in it],
             "failure": failure,
             # The masters cannot go back to nodes that are detached.
             "is_one_way": bool(results["detached"].get("changed")),
@@ -57,7 +57,8 @@ def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) ->
 
 def _planned_steps(plan: Result, options: Result) -> list[str]:
     nodes, sentinels = plan.get("nodes", ()), ", ".join(plan.get("sentinels", ()))
-    steps = [f"{it['master_name']}: attach {it['new']}, and compare it with the master." for it in nodes]
+    steps = [f"{name}: finish the move of an interrupted run." for name in plan.get("unfinished", ())]
+    steps += [f"{it['master_name']}: attach {it['new']}, and compare it with the master." for it in nodes]
     if masters := ", ".join(it["master_name"] for it in nodes if it["is_master"]):
         stay = (
             f", but not to {', '.join(plan['avoid'])}: older nodes could not copy from there" if plan["avoid"] else ""
@@ -76,7 +77,7 @@ def _steps_taken(results: Mapping[str, Result]) -> list[str]:
     """The messages of the steps that have succeeded."""
     compared = results["compared"]
     comparison = {**compared, "msg": "Each new server passed the comparison with its master."} if compared else {}
-    steps = [*(results["attached"].get("results") or ()), comparison]
+    steps = [results["finished"], *(results["attached"].get("results") or ()), comparison]
     steps += [results[name] for name in ("drained", "detached", "forgotten")]
     return [str(it["msg"]) for it in steps if it.get("msg") and not it.get("failed") and not it.get("skipped")]
 

@@ -21,6 +21,7 @@
     - name: Clear the results of an earlier run of this role
       ansible.builtin.set_fact:
         replace_host_plan: {}
+        __replace_host_finished: {}
         __replace_host_attached: {}
         __replace_host_compared: {}
         __replace_host_drained: {}

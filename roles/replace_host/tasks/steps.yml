@@ -11,6 +11,20 @@
   vars:
     ansible_python_interpreter: "{{ replace_host_python_interpreter }}"
   block:
+    - name: Finish the moves of an interrupted run
+      redis_ha.sentinel.drain:
+        hosts: ["{{ __replace_host_options.old }}"]
+        master_names: "{{ replace_host_plan.unfinished }}"
+        prefer: "{{ replace_host_plan.prefer }}"
+        avoid: "{{ replace_host_plan.avoid }}"
+        min_sentinels: "{{ __replace_host_options.min_sentinels | default(omit, true) }}"
+        not_after: "{{ __replace_host_options.not_after | default(omit, true) }}"
+        max_lag_bytes: "{{ __replace_host_options.max_lag_bytes }}"
+        waivers: "{{ __replace_host_options.waivers }}"
+        rewrite_config: "{{ __replace_host_options.rewrite_config }}"
+      when: replace_host_plan.unfinished | length > 0
+      register: __replace_host_finished
+
     - name: Attach the new servers, one after the other
       redis_ha.sentinel.replica:
         master_name: "{{ __replace_host_node.master_name }}"

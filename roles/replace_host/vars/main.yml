@@ -12,6 +12,7 @@ __replace_host_hook: >-
 __replace_host_file: "{{ __replace_host_options.stop_sentinel_tasks }}"
 __replace_host_results:
   plan: "{{ replace_host_plan }}"
+  finished: "{{ __replace_host_finished }}"
   attached: "{{ __replace_host_attached }}"
   compared: "{{ __replace_host_compared }}"
   drained: "{{ __replace_host_drained }}"

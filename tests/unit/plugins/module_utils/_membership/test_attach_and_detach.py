@@ -145,3 +145,14 @@ def test_a_dead_host_can_be_replaced_but_no_other_one_meanwhile():
     assert (found["sentinels"], found["sentinel_runs"]) == ([f"{C}:26379"], False)
     with pytest.raises(FailoverError, match="1 of the 2 Sentinels"):
         plan(model, B)
+
+
+def test_a_move_that_a_killed_run_left_half_done_is_named_and_a_dead_master_is_refused():
+    model = with_a_new_server()
+    present(model)
+    assert plan(model)["unfinished"] == []
+    model.nodes[MASTER].master = NEW
+    assert plan(model)["unfinished"] == ["m0"]
+    del model.nodes[MASTER]
+    with pytest.raises(FailoverError, match="Connection refused"):
+        plan(model)

@@ -24,7 +24,7 @@ UNTIL_DETACHED = {**UNTIL_DRAINED, "detached": {"changed": True, "msg": "detache
 
 
 def summed(hook="stop.yml", check_mode=False, **results):
-    nothing = {name: {} for name in ("attached", "compared", "drained", "detached", "forgotten", "failure")}
+    nothing = {name: {} for name in ("finished", "attached", "compared", "drained", "detached", "forgotten", "failure")}
     found = outcome(
         {**nothing, "plan": PLAN, **results}, {"old": "a", "new": "d", "stop_sentinel_tasks": hook}, check_mode
     )
