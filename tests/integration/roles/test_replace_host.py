@@ -17,9 +17,10 @@ import redis
 
 from bench.light_writers import LightWriters
 from lab import Deployment
-from lab.modules import run_module
+from lab.modules import RunningModule, run_module
 from lab.pages import command_of_a_page, with_addresses
 from lab.spares import Spares, listed
+from lab.tripwire import Tripwire
 
 OLD, B, C, NEW = "127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5"
 NAMES = ("cache", "jobs")
@@ -189,3 +190,30 @@ def test_the_plan_refuses_what_a_later_step_would_fail_on(deployment, spares):
     assert info(deployment, new)["error"] == "replica_not_empty"
     deployment.sentinels[1].command("SENTINEL", "SET", "cache", "quorum", "3")
     assert info(deployment, new)["error"] == "too_few_sentinels"
+
+
+@pytest.mark.exhaustive
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize("is_promoted", [False, True], ids=["before the promotion", "after it"])
+def test_a_move_that_was_killed_halfway_is_finished(is_promoted, deployment, spares, workspace):
+    new, sentinels = {name: spares.node(NEW) for name in NAMES}, deployment.sentinel_addresses
+    for name in NAMES:
+        assert run_module("replica", sentinels=sentinels, master_name=name, address=new[name].address)["changed"]
+    with LightWriters(sentinels, NAMES, pause_ms=20.0) as writers:
+        servers = [*deployment.addresses, *(it.address for it in new.values())]
+        with Tripwire(
+            servers, "REPLICAOF NO ONE" if is_promoted else "SENTINEL FAILOVER", delivered=is_promoted
+        ) as wire:
+            options = {"hosts": OLD, "prefer": NEW, "max_parallel": 1, "address_map": wire.address_map}
+            with RunningModule("drain", sentinels=sentinels, **options) as running:
+                running.process.communicate(timeout=120)
+        assert wire.struck
+        assert is_promoted or info(deployment, new)["unfinished"]
+        run = workspace.run("replace_host.yml", words(deployment, new))
+        written = writers.end()
+    assert run.succeeded, run.stdout
+    for name in NAMES:
+        (master,) = (it for it in (*deployment.nodes(name), new[name]) if it.command("ROLE")[0] == "master")
+        assert master.host != OLD
+        with master.client() as client:
+            assert written[name].lost(client) == 0
