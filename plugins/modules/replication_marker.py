@@ -131,6 +131,8 @@ from ..module_utils._ansible.answers import OF_MARKER
 from ..module_utils._ansible.argspec import MARKER
 from ..module_utils._ansible.module import run_module
 from ..module_utils._ansible.read_options import addresses, invalid, master_name
+from ..module_utils._client.clock import Clock
+from ..module_utils._client.polling import polling_loop
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._model.address import Address
@@ -194,7 +196,7 @@ def _arrivals(
     began_s = time.monotonic()
     rows: dict[Address, dict[str, Any]] = {}
     waiting = list(replicas)
-    while waiting:
+    for _waited_s in polling_loop(Clock(), POLL_S, deadline_s=began_s + timeout_s):
         for address, answer in pool.gather(waiting, lambda address: pool.node(address).query("GET", key)).items():
             after_ms = round(1000 * (time.monotonic() - began_s), 1)
             arrived = answer == token
@@ -203,9 +205,8 @@ def _arrivals(
             row = {"arrived": arrived, "after_ms": after_ms if arrived else None, "detail": detail}
             rows[address] = {**address.as_result(), **row}
         waiting = [address for address in waiting if not rows[address]["arrived"]]
-        if not waiting or time.monotonic() - began_s >= timeout_s:
+        if not waiting:
             break
-        time.sleep(POLL_S)
     return [rows[address] for address in replicas]
 
 

@@ -199,7 +199,7 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     snapshot = take_snapshot(pool, master_name(module.params), also=excused)
     progress = replication_progress(snapshot, module.params["max_lag_bytes"], excused)
     result = {"changed": False, **progress.as_result(), "waited_ms": 0.0, "progress": [], "error": None, "remedy": None}
-    return result if snapshot.informed_sentinels else {**result, **nobody_knows(result)}
+    return result if snapshot.monitoring_sentinels else {**result, **nobody_knows(result)}
 
 
 def main() -> None:

@@ -182,6 +182,7 @@ import contextlib
 import os
 import time
 from collections.abc import Iterator
+from itertools import islice
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -190,7 +191,8 @@ from ..module_utils._ansible.answers import OF_WATCH
 from ..module_utils._ansible.argspec import WATCH
 from ..module_utils._ansible.module import run_module
 from ..module_utils._ansible.read_options import addresses, master_name
-from ..module_utils._client.clock import utc
+from ..module_utils._client.clock import Clock, utc
+from ..module_utils._client.polling import polling_loop
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshot_one import take_snapshot
 from ..module_utils._info.output import require_master
@@ -320,11 +322,12 @@ def watch(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
             return {**NOTHING, "changed": False, "old_master": master.as_result(), "new_master": None}
         with Poller(pool, snapshot, master) as poller:
             say_ready()
-            how = WatchState.WAIT
-            while how == WatchState.WAIT:
-                time.sleep(POLL_S)
+            # The poller has seen nothing before the first sleep.
+            for _waited_s in islice(polling_loop(Clock(), POLL_S), 1, None):
                 seen = poller.watched()
                 how = verdict(seen, time.monotonic(), params["stop_timeout"], params["timeout"])
+                if how != WatchState.WAIT:
+                    break
             notes = list(poller.unsubscribed.values())
         return {**shown(seen), "notes": notes, **conclusion(how, seen, params)}
 

@@ -25,7 +25,7 @@ def find_server(pool: ConnectionPool, master_name: str, host: str) -> Address:
         RefusedError: No Sentinel knows the master, or the host has no node of it, or several replicas.
     """
     snapshot = take_snapshot(pool, master_name, hosts=(host,))
-    if not snapshot.informed_sentinels:
+    if not snapshot.monitoring_sentinels:
         raise refuse(critical([*check_sentinels_reachable(snapshot, None), *check_master_known(snapshot)]))
     listed = {snapshot.identity(node.address): node.address for node in snapshot.nodes}
     there = [address for address in listed.values() if snapshot.on_host(address, (host,))]

@@ -41,7 +41,7 @@ def check_sentinel_config_writable(context: CheckContext) -> list[Check]:
         ]
     silent = [
         view.address
-        for view in context.snapshot.informed_sentinels
+        for view in context.snapshot.monitoring_sentinels
         if view.version < FIRST_WITH_SAVE_ERRORS and view.address in context.probes.config_saves
     ]
     if silent:

@@ -121,7 +121,7 @@ class CheckContext:
     @property
     def failover_leaders(self) -> list[SentinelView]:
         """Sentinels that lead a failover now."""
-        return [view for view in self.snapshot.informed_sentinels if view.master and view.master.failover_in_progress]
+        return [view for view in self.snapshot.monitoring_sentinels if view.master and view.master.failover_in_progress]
 
     @property
     def old_master(self) -> Address | None:

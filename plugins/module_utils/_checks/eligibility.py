@@ -80,7 +80,7 @@ def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]
     """Assess every replica of this deployment that a Sentinel knows, in the order in which Sentinel prefers replicas with equal offsets."""
     foreign = {snapshot.identity(node.address) for node in foreign_nodes(snapshot)}
     known: dict[Address, Address] = {}
-    for view in snapshot.informed_sentinels:
+    for view in snapshot.monitoring_sentinels:
         for entry in view.replicas:
             known.setdefault(snapshot.identity(entry.address), entry.address)
     if snapshot.master_address is not None:

@@ -242,7 +242,7 @@ def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeVie
     rate = context.probes.write_rate_bytes_s
     followers = len(nodes) - 2
     at_once = min(
-        (view.master.parallel_syncs for view in context.snapshot.informed_sentinels if view.master), default=1
+        (view.master.parallel_syncs for view in context.snapshot.monitoring_sentinels if view.master), default=1
     )
     needed = int((rate or 0) * RECONNECT_S * (1 + -(-followers // max(1, at_once))))
     if replication.backlog_size and needed > replication.backlog_size:

@@ -35,7 +35,7 @@ FOR_COORDINATED = ", which strategy coordinated needs"
     before=100,
 )
 def check_sentinel_permissions(context: CheckContext) -> list[Check]:
-    return [_failover_permission(context.snapshot.informed_sentinels)]
+    return [_failover_permission(context.snapshot.monitoring_sentinels)]
 
 
 def check_failover_permitted(snapshot: Snapshot, leaders: Iterable[SentinelView]) -> list[Check]:

@@ -26,7 +26,7 @@ from .spec import CheckSpec, Required
     disturbed_by_failover=True,
 ).of_snapshot
 def check_quorum(snapshot: Snapshot) -> list[Check]:
-    bad = [view for view in snapshot.informed_sentinels if not view.quorum_ok]
+    bad = [view for view in snapshot.monitoring_sentinels if not view.quorum_ok]
     if not bad:
         return [ok("every Sentinel sees quorum and majority")]
     return [
@@ -47,7 +47,7 @@ def _quorum_facts(snapshot: Snapshot, view: SentinelView) -> str:
 
 
 def _sees_master_down_alone(snapshot: Snapshot, view: SentinelView) -> bool:
-    others = [other.master for other in snapshot.informed_sentinels if other is not view and other.master]
+    others = [other.master for other in snapshot.monitoring_sentinels if other is not view and other.master]
     return bool(view.master and view.master.flags & CALLED_DOWN) and any(not it.flags & CALLED_DOWN for it in others)
 
 

@@ -126,6 +126,6 @@ def check_no_chain(context: CheckContext) -> list[Check]:
 def _is_listed(context: CheckContext, address: Address) -> bool:
     return any(
         context.snapshot.same(row.address, address)
-        for view in context.snapshot.informed_sentinels
+        for view in context.snapshot.monitoring_sentinels
         for row in view.replicas
     )

@@ -28,7 +28,7 @@ _SHOW_IT = (
 
 def check_replicas_exist(snapshot: Snapshot) -> list[Check]:
     """The master has a replica."""
-    if any(view.replicas for view in snapshot.informed_sentinels):
+    if any(view.replicas for view in snapshot.monitoring_sentinels):
         return [ok("there are replicas")]
     unlisted = unlisted_replicas(snapshot)
     if unlisted:
@@ -65,7 +65,7 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
         shown = next(iter(rows.values())).address
         if snapshot.same(identity, snapshot.master_address):
             continue
-        missing = [view.address for view in snapshot.informed_sentinels if view.address not in rows]
+        missing = [view.address for view in snapshot.monitoring_sentinels if view.address not in rows]
         if missing and not context.failover_leaders:
             checks.append(
                 finding(
@@ -92,7 +92,7 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
 def replica_entries(snapshot: Snapshot) -> dict[Address, dict[Address, ReplicaEntry]]:
     """The rows of each replica in the tables of the Sentinels, by the identity of the replica and by Sentinel."""
     entries: dict[Address, dict[Address, ReplicaEntry]] = {}
-    for view in snapshot.informed_sentinels:
+    for view in snapshot.monitoring_sentinels:
         for entry in view.replicas:
             entries.setdefault(snapshot.identity(entry.address), {})[view.address] = entry
     return entries

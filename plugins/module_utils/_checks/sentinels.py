@@ -97,7 +97,7 @@ def _why_missing(view: SentinelView) -> Check:
     disturbed_by_failover=True,
 ).of_snapshot
 def _check_known_and_agreed(snapshot: Snapshot) -> list[Check]:
-    epochs = {view.master.config_epoch for view in snapshot.informed_sentinels if view.master}
+    epochs = {view.master.config_epoch for view in snapshot.monitoring_sentinels if view.master}
     return critical([*check_master_known(snapshot), *check_sentinels_agree(snapshot)]) or [
         ok(f"all name {snapshot.master_address}, configuration epoch {joined(sorted(epochs))}")
     ]
@@ -108,7 +108,7 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
     not_monitoring = [view.address for view in snapshot.reachable_sentinels if view.master is None]
     if not not_monitoring:
         return [ok(f"every Sentinel knows {snapshot.master_name}")]
-    if not snapshot.informed_sentinels:
+    if not snapshot.monitoring_sentinels:
         return [
             refusal(
                 "master_unknown",
@@ -127,7 +127,7 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
 
 def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
     """All Sentinels name one master, with one configuration epoch."""
-    views = snapshot.informed_sentinels
+    views = snapshot.monitoring_sentinels
     opinions = {
         (snapshot.identity(view.current) if view.current else None, view.master.config_epoch)
         for view in views
@@ -151,7 +151,7 @@ def unresolved(host: str) -> str:
 
 def _unresolved_master(snapshot: Snapshot) -> Address | None:
     """The master whose host name some Sentinels cannot resolve, so that they name a replica of it; ``None`` if that is not the reason."""
-    named = [view.current for view in snapshot.informed_sentinels if view.current is not None]
+    named = [view.current for view in snapshot.monitoring_sentinels if view.current is not None]
     masters = {address for address in named if (node := snapshot.node(address)) is not None and node.is_master}
     if len(masters) != 1:
         return None
@@ -164,7 +164,7 @@ def _unresolved_master(snapshot: Snapshot) -> Address | None:
 
 
 def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, int]]) -> str:
-    entries = [view.master for view in snapshot.informed_sentinels if view.master]
+    entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
     ids = {entry.run_id for entry in entries}
     if len(ids) == 1 and "" not in ids and len({address for address, _epoch in opinions}) > 1:
         return (
@@ -197,7 +197,7 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
     disturbed_by_failover=True,
 ).of_snapshot
 def check_master_seen(snapshot: Snapshot) -> list[Check]:
-    views = snapshot.informed_sentinels
+    views = snapshot.monitoring_sentinels
     seeing_sdown = [view for view in views if view.master and view.master.flags & CALLED_DOWN]
     if not seeing_sdown:
         return [ok("every Sentinel reaches the master")]
@@ -227,7 +227,7 @@ def check_sentinel_settings(context: CheckContext) -> list[Check]:
         ("failover-timeout", "failover_timeout_ms"),
         ("parallel-syncs", "parallel_syncs"),
     ):
-        values = {view.address: getattr(view.master, field_name) for view in context.snapshot.informed_sentinels}
+        values = {view.address: getattr(view.master, field_name) for view in context.snapshot.monitoring_sentinels}
         if len(set(values.values())) > 1:
             differing.append(f"{label} is " + joined(f"{value} at {address}" for address, value in values.items()))
     if not differing:
@@ -261,7 +261,7 @@ def check_known_sentinels(snapshot: Snapshot) -> list[Check]:
 def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
     """Each Sentinel that answers knows, hears and reaches every other one that answers."""
     checks = []
-    for view in snapshot.informed_sentinels:
+    for view in snapshot.monitoring_sentinels:
         for other in snapshot.reachable_sentinels:
             if other is view or other.master is None:
                 continue
@@ -307,7 +307,7 @@ def _entry_of(snapshot: Snapshot, view: SentinelView, other: SentinelView) -> Pe
 def _is_announced(snapshot: Snapshot, other: SentinelView) -> bool:
     """Whether the other Sentinels can be expected to list this one: it tells its run id, or one of them lists its address."""
     return bool(other.run_id) or any(
-        snapshot.same(entry.address, other.address) for view in snapshot.informed_sentinels for entry in view.peers
+        snapshot.same(entry.address, other.address) for view in snapshot.monitoring_sentinels for entry in view.peers
     )
 
 
@@ -315,7 +315,7 @@ def _dead_peers(snapshot: Snapshot) -> list[Check]:
     # ``sentinels_reachable`` names those that were replaced. Nobody can start them.
     unreachable = {snapshot.identity(it.address) for it in snapshot.present_sentinels if not it.reachable}
     silent_ms: dict[Address, int] = {}
-    for view in snapshot.informed_sentinels:
+    for view in snapshot.monitoring_sentinels:
         for entry in view.peers:
             if entry.down and snapshot.identity(entry.address) in unreachable:
                 silent_ms[entry.address] = max(entry.last_hello_ms, silent_ms.get(entry.address, 0))

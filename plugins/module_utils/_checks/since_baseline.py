@@ -45,7 +45,7 @@ def check_baseline_read(context: CheckContext) -> list[Check]:
 def check_master_moved(context: CheckContext) -> list[Check]:
     if context.baseline is None or context.snapshot.master_address is None:
         return []
-    epoch = max((view.master.config_epoch for view in context.snapshot.informed_sentinels if view.master), default=0)
+    epoch = max((view.master.config_epoch for view in context.snapshot.monitoring_sentinels if view.master), default=0)
     now, before = context.snapshot.master_address, context.baseline.master
     if before is None:
         return [not_known("the baseline does not tell which node was the master")]

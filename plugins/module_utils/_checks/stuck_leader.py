@@ -53,5 +53,5 @@ def _are_too_few(rows: Sequence[MasterEntry]) -> bool:
 
 def stuck_leader_in(snapshot: Snapshot) -> Check | None:
     """As :func:`stuck_leader`, by the Sentinels' replies in a snapshot."""
-    views = snapshot.informed_sentinels
+    views = snapshot.monitoring_sentinels
     return stuck_leader(snapshot, {view.address: (view.master, view.current) for view in views if view.master})

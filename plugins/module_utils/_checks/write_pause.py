@@ -69,7 +69,7 @@ def _writes_by_itself(context: CheckContext, node: NodeView, module: str) -> boo
     statuses=(WARNING,),
 )
 def check_pause_budget(context: CheckContext) -> list[Check]:
-    if not context.snapshot.informed_sentinels:
+    if not context.snapshot.monitoring_sentinels:
         return []
     down_after_ms = context.snapshot.down_after_ms
     budget_ms = down_after_ms // 2

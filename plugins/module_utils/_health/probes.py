@@ -10,11 +10,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from itertools import islice
 
 from .._checks.baseline import Baseline
 from .._checks.context import BEFORE, CheckContext, ProbeResults, Thresholds
 from .._client.clock import Clock
 from .._client.logins import coordination_refused, dry_run, full_sync_refused, possible_links, try_logins
+from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
 from .._model.address import Address
 from .._model.errors import LinkError, ReplyError, ServerError
@@ -118,7 +120,7 @@ def run_probes(
 def save_sentinel_configs(pool: ConnectionPool, snapshot: Snapshot) -> dict[Address, str]:
     """Make each Sentinel write its configuration file, as it does at every change. Return the error of each; empty if there was none."""
     answers = pool.gather(
-        (view.address for view in snapshot.informed_sentinels),
+        (view.address for view in snapshot.monitoring_sentinels),
         lambda address: pool.sentinel(address).execute_once("SENTINEL", "FLUSHCONFIG"),
     )
     return {address: _why_not(answer) for address, answer in answers.items()}
@@ -244,8 +246,7 @@ def sample_replication(
     first = samples.get(master.address)
     if first is None:
         return samples, None
-    while True:
-        clock.sleep(SAMPLING_POLL_S)
+    for _waited_s in islice(polling_loop(clock, SAMPLING_POLL_S), 1, None):
         samples.update(_replication_of_all(pool, snapshot))
         now_s = clock.now_s()
         behind = [
@@ -254,7 +255,8 @@ def sample_replication(
             if address != master.address and sample.link_up and sample.applied_offset < first.offset
         ]
         if now_s - began_s >= (SAMPLING_LIMIT_S if behind else SAMPLING_S):
-            return samples, max(0, samples[master.address].offset - first.offset) / (now_s - began_s)
+            break
+    return samples, max(0, samples[master.address].offset - first.offset) / (now_s - began_s)
 
 
 def _replication_of_all(pool: ConnectionPool, snapshot: Snapshot) -> dict[Address, Replication]:

@@ -28,7 +28,7 @@ def require_master(snapshot: Snapshot) -> None:
     """
     if not snapshot.reachable_sentinels:
         raise refuse(critical(check_sentinels_reachable(snapshot, None)))
-    if not snapshot.informed_sentinels:
+    if not snapshot.monitoring_sentinels:
         raise refuse(critical(check_master_known(snapshot)))
 
 

@@ -43,7 +43,7 @@ def survey(job: Job, master_name: str, hosts: Iterable[str] = ()) -> list[Snapsh
     for _waited_s in polling_loop(job.clock, 0.5, HELLOS_S):
         snapshots = list(take_snapshots(job.pool, names, settings=False, hosts=hosts).values())
         # A killed run may just have reset the one Sentinel that we were given. The others would go unseen, with all that they list.
-        if not any(len(it.informed_sentinels) == 1 and not it.informed_sentinels[0].peers for it in snapshots):
+        if not any(len(it.monitoring_sentinels) == 1 and not it.monitoring_sentinels[0].peers for it in snapshots):
             break
     for snapshot in snapshots:
         require_known_master(snapshot)

@@ -29,7 +29,7 @@ def leaving_nodes(snapshot: Snapshot, selection: Selection) -> list[NodeView]:
     name = snapshot.master_name
     selected = [node for node in own_nodes(snapshot) if selection.names(snapshot, node.address)]
     for node in selected:
-        if any(snapshot.same(node.address, view.current) for view in snapshot.informed_sentinels):
+        if any(snapshot.same(node.address, view.current) for view in snapshot.monitoring_sentinels):
             raise failure("server_in_use", f"{node.address} is the master of {name}", remedy="Move the master first.")
         if node.replication is not None and node.replication.attached:
             followers = joined(it.address for it in node.replication.attached)

@@ -58,7 +58,7 @@ def require_quorum_without(snapshot: Snapshot, host: str) -> None:
         RefusedError: Too few Sentinels would be left.
     """
     leaving = sentinels_on(snapshot, host)
-    staying = len([view for view in snapshot.informed_sentinels if view not in leaving])
+    staying = len([view for view in snapshot.monitoring_sentinels if view not in leaving])
     quorum = max(view.master.quorum for view in snapshot.sentinels if view.master)
     # If they are dead already, it only helps to forget them.
     majority = (staying + len(leaving)) // 2 + 1 if any(view.master for view in leaving) else 1
@@ -72,7 +72,7 @@ def require_quorum_without(snapshot: Snapshot, host: str) -> None:
 
 def has_unfinished_move(snapshot: Snapshot, pairs: Sequence[Pair]) -> bool:
     """Whether an earlier run has attached the new server, and was killed while it moved the master. A dead master does not count."""
-    named = [snapshot.node(view.current) for view in snapshot.informed_sentinels]
+    named = [snapshot.node(view.current) for view in snapshot.monitoring_sentinels]
     if not pairs or not all(snapshot.node(it.new) for it in pairs) or not all(it and it.reachable for it in named):
         return False
     master, old = snapshot.node(snapshot.master_address), {snapshot.identity(it.old) for it in pairs}

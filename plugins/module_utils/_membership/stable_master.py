@@ -25,7 +25,7 @@ def require_known_master(snapshot: Snapshot) -> None:
     Raises:
         RefusedError: None does.
     """
-    if not snapshot.informed_sentinels:
+    if not snapshot.monitoring_sentinels:
         raise refuse(critical([*check_sentinels_reachable(snapshot, None), *check_master_known(snapshot)]))
 
 
@@ -36,7 +36,7 @@ def require_stable_master(snapshot: Snapshot) -> Address:
         RefusedError: The master is unknown, disputed, down, or being moved.
     """
     require_known_master(snapshot)
-    if why := instability(snapshot.informed_sentinels):
+    if why := instability(snapshot.monitoring_sentinels):
         raise failure("master_unstable", f"{snapshot.master_name}: {why}")
     if disputed := critical(check_sentinels_agree(snapshot)):
         raise refuse(disputed)

@@ -77,7 +77,7 @@ class ResetPlan:
 
     @property
     def sentinels(self) -> list[Address]:
-        return [view.address for view in self.snapshot.informed_sentinels]
+        return [view.address for view in self.snapshot.monitoring_sentinels]
 
     @property
     def entries(self) -> list[StaleEntry]:
@@ -110,7 +110,7 @@ def plan_reset(snapshot: Snapshot, selection: Selection, leaving: Iterable[Addre
     gone = {snapshot.identity(address) for address in detached}
     if leaving is None:
         _refuse_servers_in_use(snapshot, selection)
-    stale = {view.address: _stale_entries(snapshot, view, selection, gone) for view in snapshot.informed_sentinels}
+    stale = {view.address: _stale_entries(snapshot, view, selection, gone) for view in snapshot.monitoring_sentinels}
     stale = {sentinel: entries for sentinel, entries in stale.items() if entries}
     if not stale and not detached:
         return None
@@ -204,7 +204,7 @@ def _refuse_servers_in_use(snapshot: Snapshot, selection: Selection) -> None:
     # Who names the stale one of two addresses does not mean the server.
     spared = {snapshot.identity(it) for it in _second_addresses(snapshot) & selection.servers}
     peers = {row.address for view in snapshot.sentinels for row in view.peers if _still_runs(snapshot, row)}
-    sentinels = peers or {view.address for view in snapshot.informed_sentinels}
+    sentinels = peers or {view.address for view in snapshot.monitoring_sentinels}
     replicas = [node.address for node in snapshot.nodes if is_attached(snapshot, node.address)]
     in_use = [
         *([(master, f"is the master of {name}", "Move the master first.")] if master else []),

@@ -110,7 +110,7 @@ def route_to(
 
 def routes_to(snapshot: Snapshot, candidate: Address, leader: Address | None = None) -> Routes:
     """How each Sentinel that answers can be told, or why it cannot."""
-    return {view.address: route_to(snapshot, view, candidate, leader) for view in snapshot.informed_sentinels}
+    return {view.address: route_to(snapshot, view, candidate, leader) for view in snapshot.monitoring_sentinels}
 
 
 def epoch_of(events: Sequence[Event], master_name: str) -> int | None:

@@ -55,7 +55,7 @@ class DuplicateAddresses:
 def duplicate_addresses(snapshot: Snapshot) -> list[DuplicateAddresses]:
     """Servers that a Sentinel takes for several. It has several rows with the same run id, and sees more than one of them up."""
     found = []
-    for view in snapshot.informed_sentinels:
+    for view in snapshot.monitoring_sentinels:
         rows: dict[str, list[Address]] = {}
         if view.master is not None and view.master.run_id:
             rows[view.master.run_id] = [view.master.address]
@@ -85,7 +85,7 @@ def foreign_nodes(snapshot: Snapshot) -> tuple[NodeView, ...]:
 
 def _known_by_following(snapshot: Snapshot) -> tuple[set[Address], set[str], set[str]]:
     """Return the masters that the Sentinels name with all direct and indirect followers, their present replids, and the earlier ones."""
-    roots = {snapshot.identity(address) for view in snapshot.informed_sentinels for address in _named(view)}
+    roots = {snapshot.identity(address) for view in snapshot.monitoring_sentinels for address in _named(view)}
     ours = set(roots)
     followers = {
         snapshot.identity(node.address): snapshot.identity(node.replication.master)
@@ -190,7 +190,7 @@ def unlisted_replicas(snapshot: Snapshot) -> tuple[NodeView, ...]:
     master = snapshot.node(snapshot.master_address)
     if master is None or master.replication is None:
         return ()
-    rows = [entry for view in snapshot.informed_sentinels for entry in view.replicas]
+    rows = [entry for view in snapshot.monitoring_sentinels for entry in view.replicas]
     listed = {snapshot.identity(entry.address) for entry in rows}
     ids = {entry.run_id for entry in rows if entry.run_id}
     # A program that only reads the stream of changes attaches with port 0.
@@ -223,7 +223,7 @@ def _follows(snapshot: Snapshot, node: NodeView, master: Address) -> bool:
 def known_replicas(snapshot: Snapshot, without: Sequence[Address]) -> tuple[Address, ...]:
     """Every replica of this deployment that a Sentinel lists or that only the master shows, except ``without``."""
     known: dict[Address, Address] = {}
-    for view in snapshot.informed_sentinels:
+    for view in snapshot.monitoring_sentinels:
         for entry in view.replicas:
             known.setdefault(snapshot.identity(entry.address), entry.address)
     for node in unlisted_replicas(snapshot):

@@ -207,7 +207,7 @@ class Snapshot:
     @cached_property
     def _rows(self) -> dict[Address, list[tuple[SentinelView, ReplicaEntry]]]:
         found: dict[Address, list[tuple[SentinelView, ReplicaEntry]]] = {}
-        for view in self.informed_sentinels:
+        for view in self.monitoring_sentinels:
             for entry in view.replicas:
                 found.setdefault(self.identity(entry.address), []).append((view, entry))
         return found
@@ -245,7 +245,7 @@ class Snapshot:
         other Sentinels know it at another one that cannot be matched. Then the Sentinel is left out.
         """
         nodes = [node.address for node in self.nodes]
-        nodes += [entry.address for view in self.informed_sentinels for entry in view.replicas]
+        nodes += [entry.address for view in self.monitoring_sentinels for entry in view.replicas]
         all_here = any(is_loopback(self.identity(address).host) for address in nodes)
         alone = len(self.sentinels) == 1
         sentinels = [
@@ -265,20 +265,20 @@ class Snapshot:
         return tuple(view for view in self.sentinels if view.reachable)
 
     @property
-    def informed_sentinels(self) -> tuple[SentinelView, ...]:
+    def monitoring_sentinels(self) -> tuple[SentinelView, ...]:
         """The Sentinels that answer and know this master."""
         return tuple(view for view in self.sentinels if view.master is not None)
 
     @cached_property
     def master_address(self) -> Address | None:
         """The address that every Sentinel names, spelled as the first of them spells it; ``None`` if they disagree."""
-        named = [view.current for view in self.informed_sentinels if view.current is not None]
+        named = [view.current for view in self.monitoring_sentinels if view.current is not None]
         return named[0] if named and all(self.same(named[0], other) for other in named[1:]) else None
 
     @property
     def master_is_down(self) -> bool:
         """Whether every Sentinel says that the master is down by quorum (``o_down``)."""
-        return all(view.master is not None and view.master.objectively_down for view in self.informed_sentinels)
+        return all(view.master is not None and view.master.objectively_down for view in self.monitoring_sentinels)
 
     def node(self, address: Address | None) -> NodeView | None:
         return None if address is None else self._nodes.get(self.identity(address))
@@ -290,12 +290,12 @@ class Snapshot:
     @property
     def down_after_ms(self) -> int:
         """The smallest ``down-after-milliseconds`` of all Sentinels. A write pause must stay well below it."""
-        return min(view.master.down_after_ms for view in self.informed_sentinels if view.master)
+        return min(view.master.down_after_ms for view in self.monitoring_sentinels if view.master)
 
     @property
     def link_down_limit_ms(self) -> int:
         """For how long the link of a replica may have been down if any of the Sentinels is to choose the replica."""
-        return max(view.master.link_down_limit_ms for view in self.informed_sentinels if view.master)
+        return max(view.master.link_down_limit_ms for view in self.monitoring_sentinels if view.master)
 
 
 def once_per_snapshot(find: Callable[[Snapshot], Found]) -> Callable[[Snapshot], Found]:

@@ -153,7 +153,7 @@ class Run:
     @property
     def sentinels(self) -> list[Address]:
         """The Sentinels that answered when the run began, and know this master."""
-        return [view.address for view in self.snapshot.informed_sentinels]
+        return [view.address for view in self.snapshot.monitoring_sentinels]
 
 
 class Wait:

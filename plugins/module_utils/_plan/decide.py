@@ -50,7 +50,7 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
         # A Sentinel that has taken the run id of another one is missed under its old run id.
         _require([*check_sentinel_ids(snapshot), *reachable])
     notes = (*(check.detail for check in reachable if check.status != "ok"), *_unmatched_hosts(snapshot, request))
-    if not snapshot.informed_sentinels:
+    if not snapshot.monitoring_sentinels:
         _require(check_master_known(snapshot))
     joined = plan_to_join(snapshot, request) or plan_to_finish_announcing(snapshot, request)
     if joined is not None:

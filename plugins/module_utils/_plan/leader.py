@@ -15,7 +15,7 @@ from .._model.snapshot import SentinelView, Snapshot
 def eligible_leaders(snapshot: Snapshot, target: Address) -> list[SentinelView]:
     """Sentinels eligible to lead, in the order in which they were given. Clients ask them in this order, and the leader knows the new master first."""
     eligible = []
-    for view in snapshot.informed_sentinels:
+    for view in snapshot.monitoring_sentinels:
         entry = view.replica(snapshot.aliases(target))
         if (
             entry is not None
@@ -28,7 +28,7 @@ def eligible_leaders(snapshot: Snapshot, target: Address) -> list[SentinelView]:
     if not eligible:
         eligible = [
             view
-            for view in snapshot.informed_sentinels
+            for view in snapshot.monitoring_sentinels
             if view.replica(snapshot.aliases(target)) is not None and not view.tilt
         ]
     return eligible

@@ -60,7 +60,7 @@ def choose_promoter(
     by_sentinel = (*leaders[1:], *leaders[:1]) if leaders[:1] == [snapshot.sentinels[0].address] else tuple(leaders)
     if wish == PromotedBy.SENTINEL:
         return Promoter(PromotedBy.SENTINEL, "promotion: sentinel was asked for", by_sentinel)
-    scripted = [v.address for v in snapshot.informed_sentinels if v.master and v.master.client_reconfig_script]
+    scripted = [v.address for v in snapshot.monitoring_sentinels if v.master and v.master.client_reconfig_script]
     if scripted and wish != PromotedBy.MODULE:
         reason = (
             f"Sentinel {scripted[0]} has a client-reconfig-script, which is called as leader only if Sentinel promotes"

@@ -53,7 +53,7 @@ def _settings_left(snapshot: Snapshot) -> tuple[Repair, ...]:
 
 def _timeouts_left(snapshot: Snapshot) -> Iterator[Repair]:
     """A ``failover-timeout`` that an interrupted run lowered. The other Sentinels have the old value. If there is none, it was probably the default."""
-    found = {view.address: view.master.failover_timeout_ms for view in snapshot.informed_sentinels if view.master}
+    found = {view.address: view.master.failover_timeout_ms for view in snapshot.monitoring_sentinels if view.master}
     usual_ms = max((it for it in found.values() if it not in LOWERED_TIMEOUTS_MS), default=DEFAULT_TIMEOUT_MS)
     for sentinel, milliseconds in found.items():
         if milliseconds in LOWERED_TIMEOUTS_MS:
@@ -95,7 +95,7 @@ def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
     Raises:
         RefusedError: That failover neither began at the master that the caller expects, nor leads to it or where the caller wants the master.
     """
-    leading = [view for view in snapshot.informed_sentinels if view.master and view.master.failover_in_progress]
+    leading = [view for view in snapshot.monitoring_sentinels if view.master and view.master.failover_in_progress]
     if not leading or leading[0].master is None:
         return None
     view, entry = leading[0], leading[0].master
@@ -134,7 +134,7 @@ def begun_by_a_run(snapshot: Snapshot) -> bool:
     Such a run makes the old master a replica before the failover begins. Sentinel itself does that last. It waits for eight seconds or more after it
     has seen the promotion, and lets the old master follow the promoted replica. Only in a coordinated failover do the servers demote it earlier.
     """
-    led = [view for view in snapshot.informed_sentinels if view.master and view.master.failover_in_progress]
+    led = [view for view in snapshot.monitoring_sentinels if view.master and view.master.failover_in_progress]
     return bool(led) and all(_demoted_before(snapshot, view) for view in led)
 
 
@@ -167,7 +167,7 @@ class Announcement:
 
 def hello_under_way(snapshot: Snapshot) -> Announcement | None:
     """A new master that not every Sentinel knows yet, because a run was interrupted or a Sentinel was away; ``None`` if there is none."""
-    views = [view for view in snapshot.informed_sentinels if view.master and view.current]
+    views = [view for view in snapshot.monitoring_sentinels if view.master and view.current]
     epochs = {view.master.config_epoch for view in views if view.master}
     if len(epochs) < 2:
         return None
@@ -193,7 +193,7 @@ def _announced_replica(snapshot: Snapshot, request: Request) -> Announcement | N
 
     It and the old master follow each other. They do that after the demotion, too, but then the Sentinels still name the old master.
     """
-    views = [view for view in snapshot.informed_sentinels if view.master and view.current]
+    views = [view for view in snapshot.monitoring_sentinels if view.master and view.current]
     epoch = max((view.master.config_epoch for view in views if view.master), default=0)
     aware = [view for view in views if view.master and view.master.config_epoch == epoch]
     named = aware[0].current if aware else None

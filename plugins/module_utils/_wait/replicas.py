@@ -164,7 +164,7 @@ def replication_progress(snapshot: Snapshot, max_lag_bytes: int, excused: Iterab
 def _unsettled_master(snapshot: Snapshot, address: Address | None, master: NodeView | None) -> list[Check]:
     name = snapshot.master_name
     if address is None:
-        named = sorted({str(view.current) for view in snapshot.informed_sentinels if view.current})
+        named = sorted({str(view.current) for view in snapshot.monitoring_sentinels if view.current})
         if not named:
             what = f"no Sentinel that answers knows a master named {name!r}"
             remedy = "Name a Sentinel that answers and watches this master: look at sentinels and master_name."

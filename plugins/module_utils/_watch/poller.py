@@ -49,7 +49,7 @@ class Poller:
         self._events: list[tuple[Address, float, Event]] = []
         self.unsubscribed: dict[Address, str] = {}
         nodes = [node.address for node in snapshot.nodes if node.reachable]
-        self._sentinels = [view.address for view in snapshot.informed_sentinels]
+        self._sentinels = [view.address for view in snapshot.monitoring_sentinels]
         polls: list[tuple[Callable[[Address], None], Address]] = [(self._poll_node, address) for address in nodes]
         polls += [(self._poll_sentinel, address) for address in self._sentinels]
         self._threads = [

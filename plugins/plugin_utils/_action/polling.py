@@ -14,6 +14,8 @@ from typing import Any, Callable, Protocol
 
 from ansible.plugins.action import ActionBase
 
+from ...module_utils._client.clock import Clock
+from ...module_utils._client.polling import polling_loop
 from ...module_utils._wait.deadline import Verdict
 from .._common.display import show
 
@@ -51,7 +53,7 @@ class PollingAction(ActionBase):
         wait: Wait | None = None
         shown: list[str] = []
         changed: dict[str, bool] = {}
-        while True:
+        for _waited_s in polling_loop(Clock(), lambda _s: self._seconds("poll_interval")):
             seen = self._execute_module(module_name=self.module_name, task_vars=task_vars)
             # A later poll does not undo what an earlier one has changed.
             changed = {"changed": True} if seen.get("changed") else changed
@@ -68,7 +70,6 @@ class PollingAction(ActionBase):
                     show(self._display, line)
             if verdict != Verdict.WAIT:
                 break
-            time.sleep(self._seconds("poll_interval"))
         waited_s = wait.waited_s(now_s)
         ended = {"waited_ms": round(1000 * waited_s, 1), "progress": shown}
         return {

@@ -73,7 +73,7 @@ def _wrong_roles(run: Run, replaced: Address, named: Address) -> str:
 
 def epoch_of_move(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> int:
     """The highest epoch that is not later than this move."""
-    before = [view.master.config_epoch for view in run.snapshot.informed_sentinels if view.master]
+    before = [view.master.config_epoch for view in run.snapshot.monitoring_sentinels if view.master]
     ours = [it.config_epoch for it in _entries_at_rest(poll) if run.same_now(it.address, master)]
     return max(epoch, *before, *ours, 0)
 
@@ -102,7 +102,7 @@ def later_failover(run: Run, poll: SentinelPoll, master: Address, epoch: int) ->
 def moved_on_since(run: Run, master: Address) -> FailoverError | None:
     """Poll once whether somebody has moved the master on after the move to ``master``. If so, record it, and return the error to raise."""
     reply = poll_sentinels(run).replies.values()
-    before = [view.master.config_epoch for view in run.snapshot.informed_sentinels if view.master]
+    before = [view.master.config_epoch for view in run.snapshot.monitoring_sentinels if view.master]
     ours = max([*before, *(it.entry.config_epoch for it in reply if run.same_now(it.reported, master))])
     later = [(it.entry.config_epoch, it.reported) for it in reply if it.reported and it.entry.config_epoch > ours]
     if not later:

@@ -211,7 +211,7 @@ def reports_a_third(run: Run, named: Address | None, master: Address) -> bool:
 
 def stays(run: Run, entry: MasterEntry, epoch: int | None) -> bool:
     """Whether a Sentinel that names another master will keep it. A Sentinel accepts no other master for an epoch that it already has."""
-    before = max((view.master.config_epoch for view in run.snapshot.informed_sentinels if view.master), default=0)
+    before = max((view.master.config_epoch for view in run.snapshot.monitoring_sentinels if view.master), default=0)
     heard = epoch is not None and entry.config_epoch >= epoch and entry.config_epoch > before
     return heard and not entry.failover_in_progress
 

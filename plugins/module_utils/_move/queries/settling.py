@@ -164,7 +164,7 @@ def was_down(run: Run, address: Address) -> bool:
     node = snapshot.node(address)
     if node is not None and node.reachable:
         return False
-    views = snapshot.informed_sentinels
+    views = snapshot.monitoring_sentinels
     rows = [entry.down for view in views for entry in view.replicas if snapshot.same(entry.address, address)]
     masters = [
         bool(view.master.flags & {"s_down", "o_down"}) or view.master.last_ok_ping_ms >= DEAD_AFTER_MS

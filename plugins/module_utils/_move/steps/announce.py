@@ -128,4 +128,4 @@ def announce_to_the_rest(run: Run, plan: Plan, epoch: int) -> Promotion:
 
 def _current(run: Run, sentinel: Address) -> Address | None:
     """The master that a Sentinel named when the run began."""
-    return next(view.current for view in run.snapshot.informed_sentinels if view.address == sentinel)
+    return next(view.current for view in run.snapshot.monitoring_sentinels if view.address == sentinel)
