@@ -68,9 +68,9 @@ class PollingAction(ActionBase):
                 shown.append(line)
                 if not self._task.no_log:
                     show(self._display, line)
+            waited_s = wait.waited_s(now_s)
             if verdict != Verdict.WAIT:
                 break
-        waited_s = wait.waited_s(now_s)
         ended = {"waited_ms": round(1000 * waited_s, 1), "progress": shown}
         return {
             **result,
