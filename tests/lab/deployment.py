@@ -164,10 +164,19 @@ class Deployment:
         self._start_all([node for nodes in self._nodes.values() for node in nodes])
         # The nodes come first: a Sentinel that finds a replica out of sync looks at it again only a second later.
         self._wait_until(self._nodes_missing, began_s, timeout_s)
+        self._begin_replication_streams()
         self.sentinels = self._new_sentinels()
         self._start_all(self.sentinels)
         self._wait_until(self._missing, began_s, timeout_s)
         self._tolerate_standstills()
+
+    def _begin_replication_streams(self) -> None:
+        """Move every offset away from 0, without a key. Only a deployment's first hello would do that, up to two seconds later.
+
+        At offset 0 a node that was promoted twice looks like one that came back empty, so a test's result would depend on that hello.
+        """
+        for name in self.master_names:
+            self.master(name).command("PUBLISH", "lab", "started")
 
     @staticmethod
     def _start_all(processes: Sequence[Process]) -> None:

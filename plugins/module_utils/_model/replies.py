@@ -306,6 +306,7 @@ class Replication:
             return not old_master.is_master and has_new_backlog and self.began_at_offset < ended_at
         if self.second_offset <= 1 and (not old_master.is_master or self.replid != old_master.replid):
             # It has taken over nothing from another node. Its offset shows nothing: its own writes count there, and the old master may have copied it.
+            # Two promotions at offset 0 look the same, and a master can hold data at offset 0. So that case is in doubt, too.
             return True
         return self.began_behind(old_master)
 

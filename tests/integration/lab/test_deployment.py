@@ -73,6 +73,12 @@ def test_a_ready_deployment_is_what_sentinel_says_it_is(shared: Deployment) -> N
         assert sentinel.command("SENTINEL", "CKQUORUM", "mymaster").startswith("OK 3 usable Sentinels")
 
 
+def test_a_new_deployment_has_an_offset_and_no_key() -> None:
+    with Deployment() as deployment, deployment.master().client() as client:
+        assert client.info("replication")["master_repl_offset"] > 0
+        assert client.dbsize() == 0
+
+
 def test_a_write_reaches_every_replica(shared: Deployment) -> None:
     with shared.master().client() as client:
         client.set("key", "value")

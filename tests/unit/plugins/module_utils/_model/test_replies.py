@@ -355,6 +355,7 @@ def master_of(replid: str, offset: int, replid2: str = "0" * 40, second_offset: 
     ("new", "has_broken"),
     [
         pytest.param(master_of("b", 9_000, "a", 501), False, id="promoted with everything"),
+        pytest.param(master_of("c", 9_000, "b", 501), False, id="promoted twice"),
         pytest.param(master_of("a", 9_000), False, id="the old master itself"),
         pytest.param(master_of("b", 0, "c", 1), True, id="promoted empty"),
         # A master without a backlog forgets its earlier replid when its first replica connects (syncCommand).
@@ -364,3 +365,8 @@ def master_of(replid: str, offset: int, replid2: str = "0" * 40, second_offset: 
 )
 def test_a_master_that_was_promoted_empty_does_not_pass_for_the_successor(new: Replication, has_broken: bool) -> None:
     assert new.has_broken_with(master_of("a", 500)) is has_broken
+
+
+def test_at_offset_0_only_the_replid_shows_the_successor() -> None:
+    assert not master_of("b", 100, "a", 1).has_broken_with(master_of("a", 0))
+    assert master_of("c", 100, "b", 1).has_broken_with(master_of("a", 0))
