@@ -43,7 +43,8 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
 
 def _are_too_few(rows: Sequence[MasterEntry]) -> bool:
     """Whether these Sentinels all see their master down, and are no quorum or no majority."""
-    if not rows or not all("s_down" in row.flags for row in rows):
+    # Sentinel also flags a master that answers, if it has long reported the role of a replica. Such a node has not died.
+    if not rows or not all("s_down" in row.flags and row.last_ok_ping_ms >= row.down_after_ms for row in rows):
         return False
     if len(rows) < rows[0].quorum:
         # If they have a quorum all the same, a further Sentinel is alive and only this host does not reach it.

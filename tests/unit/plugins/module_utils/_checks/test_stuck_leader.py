@@ -28,8 +28,15 @@ from unit.builders import L0, L1, L2, NAME, OM, R, master_entry
 def test_it_is_named_only_if_waiting_does_not_help(
     state: str, others: list, flags: set[str], quorum: int, is_stuck: bool
 ) -> None:
-    entry = replace(master_entry(), quorum=quorum, known_peers=2)
+    entry = replace(master_entry(), quorum=quorum, known_peers=2, last_ok_ping_ms=6000)
     replies = {it: (replace(entry, address=R, flags=frozenset(flags)), R) for it in others}
     check = stuck_leader(Snapshot(NAME, (), ()), {L0: (replace(entry, address=OM, failover_state=state), R), **replies})
     assert (check is not None) is is_stuck
     assert check is None or f"Send SENTINEL FAILOVER {NAME} to Sentinel {L1}" in check.remedy
+
+
+def test_a_node_that_answers_is_not_called_dead_for_its_role() -> None:
+    """A Sentinel that has missed the last failovers still monitors the promoted node, and flags it for having been a replica."""
+    leader = master_entry(address=OM, failover_state="reconf_slaves")
+    behind = master_entry(address=R, flags=frozenset({"s_down"}), role_reported="slave", last_ok_ping_ms=400)
+    assert stuck_leader(Snapshot(NAME, (), ()), {L0: (leader, R), L1: (behind, R)}) is None
