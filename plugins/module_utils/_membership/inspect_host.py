@@ -67,10 +67,12 @@ def inspect_host(job: Job, request: ReplaceRequest) -> dict[str, Any]:
             # Nothing can be judged before the move is finished. The comparison then checks all of it.
             found["unfinished"].append(snapshot.master_name)
             _add(found, snapshot, pairs, request)
+            # The Sentinels may report different masters, so the old node need not count as the master.
+            _avoid_newer_hosts(found, snapshot, request)
         elif pairs or sentinels:
             _add(found, _with_successors(job, snapshot, pairs, request), pairs, request)
     is_avoided = any(job.pool.resolve(host) == job.pool.resolve(new) for host in found["avoid"])
-    found["prefer"] = [new] if found["has_master"] and not is_avoided else []
+    found["prefer"] = [new] if (found["has_master"] or found["unfinished"]) and not is_avoided else []
     left = [*(row["old"] for row in found["nodes"]), *found["sentinels"]]
     said = f"The Sentinels know of {joined(left)} on {old}." if left else f"No Sentinel lists a server on {old}."
     return {**found, "notes": job.notes, "msg": said}
@@ -133,4 +135,8 @@ def _add(found: dict[str, Any], snapshot: Snapshot, pairs: Sequence[Pair], reque
         found["nodes"].append({**names, "is_master": is_master})
         if is_master:
             found["has_master"] = True
-            found["avoid"] = sorted({*found["avoid"], *too_new_for_a_master(snapshot, request.old_host)})
+            _avoid_newer_hosts(found, snapshot, request)
+
+
+def _avoid_newer_hosts(found: dict[str, Any], snapshot: Snapshot, request: ReplaceRequest) -> None:
+    found["avoid"] = sorted({*found["avoid"], *too_new_for_a_master(snapshot, request.old_host)})

@@ -156,3 +156,15 @@ def test_a_move_that_a_killed_run_left_half_done_is_named_and_a_dead_master_is_r
     del model.nodes[MASTER]
     with pytest.raises(FailoverError, match="Connection refused"):
         plan(model)
+
+
+@pytest.mark.parametrize(("version", "prefer", "avoid"), [("7.0.15", [D], []), ("8.0.2", [], [D])])
+def test_a_half_done_move_is_steered_while_the_sentinels_report_different_masters(version, prefer, avoid):
+    model = with_a_new_server(version=version)
+    present(model)
+    model.nodes[MASTER].master = OTHER
+    table = model.tables[model.sentinels[1]]["m0"]
+    table.master, table.replicas = OTHER, table.replicas - {OTHER} | {MASTER}
+    found = plan(model)
+    assert (found["unfinished"], found["has_master"]) == (["m0"], False)
+    assert (found["prefer"], found["avoid"]) == (prefer, avoid)
