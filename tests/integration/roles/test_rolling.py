@@ -190,6 +190,23 @@ def test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there(
 
 
 @pytest.mark.exhaustive
+def test_a_run_that_has_left_the_only_replica_cordoned_resumes(workspace: Workspace, tmp_path: Path) -> None:
+    work, state = tmp_path / "work.yml", tmp_path / "state.json"
+    given = {"rolling_cordon": True, "rolling_min_replicas": 0, "rolling_maintenance_tasks": str(work)}
+    with Deployment(replicas=1, host=HOSTS[:3], down_after_ms=5000) as pair:
+        look_often(pair.sentinels)
+        first_master, (replica,) = pair.master(), pair.replicas()
+        work.write_text("- ansible.builtin.fail:\n")
+        assert roll(workspace, pair, "", state, **given).message.startswith("Stopped at redis-2, during")
+        assert priority(replica) == 2_000_000_100
+        work.write_text("- ansible.builtin.debug:\n")
+        again = roll(workspace, pair, "", state, **given)
+        assert again.succeeded, again.stdout
+        assert pair.master() is replica
+        assert (priority(first_master), priority(replica)) == (100, 100)
+
+
+@pytest.mark.exhaustive
 def test_the_host_in_hand_is_cordoned_until_it_is_done(fleet: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     work = tmp_path / "work.yml"
     there = [node for name in NAMES for node in fleet.nodes(name) if node.host == HOSTS[0]]

@@ -225,7 +225,14 @@ def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: in
     return f"{left} replicas of {group.name} in sync would be left, and {least}."
 
 
-def batches(groups: Sequence[MasterGroup], wanted: Sequence[str], serial: int, min_replicas: int) -> list[list[str]]:
+def cordoned_hosts(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> list[str]:
+    """Those of these hosts that have a cordoned node."""
+    return sorted({node.host for group in groups for node in group.on(hosts) if node.is_cordoned})
+
+
+def batches(
+    groups: Sequence[MasterGroup], wanted: Sequence[str], serial: int, min_replicas: int, first: Sequence[str] = ()
+) -> list[list[str]]:
     """The order in which the hosts are taken away, as a list of batches. The hosts of a batch go together.
 
     Hosts without a master come first, so that the masters of later hosts can move to a host that is done. Of the other hosts, those with
@@ -236,6 +243,7 @@ def batches(groups: Sequence[MasterGroup], wanted: Sequence[str], serial: int, m
         wanted: The hosts.
         serial: How many may go together, at most.
         min_replicas: How many replicas in sync each master must keep.
+        first: The hosts that go before all others.
 
     Raises:
         RefusalError: A host cannot be taken away, not even alone.
@@ -245,7 +253,7 @@ def batches(groups: Sequence[MasterGroup], wanted: Sequence[str], serial: int, m
         if reason:
             raise RefusalError(reason)
     position = {host: number for number, host in enumerate(wanted)}
-    left = sorted(wanted, key=lambda host: (masters_on(groups, host), position[host]))
+    left = sorted(wanted, key=lambda host: (host not in first, masters_on(groups, host), position[host]))
     found: list[list[str]] = []
     while left:
         batch = [left.pop(0)]

@@ -18,6 +18,7 @@ from .order import (
     MasterGroup,
     RefusalError,
     batches,
+    cordoned_hosts,
     named_hosts,
     read_groups,
     refuse_second_names,
@@ -58,11 +59,13 @@ def plan(seen: Result) -> dict[str, Any]:
         )
         said = _about_the_file(seen, record, is_resumed=record is stored)
         _refuse_late(seen, str(seen["now"]))
-        _refuse_unhealthy(seen)
-        if seen.get("cordon") and record is not stored:
-            _refuse_earlier_cordons(groups, wanted)
         left = [host for host in wanted if host not in record.done]
-        order = batches(groups, left, max(1, int(seen["serial"])), int(seen["min_replicas"]))
+        cordoned = cordoned_hosts(groups, left) if seen.get("cordon") else []
+        if record is not stored:
+            _refuse_earlier_cordons(cordoned)
+        _refuse_unhealthy(seen, [group.name for group in groups if _has_cordoned_replica_in_sync(group, cordoned)])
+        # No master can move to a host at which the run has stopped, until that host is done and its cordon is lifted.
+        order = batches(groups, left, max(1, int(seen["serial"])), int(seen["min_replicas"]), first=cordoned)
     except RefusalError as refusal:
         return {**nothing, "refusal": f"{refusal} Nothing was done."}
     return {
@@ -76,9 +79,13 @@ def plan(seen: Result) -> dict[str, Any]:
     }
 
 
-def _refuse_earlier_cordons(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> None:
+def _has_cordoned_replica_in_sync(group: MasterGroup, hosts: Sequence[str]) -> bool:
+    return any(node.is_eligible and node.is_cordoned and node.address != group.master for node in group.on(hosts))
+
+
+def _refuse_earlier_cordons(cordoned: Sequence[str]) -> None:
     """Refuse to begin a maintenance that would lift a cordon which it has not set."""
-    if cordoned := sorted({node.host for group in groups for node in group.on(hosts) if node.is_cordoned}):
+    if cordoned:
         raise RefusalError(
             f"rolling_cordon would lift the cordon that is on {', '.join(cordoned)} already. "
             "Leave such hosts out of rolling_hosts, or lift their cordon with the module cordon."
@@ -121,14 +128,24 @@ def _refuse_late(seen: Result, now: str) -> None:
         raise RefusalError(f"No host is begun: {why}.")
 
 
-def _refuse_unhealthy(seen: Result) -> None:
+def _refuse_unhealthy(seen: Result, own_cordon: Sequence[str]) -> None:
     """Refuse the maintenance if a check of any master has failed and is not waived.
+
+    Args:
+        seen: As for ``plan``.
+        own_cordon: The masters with a replica that is in sync, and that this maintenance has cordoned. It counts as eligible.
 
     Raises:
         RefusalError: Such a check has failed.
     """
-    waivers = set(listed(seen.get("waivers")))
-    failed = [f"{name}: {text}" for name, text in failed_checks(seen.get("health") or (), waivers)]
+    waivers = listed(seen.get("waivers"))
+    failed = [
+        f"{name}: {text}"
+        for result in seen.get("health") or ()
+        for name, text in failed_checks(
+            [result], [*waivers, *(["fit_replicas"] if result.get("item") in own_cordon else [])]
+        )
+    ]
     if failed:
         raise RefusalError(f"The deployment is not fit: {'; '.join(failed)}.")
 

@@ -248,6 +248,29 @@ def test_no_maintenance_begins_that_would_lift_the_cordon_of_somebody_else() -> 
     assert plan(asked(masters, cordon=True, state=state(["redis-4"])))["refusal"] == "", "a stopped run has set it"
 
 
+def unfit(name: str, check: str = "fit_replicas") -> dict[str, Any]:
+    return {"item": name, "checks": [{"name": check, "status": "critical", "detail": "none"}]}
+
+
+def resumed(masters: Mapping[str, Any], *health: Mapping[str, Any], cordon: bool = True) -> dict[str, Any]:
+    return plan(asked(masters, cordon=cordon, min_replicas=0, state=state([], list(HOSTS)[:3]), health=health))
+
+
+def test_its_own_cordon_on_the_only_replica_does_not_keep_a_maintenance_from_resuming() -> None:
+    masters = {"shop": master(6379, (1, 2), cordoned=True), "cart": master(6380, (1, 3))}
+    assert resumed(masters, unfit("shop"))["refusal"] == ""
+    assert "shop: fit_replicas" in resumed(masters, unfit("shop"), cordon=False)["refusal"]
+    assert "shop: quorum" in resumed(masters, unfit("shop", "quorum"))["refusal"]
+    assert "cart: fit_replicas" in resumed(masters, unfit("cart"))["refusal"]
+    masters["shop"] = master(6379, (1, 2), cordoned=True, replication={"link_up": False})
+    assert "shop: fit_replicas" in resumed(masters, unfit("shop"))["refusal"]
+
+
+def test_the_host_that_a_stopped_run_has_left_cordoned_goes_first_even_with_a_master() -> None:
+    masters = {"shop": master(6379, (1, 2), cordoned=True), "cart": master(6380, (2, 1))}
+    assert resumed(masters)["order"] == ["redis-2", "redis-3", "redis-1"]
+
+
 def test_a_maintenance_that_ended_is_begun_anew() -> None:
     found = plan(asked(MIXED, state=state(list(HOSTS), ended_at=NOW), now=LATER))
     assert len(found["order"]) == 5
