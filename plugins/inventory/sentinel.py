@@ -17,7 +17,7 @@ description:
   - Groups are C(redis_masters), C(redis_replicas) and C(redis_sentinels), and for each master C(redis_NAME) with the children C(redis_master_of_NAME),
     C(redis_replicas_of_NAME) and C(redis_sentinels_of_NAME). A character that a group name may not have becomes an underscore. If two masters would share a
     group, the source fails.
-  - The master is the node that a majority of the answering Sentinels names. Without a majority, a warning says what each of them said, and the nodes are in
+  - The master is the node that a majority of the answering Sentinels reports. Without a majority, a warning says what each of them said, and the nodes are in
     neither C(redis_masters) nor C(redis_replicas) because of this master.
   - A server that cannot be asked is in the inventory all the same, with the reason in its C(error). If no Sentinel can be asked, the source fails.
   - A node that the Sentinels list but that belongs to another deployment is left out, and a warning names it.

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: master
-short_description: The address of the current master, as a majority of the Sentinels names it
+short_description: The address of the current master, as a majority of the Sentinels reports it
 version_added: 0.1.0
 description:
   - Asks the named Sentinels, and the other Sentinels that they know, which node is the master. Returns the address that a majority of all of them names.
@@ -80,7 +80,7 @@ class LookupModule(LookupBase):
         """The address of each master.
 
         Raises:
-            AnsibleError: No majority of the Sentinels names one master, or an option cannot be used.
+            AnsibleError: No majority of the Sentinels reports one master, or an option cannot be used.
         """
         self.set_options(var_options=variables, direct=options)
         names = [str(term) for term in terms]

@@ -306,7 +306,7 @@ lossless_reason:
 write_gap_ms:
   description:
     - The write pause, in milliseconds. It begins when the old master stops acknowledging writes. It ends when the new master takes writes and
-      every Sentinel names it. Null without a fence, and if that end was not reached.
+      every Sentinel reports it. Null without a fence, and if that end was not reached.
     - If an attempt was rolled back and the move was repeated, the longest of these times. A note has the time of each attempt that was rolled back.
     - If Sentinel promoted another replica, the run tries to move the master a second time. This is then the longer of the two write pauses, and a note names
       both. Null if one of them is not known.
@@ -315,7 +315,7 @@ write_gap_ms:
   sample: 11.4
 agree_ms:
   description:
-    - Milliseconds from the promotion until every Sentinel named the new master. They are a part of RV(write_gap_ms).
+    - Milliseconds from the promotion until every Sentinel reported the new master. They are a part of RV(write_gap_ms).
     - Null if the run did not see both.
   returned: always
   type: float

@@ -174,7 +174,7 @@ snapshot:
       description: When it was taken, in UTC.
       type: str
     master:
-      description: The address that all Sentinels name. Null if they disagree.
+      description: The address that all Sentinels report. Null if they disagree.
       type: str
     sentinels:
       description: What each Sentinel says.

@@ -12,7 +12,7 @@ module: replication_marker
 short_description: Prove replication by a key that is written on the master and read on every replica
 version_added: 0.1.0
 description:
-  - Writes one key with a short life on the master that the Sentinels name, and reads it on every replica until it is there.
+  - Writes one key with a short life on the master that the Sentinels report, and reads it on every replica until it is there.
   - It is the plainest proof that the master takes writes and that they reach everybody.
   - The key has a name that no other run uses. It is left to expire, so nobody needs the permission to delete it.
 author:

@@ -74,7 +74,7 @@ masters:
       description: The worst status of its checks.
       type: str
     master:
-      description: The address that all Sentinels name. Null if they disagree.
+      description: The address that all Sentinels report. Null if they disagree.
       type: str
     replicas:
       description: How many replicas are known, including those that are down.
@@ -89,7 +89,7 @@ masters:
       description: How many Sentinels are known.
       type: int
     sentinels_agreeing:
-      description: The size of the largest group of them that name one master.
+      description: The size of the largest group of them that report one master.
       type: int
     would_promote:
       description: The replica that a move without a target would promote. Null if it would be refused, or would first finish something else.

@@ -60,7 +60,7 @@ masters:
   type: dict
   contains:
     master:
-      description: The address that all Sentinels name. Null if they disagree.
+      description: The address that all Sentinels report. Null if they disagree.
       type: str
     sentinels:
       description: What each Sentinel says.

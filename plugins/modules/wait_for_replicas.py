@@ -55,7 +55,7 @@ settled:
   type: bool
   sample: true
 master:
-  description: The master that all Sentinels name. Null if they do not agree.
+  description: The master that all Sentinels report. Null if they do not agree.
   returned: when the deployment could be asked
   type: dict
   contains:

@@ -78,7 +78,7 @@ missing:
   elements: dict
   contains:
     master_name:
-      description: Of which master. Null as long as no Sentinel has named one.
+      description: Of which master. Null as long as no Sentinel has reported one.
       type: str
     server:
       description: At which server, as C(host:port). Null if at none.

@@ -89,7 +89,7 @@ old_master:
       type: int
   sample: {host: 192.0.2.21, port: 6379}
 new_master:
-  description: The master that every Sentinel names afterwards. Null if there is none yet.
+  description: The master that every Sentinel reports afterwards. Null if there is none yet.
   returned: when the deployment could be asked
   type: dict
   contains:
@@ -123,14 +123,14 @@ figures_ms:
       description: Until a replica is a master.
       type: float
     named:
-      description: Until every Sentinel that answers names it.
+      description: Until every Sentinel that answers reports it.
       type: float
     followed:
       description: Until every other replica that was there before follows it, with its link up.
       type: float
   sample: {detected: 5120.3, agreed: 5180.0, elected: 5290.1, promoted: 5510.7, named: 6530.2, followed: 6610.9}
 write_gap_ms:
-  description: The write pause, until a replica was promoted and every Sentinel named it. Null if that has not happened.
+  description: The write pause, until a replica was promoted and every Sentinel reported it. Null if that has not happened.
   returned: always
   type: float
   sample: 6530.2
@@ -208,7 +208,7 @@ from ..module_utils._watch.timing import (
     missing_bytes,
     new_master,
     stopped_s,
-    story,
+    timeline_of,
     verdict,
     write_gap_ms,
 )
@@ -231,7 +231,7 @@ def _failed(error: str, message: str, remedy: str) -> dict[str, Any]:
 
 
 def master_to_watch(snapshot: Snapshot, expected: tuple[Address, ...]) -> Address:
-    """The master that all Sentinels name.
+    """The master that all Sentinels report.
 
     Raises:
         RefusedError: The Sentinels do not agree on a master, or it is not the one that the caller expects.
@@ -239,7 +239,7 @@ def master_to_watch(snapshot: Snapshot, expected: tuple[Address, ...]) -> Addres
     require_master(snapshot)
     master = snapshot.master_address
     if master is None:
-        raise RefusedError("sentinels_disagree", "the Sentinels name different masters", "Look with topology_info.")
+        raise RefusedError("sentinels_disagree", "the Sentinels report different masters", "Look with topology_info.")
     if expected and not snapshot.same(expected[0], master):
         raise RefusedError(
             "expected_master_mismatch",
@@ -264,7 +264,7 @@ def shown(seen: Watched) -> dict[str, Any]:
         "figures_ms": {**dict.fromkeys(STAGES), **figures},
         "write_gap_ms": write_gap_ms(figures),
         "missing_bytes": missing_bytes(seen),
-        "timeline": story(seen, since_s),
+        "timeline": timeline_of(seen, since_s),
     }
 
 

@@ -189,7 +189,7 @@ def loop(deployment: Deployment, masters: int, until: str, pause_ms: float) -> s
         written = writers.end(timeout_s=120.0)
     lost = lost_writes(deployment, written)
     return (
-        f"SENTINEL FAILOVER, until {'the old master is a replica' if until == 'replica' else 'the Sentinel names a new master'}: "
+        f"SENTINEL FAILOVER, until {'the old master is a replica' if until == 'replica' else 'the Sentinel reports a new master'}: "
         f"{seconds:.2f} s a master, {lost} acknowledged writes lost"
     )
 

@@ -52,7 +52,7 @@ PLAN_LINES: dict[str, Step] = {
     "lower failover-timeout": TRIGGER,
     "send SENTINEL FAILOVER": TRIGGER,
     "the master, and tell the Sentinels": PROMOTE,
-    "become the master, and every Sentinel name it": PROMOTE,
+    "become the master, and every Sentinel report it": PROMOTE,
     "rewrite the configuration of": DISCONNECT,
     "see every replica follow": SETTLE,
     "restore the priorities": SETTLE,

@@ -202,7 +202,7 @@ class Lab:
         return next(host for host in self.hosts if host.node == node)
 
     def named(self) -> dict[str, str]:
-        """The master that each Sentinel names."""
+        """The master that each Sentinel reports."""
         return {host.sentinel: ":".join(self._sentinel(host, "GET-MASTER-ADDR-BY-NAME")[0]) for host in self.hosts}
 
     def roles(self) -> dict[str, str]:
@@ -231,11 +231,11 @@ class Lab:
         return found
 
     def ailments(self) -> list[str]:
-        """List what is wrong. Every Sentinel must reach all hosts and name the same master, and all other nodes must follow that master."""
+        """List what is wrong. Every Sentinel must reach all hosts and report the same master, and all other nodes must follow that master."""
         questions = ("GET-MASTER-ADDR-BY-NAME", "MASTER", "REPLICAS", "SENTINELS")
         said = {host.sentinel: self._sentinel(host, *questions) for host in self.hosts}
         named = {sentinel: ":".join(replies[0]) for sentinel, replies in said.items()}
-        found = [] if len(set(named.values())) == 1 else [f"the Sentinels name {named}"]
+        found = [] if len(set(named.values())) == 1 else [f"the Sentinels report {named}"]
         master = next(iter(named.values()))
         for node, role in self.roles().items():
             if role != ("master" if node == master else f"follows {master} connected"):
@@ -422,7 +422,7 @@ def _contradictions_of_no_move(lab: Lab, result: Mapping[str, Any], old: Host) -
     if roles[old.node] != "master" or not lab.takes_writes(old):
         found.append(f"{outcome}, and {old.node} is no master that takes writes: {roles}")
     if set(lab.named().values()) != {old.node}:
-        found.append(f"{outcome}, and the Sentinels name {lab.named()}")
+        found.append(f"{outcome}, and the Sentinels report {lab.named()}")
     return found
 
 
@@ -433,7 +433,7 @@ def _contradictions_of_a_move(lab: Lab, result: Mapping[str, Any]) -> list[str]:
     while (named := lab.named()) and set(named.values()) != {master} and time.monotonic() < deadline_s:
         time.sleep(RETRY_S)
     if outcome != "incomplete" and set(named.values()) != {master}:
-        found.append(f"{outcome}, and the Sentinels name {named}")
+        found.append(f"{outcome}, and the Sentinels report {named}")
     if roles[master] != "master" or not lab.takes_writes(lab.by_node(master)):
         found.append(f"{outcome}, and {master} is no master that takes writes: {roles}")
     # A run with nothing to do does not wait for the replicas. After a cut a link may still be on its way back.

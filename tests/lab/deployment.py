@@ -332,9 +332,9 @@ class Deployment:
                     missing = [str(error)]
                 yield from (f"{sentinel.name}: {what}" for what in missing)
             if len(shown) > 1:
-                yield f"the Sentinels name different masters of {name}: {dict(shown)}"
+                yield f"the Sentinels report different masters of {name}: {dict(shown)}"
             stale = [node for node in self.nodes(name) if node.address in shown and node is not self._master_of(name)]
-            yield from (f"the Sentinels name {node.address}, which is not the master of {name}" for node in stale)
+            yield from (f"the Sentinels report {node.address}, which is not the master of {name}" for node in stale)
 
     def _view_missing(self, client: redis.Redis, name: str) -> list[str]:
         master = _fields(_ask(client, "SENTINEL", "MASTER", name))

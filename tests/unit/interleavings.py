@@ -506,7 +506,7 @@ def let_follow(state: State, scene: Scene, protocol: Protocol) -> Iterator[State
 
 
 def wait(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
-    """Tell nobody. Everything follows the master that Sentinel names in its own time."""
+    """Tell nobody. Everything follows the master that Sentinel reports in its own time."""
     yield at(state, "unknown")
     named = {one.named for one in state.sentinels} - {OM}
     at_rest = not any(one.busy or one.waiting for one in state.sentinels)

@@ -457,7 +457,7 @@ INCOMPLETE = failed(
 UNHEARD = failed(
     "incomplete",
     "left_to_do",
-    f"the master is {NEW}; left to do: Sentinel {THIRD} names {OLD}",
+    f"the master is {NEW}; left to do: Sentinel {THIRD} reports {OLD}",
     "A new failover heals it: nothing else makes that Sentinel change its mind.",
     lossless=True,
     lossless_reason=f"{NEW} had applied offset 2047, the last that {OLD} reached when it stopped being a master",
@@ -469,9 +469,9 @@ UNHEARD = failed(
         .begin(1040.3, ANNOUNCE)
         .say(1043.4, EntryKind.ANNOUNCED, LEADER)
         .say(1048.0, EntryKind.ANNOUNCED, SECOND)
-        .say(1049.2, EntryKind.ANNOUNCE_FAILED, THIRD, f"it names {OLD}")
+        .say(1049.2, EntryKind.ANNOUNCE_FAILED, THIRD, f"it reports {OLD}")
         .begin(1049.3, SETTLE)
-        .say(4162.3, EntryKind.NOT_SETTLED, THIRD, f"it names {OLD}")
+        .say(4162.3, EntryKind.NOT_SETTLED, THIRD, f"it reports {OLD}")
         .result()
     ),
     replicas=[replica(OTHER), replica(OLD)],

@@ -89,7 +89,7 @@ def kinds(result: dict[str, Any]) -> list[str]:
 
 
 def named(world: World) -> set[Address]:
-    """The masters that the Sentinels name, as far as these are awake."""
+    """The masters that the Sentinels report, as far as these are awake."""
     return {sentinel.named for sentinel in world.sentinels.values() if sentinel.awake}
 
 

@@ -34,7 +34,7 @@ DANGEROUS = {
     r"strategy=plain|SENTINEL FAILOVER alone": r"accept|throw away|lost|leaves the old master writable",
     # A reset makes a Sentinel forget every server that is not attached at that moment, and abandon its failover.
     # A leader then names the node that it watches again. That is right only if this node is the master again.
-    r"SENTINEL RESET": r"never during a failover|no failover is going on|Only if it then names {}, which the leader still watches",
+    r"SENTINEL RESET": r"never during a failover|no failover is going on|Only if it then reports {}, which the leader still watches",
     # Applications that ask for that name find no master any more.
     r"SENTINEL REMOVE": r"applications|which of these nodes is the master|at the address of the others",
     r"FAILOVER ABORT": r"Wait for it to end|wait",

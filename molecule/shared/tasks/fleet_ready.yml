@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Returns when this host of a fleet is ready: its replicas are in sync, and its Sentinel knows and reaches all servers, and names the same masters as
+# Returns when this host of a fleet is ready: its replicas are in sync, and its Sentinel knows and reaches all servers, and reports the same masters as
 # the other Sentinels.
 ---
 - name: Wait until everybody is in sync and known

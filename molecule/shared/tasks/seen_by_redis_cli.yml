@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 # Checks with redis-cli, which knows nothing of the collection, that `seen_master` (host:port) is the master of a deployment, that all other nodes
-# follow it, that every Sentinel names it, and that nothing is left of a failover. Runs on every host of the deployment.
+# follow it, that every Sentinel reports it, and that nothing is left of a failover. Runs on every host of the deployment.
 ---
 - name: Ask node and Sentinel for role and master, and for what a failover may leave, in memory and in the file
   ansible.builtin.raw: |

@@ -78,7 +78,7 @@ def access_check(kind: str, address: Address, error: str, error_code: str) -> Ch
 
 
 def may_be_master(snapshot: Snapshot, address: Address) -> bool:
-    """Whether a node that does not answer may be the master: the Sentinels name it, or do not name one master."""
+    """Whether a node that does not answer may be the master: the Sentinels report it, or do not report one master."""
     return snapshot.master_address is None or snapshot.same(address, snapshot.master_address)
 
 

@@ -110,7 +110,7 @@ class CheckContext:
 
     @property
     def master(self) -> NodeView | None:
-        """The node that all Sentinels name, if it can be asked."""
+        """The node that all Sentinels report, if it can be asked."""
         return self._asked(self.snapshot.master_address)
 
     @property

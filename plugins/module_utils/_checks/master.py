@@ -45,7 +45,7 @@ def check_master_node(snapshot: Snapshot) -> list[Check]:
     replication = node.replication
     if node.role is None or replication is None or not node.is_master:
         following = f" of {node.role.master}" if node.role and node.role.master else ""
-        detail = f"the Sentinels name {address}, but it says it is a replica{following}"
+        detail = f"the Sentinels report {address}, but it says it is a replica{following}"
         remedy = (
             "Look at it with topology_info. If a failover was interrupted, run redis_ha.sentinel.failover as soon as "
             "the node that it follows can be asked: the run finishes that failover."
@@ -88,7 +88,7 @@ def check_master_node(snapshot: Snapshot) -> list[Check]:
 
 
 def has_restarted_as_replica(snapshot: Snapshot, master: NodeView) -> bool:
-    """Whether the node that the Sentinels name was a master, and came back as a replica of one of its own replicas.
+    """Whether the node that the Sentinels report was a master, and came back as a replica of one of its own replicas.
 
     That happens if its configuration file or its command line names that replica as its master. It may have come back without its data. A master that
     an interrupted run has demoted has run for longer than the link of that replica has been down.
@@ -109,7 +109,7 @@ def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
     for other in own_nodes(snapshot):
         if not other.is_master or other.replication is None or snapshot.same(other.address, master.address):
             continue
-        text = f"the Sentinels name {master.address}, but {other.address} says it is a master, too"
+        text = f"the Sentinels report {master.address}, but {other.address} says it is a master, too"
         apart = written_apart(master.replication, other.replication)
         if apart == 0:
             text += f"; it has the same history, and has taken no write since {master.address} took over"
@@ -206,7 +206,7 @@ def check_one_master(context: CheckContext) -> list[Check]:
         return [
             finding(
                 CRITICAL,
-                f"no node says that it is a master; the Sentinels name {named or 'different ones'}",
+                f"no node says that it is a master; the Sentinels report {named or 'different ones'}",
                 "Run redis_ha.sentinel.failover again: it finishes what was interrupted. Sentinel itself takes much longer.",
             )
         ]
@@ -214,14 +214,14 @@ def check_one_master(context: CheckContext) -> list[Check]:
         return [
             finding(
                 CRITICAL,
-                f"{masters[0]} says that it is the master; the Sentinels name {named or 'different ones'}",
+                f"{masters[0]} says that it is the master; the Sentinels report {named or 'different ones'}",
                 "Wait ten seconds and look again. If they still differ, run redis_ha.sentinel.failover with expected_master.",
             )
         ]
     return [
         finding(
             CRITICAL,
-            f"{joined(masters)} all say that they are masters; the Sentinels name {named or 'different ones'}",
+            f"{joined(masters)} all say that they are masters; the Sentinels report {named or 'different ones'}",
             "Sentinel demotes those that it does not name within about 20 s: wait and look again. What is written to them meanwhile is lost.",
         )
     ]

@@ -99,7 +99,7 @@ def _why_missing(view: SentinelView) -> Check:
 def _check_known_and_agreed(snapshot: Snapshot) -> list[Check]:
     epochs = {view.master.config_epoch for view in snapshot.monitoring_sentinels if view.master}
     return critical([*check_master_known(snapshot), *check_sentinels_agree(snapshot)]) or [
-        ok(f"all name {snapshot.master_address}, configuration epoch {joined(sorted(epochs))}")
+        ok(f"all report {snapshot.master_address}, configuration epoch {joined(sorted(epochs))}")
     ]
 
 
@@ -126,7 +126,7 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
 
 
 def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
-    """All Sentinels name one master, with one configuration epoch."""
+    """All Sentinels report one master, with one configuration epoch."""
     views = snapshot.monitoring_sentinels
     opinions = {
         (snapshot.identity(view.current) if view.current else None, view.master.config_epoch)
@@ -134,7 +134,7 @@ def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
         if view.master
     }
     if len(opinions) <= 1:
-        return [ok(f"all name {snapshot.master_address}")]
+        return [ok(f"all report {snapshot.master_address}")]
     text = "; ".join(
         f"{view.address} says {view.current} of epoch {view.master.config_epoch}" for view in views if view.master
     )
@@ -142,7 +142,7 @@ def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
 
 
 def unresolved(host: str) -> str:
-    """Say why a Sentinel that has heard of a master does not name it, and what to do."""
+    """Say why a Sentinel that has heard of a master does not report it, and what to do."""
     return (
         f"its host cannot resolve {host}, or the host name of the Sentinel that told it. The Sentinel does not correct this by itself, even once the name "
         "resolves. Make the name resolve there, then SENTINEL REMOVE and SENTINEL MONITOR on this Sentinel, at the address of the others"
@@ -174,10 +174,10 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
         )
     if len({epoch for _address, epoch in opinions}) == 1:
         if (master := _unresolved_master(snapshot)) is not None:
-            return f"{master} is the master. If a Sentinel names another one, {unresolved(master.host)}."
+            return f"{master} is the master. If a Sentinel reports another one, {unresolved(master.host)}."
         return (
             "Sentinels of one epoch never agree by themselves: they were set up with different masters, or two failovers began at once. Find out, "
-            "with topology_info, which of these nodes is the master. On each Sentinel that names another node: SENTINEL REMOVE. Only then, on each of "
+            "with topology_info, which of these nodes is the master. On each Sentinel that reports another node: SENTINEL REMOVE. Only then, on each of "
             "them: SENTINEL MONITOR with the address of the master."
         )
     return (

@@ -35,7 +35,7 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
                 " Without this Sentinel the others are too few to replace it",
                 f"Waiting does not help, and do not start it yet: the replicas would copy what it had saved last. Send SENTINEL FAILOVER {entry.name}"
                 f" to Sentinel {next(iter(others))}: it promotes another replica, and writes that only {master} had are lost. Only if it then"
-                f" names {entry.address}, which the leader still watches, send SENTINEL RESET {entry.name} to Sentinel {leader} at once."
+                f" reports {entry.address}, which the leader still watches, send SENTINEL RESET {entry.name} to Sentinel {leader} at once."
                 " The module forget cannot do that: it refuses during a failover.",
             )
     return None

@@ -22,7 +22,7 @@ def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewr
 
     Args:
         client: The node's client.
-        master: The master to follow, as Sentinel names it.
+        master: The master to follow, as Sentinel reports it.
         unless_it_ran: Commands, in lower case, that show that somebody has given the node its role.
         rewrite: Whether the node saves its role.
     """

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""What every change of membership requires: one master that answers, that all Sentinels name, and that no failover is moving.
+"""What every change of membership requires: one master that answers, that all Sentinels report, and that no failover is moving.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -30,7 +30,7 @@ def require_known_master(snapshot: Snapshot) -> None:
 
 
 def require_stable_master(snapshot: Snapshot) -> Address:
-    """Return the master, as the Sentinels name it.
+    """Return the master, as the Sentinels report it.
 
     Raises:
         RefusedError: The master is unknown, disputed, down, or being moved.
@@ -45,7 +45,9 @@ def require_stable_master(snapshot: Snapshot) -> Address:
     if address is not None and node is not None and not node.reachable:
         raise refuse([node_check(snapshot, address, node.error, node.error_code)])
     if address is None or node is None or not node.is_master:
-        raise failure("master_unstable", f"the Sentinels name {address} for {snapshot.master_name}, which is no master")
+        raise failure(
+            "master_unstable", f"the Sentinels report {address} for {snapshot.master_name}, which is no master"
+        )
     return address
 
 

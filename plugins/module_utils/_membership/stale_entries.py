@@ -63,7 +63,7 @@ class ResetPlan:
 
     Attributes:
         snapshot: What the plan is made of.
-        master: The master, as the Sentinels name it.
+        master: The master, as the Sentinels report it.
         stale: For each Sentinel to reset, its stale entries.
         living_replicas: The replicas that stay.
         leaving: The replicas that still run, and are detached first.

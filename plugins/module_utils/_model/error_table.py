@@ -482,7 +482,7 @@ SECTIONS = (
                 "Sentinels of one epoch report two masters, and will never agree.",
                 "Find the true master. Copy the other Sentinels' `sentinel.conf` for its settings, then follow `remedy`.",
                 "Sentinels of one epoch never agree by themselves. Find out, with topology_info, which of these nodes is the master{hint}. On each Sentinel"
-                " that names another node: SENTINEL REMOVE {name}. Only then, on each of them: SENTINEL MONITOR {name} with the address of the master, and"
+                " that reports another node: SENTINEL REMOVE {name}. Only then, on each of them: SENTINEL MONITOR {name} with the address of the master, and"
                 " SENTINEL SET for its settings.",
             ),
             "joined_failover_unfinished": Row(

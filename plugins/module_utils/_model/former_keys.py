@@ -53,7 +53,7 @@ def _what(entry: Mapping[str, Any]) -> str:
 
 
 def agree_ms(timeline: Sequence[Mapping[str, Any]]) -> float | None:
-    """Milliseconds from the promotion until every Sentinel named the new master. ``None`` if the run did not see that.
+    """Milliseconds from the promotion until every Sentinel reported the new master. ``None`` if the run did not see that.
 
     If an earlier run had promoted, the time counts from the step in which this run began to tell or ask the Sentinels.
     """

@@ -54,7 +54,7 @@ class Route:
     def epoch_hello(self, master_name: str, epoch: int) -> tuple[str, str, str]:
         """The command that tells the receiver that this epoch is taken, and nothing else that is new to it.
 
-        Any failover that the receiver begins afterwards gets a higher epoch. Sentinels that name two masters in one epoch never agree by themselves.
+        Any failover that the receiver begins afterwards gets a higher epoch. Sentinels that report two masters in one epoch never agree by themselves.
         """
         return self._hello(epoch, master_name, self.old_master, self.old_epoch)
 

@@ -84,7 +84,7 @@ def foreign_nodes(snapshot: Snapshot) -> tuple[NodeView, ...]:
 
 
 def _known_by_following(snapshot: Snapshot) -> tuple[set[Address], set[str], set[str]]:
-    """Return the masters that the Sentinels name with all direct and indirect followers, their present replids, and the earlier ones."""
+    """Return the masters that the Sentinels report with all direct and indirect followers, their present replids, and the earlier ones."""
     roots = {snapshot.identity(address) for view in snapshot.monitoring_sentinels for address in _named(view)}
     ours = set(roots)
     followers = {

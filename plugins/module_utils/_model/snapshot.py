@@ -271,7 +271,7 @@ class Snapshot:
 
     @cached_property
     def master_address(self) -> Address | None:
-        """The address that every Sentinel names, spelled as the first of them spells it; ``None`` if they disagree."""
+        """The address that every Sentinel reports, spelled as the first of them spells it; ``None`` if they disagree."""
         named = [view.current for view in self.monitoring_sentinels if view.current is not None]
         return named[0] if named and all(self.same(named[0], other) for other in named[1:]) else None
 

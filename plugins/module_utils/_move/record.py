@@ -51,14 +51,14 @@ class Record:
         was_fenced: Whether this run has stopped writes.
         fenced_at_s: When writes stopped, in monotonic seconds. If the move was rolled back and repeated, for the last time.
         earlier_pause_ms: The longest write pause of an attempt that was rolled back.
-        agreed_at_s: When every Sentinel named the new master, and it was a master.
+        agreed_at_s: When every Sentinel reported the new master, and it was a master.
         refusal: Why the new master refuses writes, if it did when it was last asked.
         writable_at_s: When a new master that had refused writes was first seen to take them.
         stuck: Why the Sentinels do not replace a new master that has died.
         saved: The nodes whose configuration files this run has rewritten.
         unwritable: The nodes that have refused to rewrite their files. A retry does not help there.
         demoted_first: Whether the old master was demoted before any replica was promoted. It has acknowledged nothing since.
-        split_was_resolved: Whether Sentinels that named two masters were told of one. Their failovers have ended then, and no Sentinel leads the replicas.
+        split_was_resolved: Whether Sentinels that reported two masters were told of one. Their failovers have ended then, and no Sentinel leads the replicas.
         restarted: Whether the new master has restarted, or has copied a node that has. It may have lost all data.
         lossless: Whether the new master is shown to have every acknowledged write.
         loss: Why acknowledged writes may be lost although this run has not moved the master. Empty if nothing points to that.
@@ -298,7 +298,7 @@ class Record:
 
     @property
     def write_gap_ms(self) -> float | None:
-        """How long clients could not write: from the fence until every Sentinel names the new master and it takes writes.
+        """How long clients could not write: from the fence until every Sentinel reports the new master and it takes writes.
 
         If an attempt was rolled back before, the longest of these times.
         """

@@ -26,7 +26,7 @@ HAS_PROMOTED = frozenset({"reconf_slaves", "update_config"})
 class SentinelReply:
     """What one Sentinel said in a poll.
 
-    ``reported`` is the master that it names to clients. The leader names the new master as soon as it has seen the promotion. Its ``entry``
+    ``reported`` is the master that it reports to clients. The leader reports the new master as soon as it has seen the promotion. Its ``entry``
     shows the old master until its failover is over.
     """
 
@@ -118,7 +118,7 @@ class Promotion:
         by: Who promoted it.
         leader: The Sentinel that led the failover. ``None`` if no Sentinel did.
         epoch: The configuration epoch of the hello that the module published.
-        reported_by: The Sentinels that were seen to name the new master.
+        reported_by: The Sentinels that were seen to report the new master.
         second_master: A replica that was a master already when the run began, if a Sentinel then chose another one.
         for_leader: Whether the leader did not manage to promote its choice, and the module did it instead.
     """

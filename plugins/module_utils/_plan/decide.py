@@ -97,7 +97,7 @@ def _require(checks: Sequence[Check]) -> None:
 
 
 def _agreed_master(snapshot: Snapshot, request: Request) -> Address:
-    """The master that all Sentinels name, if they are eligible to move it.
+    """The master that all Sentinels report, if they are eligible to move it.
 
     Raises:
         RefusedError: The Sentinels are not eligible to move it, or name no master.
@@ -108,7 +108,7 @@ def _agreed_master(snapshot: Snapshot, request: Request) -> Address:
             [
                 refusal(
                     "master_unknown",
-                    f"no Sentinel names an address for {request.master_name}",
+                    f"no Sentinel reports an address for {request.master_name}",
                     "Look with topology_info.",
                 )
             ]
@@ -161,7 +161,7 @@ def _doubts(snapshot: Snapshot, named: Address) -> list[str]:
     if node is None:
         return []
     if not node.reachable:
-        return [f"the Sentinels name {named}, but it could not be asked: {node.error}"]
+        return [f"the Sentinels report {named}, but it could not be asked: {node.error}"]
     found = (*check_last_copies(snapshot), *check_second_masters(snapshot, node))
     return [f"{check.detail}. {check.remedy}" for check in found]
 

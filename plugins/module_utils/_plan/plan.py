@@ -87,11 +87,11 @@ class Plan:
         promotion: Who promotes; ``None`` if no replica is promoted.
         promotion_reason: Why the module or Sentinel promotes.
         promoted: Whether an interrupted run has already made the new master a master.
-        epoch: The epoch in which some Sentinels already name the new master of an interrupted run.
+        epoch: The epoch in which some Sentinels already report the new master of an interrupted run.
         fence: How writes are stopped; ``None`` without a fence.
         lease_ms: How long a pause lasts if it is not renewed.
         fence_budget_ms: How long the fence may stand before it is given up.
-        heals_ms: When Sentinel promotes a replica by itself if no run continues after the demotion. ``None`` if it may never do so.
+        self_recovery_ms: When Sentinel promotes a replica by itself if no run continues after the demotion. ``None`` if it may never do so.
         repairs: What to repair after an interrupted run.
         notes: What the caller should know.
         known_losses: The replicas that are known to lack data, each with what shows it. A move to one of them is never lossless.
@@ -117,7 +117,7 @@ class Plan:
     lease_ms: int = 0
     fence_budget_ms: int = 0
     down_after_ms: int = 0
-    heals_ms: int | None = None
+    self_recovery_ms: int | None = None
     write_pause_ms: int = 0
     repairs: tuple[Repair, ...] = ()
     notes: tuple[str, ...] = ()
@@ -143,9 +143,9 @@ class Plan:
     @property
     def if_left_alone(self) -> str:
         """What Sentinel does if no run continues after the demotion, as a part of a sentence."""
-        if self.heals_ms is None:
+        if self.self_recovery_ms is None:
             return "the write pause may never end: Sentinel may or may not promote a replica"
-        return f"Sentinel promotes a replica by itself within {self.heals_ms // 1000} s of the demotion"
+        return f"Sentinel promotes a replica by itself within {self.self_recovery_ms // 1000} s of the demotion"
 
     def as_result(self) -> dict[str, Any]:
         """The plan as the result carries it."""
@@ -173,12 +173,12 @@ class Plan:
                 if self.strategy == Strategy.FENCED
                 else None,
                 # A fence by settings does not end by itself.
-                write_stop_if_killed_ms=self.heals_ms if self.fence == FenceKind.PAUSE else None,
+                write_stop_if_killed_ms=self.self_recovery_ms if self.fence == FenceKind.PAUSE else None,
             )
         return result
 
 
-def heals_after_ms(old_master: NodeView, down_after_ms: int) -> int | None:
+def self_recovery_within_ms(old_master: NodeView, down_after_ms: int) -> int | None:
     """How long after its demotion Sentinel replaces a master by itself, in milliseconds at most. ``None`` if Sentinel may never do so."""
     if old_master.compatible_version < (7, 0, 0) and down_after_ms < LEAST_RECOVERING_DOWN_AFTER_MS:
         return None
@@ -224,11 +224,11 @@ def _steps_of_the_fence(plan: Plan, raised: list[str]) -> list[str]:
 def _steps_of_the_promotion(plan: Plan) -> list[str]:
     if plan.promoted and plan.promotion == PromotedBy.MODULE:
         return [
-            f"tell the Sentinels that {plan.new_master} is the master, and see every one name it",
+            f"tell the Sentinels that {plan.new_master} is the master, and see every one report it",
             *_steps_after(plan),
         ]
     if plan.epoch is not None:
-        # A Sentinel names the replica already, so no failover is needed.
+        # A Sentinel reports the replica already, so no failover is needed.
         return [f"make {plan.new_master} the master, and tell the Sentinels", *_steps_after(plan)]
     coordinated = plan.strategy == Strategy.COORDINATED
     word = " COORDINATED" if coordinated else ""
@@ -236,7 +236,7 @@ def _steps_of_the_promotion(plan: Plan) -> list[str]:
     found.append(f"send SENTINEL FAILOVER{word} to one of {', '.join(map(str, plan.leaders))}")
     if plan.promotion == PromotedBy.MODULE:
         found.append(f"make {plan.new_master} the master, and tell the Sentinels")
-    found.append(f"see {plan.new_master} become the master, and every Sentinel name it")
+    found.append(f"see {plan.new_master} become the master, and every Sentinel report it")
     return [*found, *_steps_after(plan)]
 
 

@@ -20,7 +20,7 @@ from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .leader import eligible_leaders
-from .plan import Action, Plan, Repair, heals_after_ms
+from .plan import Action, Plan, Repair, self_recovery_within_ms
 from .promoter import find_promoter
 
 BEFORE_THE_PROMOTION = ("wait_start", "select_slave", "send_slaveof_noone", "wait_promotion")
@@ -119,7 +119,7 @@ def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
 def _leads_as_expected(snapshot: Snapshot, request: Request, old_master: Address, named: Address | None) -> bool:
     """Whether a failover begins at the master that the caller expects, or leads to it, or where the caller wants the master.
 
-    Before the promotion, its leader names the old master, and nobody knows where the failover leads.
+    Before the promotion, its leader reports the old master, and nobody knows where the failover leads.
     """
     if request.expected_master is None or snapshot.same(request.expected_master, old_master):
         return True
@@ -150,13 +150,13 @@ def _demoted_before(snapshot: Snapshot, leader: SentinelView) -> bool:
 
 @dataclass(frozen=True)
 class Announcement:
-    """A new master that some Sentinels name already, and others not yet. The Sentinels tell each other within two seconds.
+    """A new master that some Sentinels report already, and others not yet. The Sentinels tell each other within two seconds.
 
     Attributes:
         old_master: The old master, which follows the new one.
         promoted: The new master.
-        aware: The Sentinels that name the new master.
-        epoch: The configuration epoch since which they name it.
+        aware: The Sentinels that report the new master.
+        epoch: The configuration epoch since which they report it.
     """
 
     old_master: Address
@@ -189,9 +189,9 @@ def hello_under_way(snapshot: Snapshot) -> Announcement | None:
 
 
 def _announced_replica(snapshot: Snapshot, request: Request) -> Announcement | None:
-    """A replica that Sentinels name because a run was interrupted between its hello and the promotion; ``None`` if there is none.
+    """A replica that Sentinels report because a run was interrupted between its hello and the promotion; ``None`` if there is none.
 
-    It and the old master follow each other. They do that after the demotion, too, but then the Sentinels still name the old master.
+    It and the old master follow each other. They do that after the demotion, too, but then the Sentinels still report the old master.
     """
     views = [view for view in snapshot.monitoring_sentinels if view.master and view.current]
     epoch = max((view.master.config_epoch for view in views if view.master), default=0)
@@ -221,7 +221,7 @@ def _followed_by(snapshot: Snapshot, address: Address | None) -> Address | None:
 
 
 def _was_the_master(snapshot: Snapshot, request: Request, old: Address, named: Address) -> bool:
-    """Whether, of two replicas that follow each other, the one that no Sentinel names was the last master.
+    """Whether, of two replicas that follow each other, the one that no Sentinel reports was the last master.
 
     The other replicas still follow the last master. If there is none, only the request can tell. A wrong answer loses nothing: before either of the
     two is promoted, it is seen to have all that the other one has.
@@ -337,7 +337,7 @@ def plan_to_finish_move(
         promotion_reason=promoter.reason,
         promoted=candidate.is_master,
         down_after_ms=snapshot.down_after_ms,
-        heals_ms=heals_after_ms(node, snapshot.down_after_ms),
+        self_recovery_ms=self_recovery_within_ms(node, snapshot.down_after_ms),
         repairs=repairs,
         notes=(f"{who} had demoted {old_master} to make {shown} the master; this run finishes that move",),
     )

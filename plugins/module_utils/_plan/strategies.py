@@ -31,7 +31,7 @@ from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .candidate import Move
 from .fence import fence_budget_ms, fence_kind, lease_ms
-from .plan import SENTINEL_WRITE_PAUSE_MS, Action, Plan, PriorityOverride, Repair, heals_after_ms
+from .plan import SENTINEL_WRITE_PAUSE_MS, Action, Plan, PriorityOverride, Repair, self_recovery_within_ms
 
 OUT_OF_OUR_REACH = (
     "node_unreachable",
@@ -234,7 +234,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         lease_ms=lease_ms(snapshot.down_after_ms),
         fence_budget_ms=fence_budget_ms(move.request.catch_up_timeout_s, snapshot.down_after_ms),
         down_after_ms=snapshot.down_after_ms,
-        heals_ms=heals_after_ms(node, snapshot.down_after_ms),
+        self_recovery_ms=self_recovery_within_ms(node, snapshot.down_after_ms),
         write_pause_ms=_write_pause_ms(snapshot, target.address, promoter.by),
         notes=(*_fence_notes(node), *not_waited),
     )

@@ -101,7 +101,7 @@ def _check(check: Check) -> dict[str, Any]:
 
 
 def _agreeing(snapshot: Snapshot) -> int:
-    """The size of the largest group of Sentinels that name one master."""
+    """The size of the largest group of Sentinels that report one master."""
     named = Counter(snapshot.identity(view.current) for view in snapshot.monitoring_sentinels if view.current)
     return max(named.values(), default=0)
 

@@ -169,13 +169,13 @@ def _unsettled_master(snapshot: Snapshot, address: Address | None, master: NodeV
             what = f"no Sentinel that answers knows a master named {name!r}"
             remedy = "Name a Sentinel that answers and watches this master: look at sentinels and master_name."
         else:
-            what = f"the Sentinels name different masters of {name}: {' and '.join(named)}"
+            what = f"the Sentinels report different masters of {name}: {' and '.join(named)}"
             remedy = "Sentinels agree by themselves within seconds when they can reach each other and the master."
     elif master is None or not master.reachable:
         what = f"master {address} cannot be asked: {master.error if master else 'nobody asked it'}"
         remedy = f"Make it reachable. {DEAD_MASTER}"
     elif not master.is_master:
-        what = f"the Sentinels name {address} as the master, and it says that it is a replica"
+        what = f"the Sentinels report {address} as the master, and it says that it is a replica"
         remedy = "Sentinel puts this right within half a minute; if it does not, move the master again."
     else:
         return []

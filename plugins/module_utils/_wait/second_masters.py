@@ -29,7 +29,7 @@ def second_masters(snapshot: Snapshot, expected: Iterable[Address]) -> dict[Addr
 
 
 def _master_of_the_majority(snapshot: Snapshot) -> Address | None:
-    """The master of the highest epoch, if most Sentinels name it and none fails over. A Sentinel whose file was reset still names the first master."""
+    """The master of the highest epoch, if most Sentinels report it and none fails over. A Sentinel whose file was reset still reports the first master."""
     entries = [(view.master, view.current) for view in snapshot.monitoring_sentinels if view.master is not None]
     if not entries or any(entry.failover_in_progress for entry, _named in entries):
         return None

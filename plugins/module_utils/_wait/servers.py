@@ -89,7 +89,7 @@ def missing(snapshot: Snapshot, expected: Expected, max_lag_bytes: int) -> list[
     name = snapshot.master_name
     rows = []
     if snapshot.master_address is None:
-        rows.append(Missing(name, "", "the Sentinels do not name one master", AGREE))
+        rows.append(Missing(name, "", "the Sentinels do not report one master", AGREE))
     for address in expected.nodes:
         detail, remedy = _of_node(snapshot, snapshot.node(address), address, max_lag_bytes)
         rows += [Missing(name, str(address), detail, remedy)] if detail else []

@@ -24,7 +24,7 @@ STAGES: dict[str, str] = {
     "agreed": "the Sentinels agree that it is down (+odown)",
     "elected": "a Sentinel is elected to lead (+elected-leader)",
     "promoted": "a replica is promoted",
-    "named": "every Sentinel names the new master",
+    "named": "every Sentinel reports the new master",
     "followed": "every other replica follows the new master",
 }
 """The stages of an automatic failover, in their order, and what each means."""
@@ -38,7 +38,7 @@ SHOWN_EVENTS = frozenset(
         *("+config-update-from", "+switch-master", "-failover-abort-not-elected", "-failover-abort-no-good-slave"),
     }
 )
-"""Events that the story of a failover tells."""
+"""Events that the timeline of a failover shows."""
 
 
 class WatchState(TextEnum):
@@ -84,7 +84,7 @@ class Watched:
         events: What the Sentinels published, with the time of arrival in monotonic seconds.
         replid_ended_at: The offset at which the replid of the old master ends on the new one; ``None`` if it is not known.
         waited_for: The nodes that are to follow the new master.
-        asked: The Sentinels that are to name the new master.
+        asked: The Sentinels that are to report the new master.
     """
 
     master_name: str
@@ -108,7 +108,7 @@ def stopped_s(watched: Watched) -> float | None:
 
 
 def new_master(watched: Watched) -> Address | None:
-    """The new master that all answering Sentinels name now; ``None`` if they disagree or still name the old one."""
+    """The new master that all answering Sentinels report now; ``None`` if they disagree or still report the old one."""
     names = {rows[-1][1] for address, rows in watched.named.items() if address in watched.asked and rows}
     names.discard(None)
     return names.pop() if len(names) == 1 and watched.old_master not in names else None
@@ -191,7 +191,7 @@ def _is_ours(watched: Watched, event: Event) -> bool:
 
 
 def write_gap_ms(figures: Mapping[str, float]) -> float | None:
-    """The write pause, as clients feel it: until the replica is promoted and every Sentinel names it."""
+    """The write pause, as clients feel it: until the replica is promoted and every Sentinel reports it."""
     ends = [figures.get(stage) for stage in ("promoted", "named")]
     return None if None in ends else max(end for end in ends if end is not None)
 
@@ -207,7 +207,7 @@ def missing_bytes(watched: Watched) -> int | None:
     return max(0, last.offset - watched.replid_ended_at)
 
 
-def story(watched: Watched, since_s: float) -> list[dict[str, Any]]:
+def timeline_of(watched: Watched, since_s: float) -> list[dict[str, Any]]:
     """What happened, in the order of time: ``at_ms`` since the last answer, ``who``, ``what``."""
     rows = [
         (at_s, f"sentinel {who}", f"{event.channel} {event.payload}".strip())

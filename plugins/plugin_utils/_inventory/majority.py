@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The master that a majority of the Sentinels names; if there is none, what each Sentinel said.
+"""The master that a majority of the Sentinels reports; if there is none, what each Sentinel said.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -46,7 +46,7 @@ class Agreement:
         if not self.knowing:
             return f"No Sentinel knows a master called {self.master_name}"
         return (
-            f"No majority of the Sentinels names one master of {self.master_name}: "
+            f"No majority of the Sentinels reports one master of {self.master_name}: "
             f"at most {self.named_by} of {self.asked} name the same, {self.needed} are needed"
         )
 

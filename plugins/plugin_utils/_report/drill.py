@@ -150,7 +150,7 @@ def _facts(
 ) -> tuple[Fact, ...]:
     facts = []
     if automatic_ms is not None:
-        since = "from the last answer of the old master until every Sentinel named the new one"
+        since = "from the last answer of the old master until every Sentinel reported the new one"
         facts.append(Fact("Automatic failover: write pause", duration(automatic_ms), since, NEUTRAL))
     if planned_ms is not None:
         facts.append(Fact("Switchover: write pause", duration(planned_ms), what, NEUTRAL))

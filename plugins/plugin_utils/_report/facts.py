@@ -67,7 +67,7 @@ def _write_pause(run: ParsedRun, traced: Trace | None) -> Fact | None:
         return Fact("Expected write pause", f"about {duration(expected)}", explanation.strip("; "), NEUTRAL)
     if run.write_gap_ms is not None:
         since = f"from {run.fenced_at} " if run.fenced_at else ""
-        until = "until every Sentinel named the new master and it took writes"
+        until = "until every Sentinel reported the new master and it took writes"
         return Fact(label, duration(run.write_gap_ms), f"{since}{until}", NEUTRAL)
     if traced is not None and traced.stops:
         return _write_pause_by_events(run, traced)

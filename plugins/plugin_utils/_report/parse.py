@@ -161,7 +161,7 @@ class ParsedRun:
 
     Attributes:
         lossless: Whether no acknowledged write was lost; ``None`` if nothing was moved.
-        write_gap_ms: How long clients could not write: from the fence until every Sentinel names the new master and it takes writes.
+        write_gap_ms: How long clients could not write: from the fence until every Sentinel reports the new master and it takes writes.
         promotion: Who makes the replica a master: `program` or `sentinel`.
         started_at: When the run began, in UTC, as text for a person. `fenced_at` and `ended_at` have the same form.
         server_versions: Address -> product and version of the server.

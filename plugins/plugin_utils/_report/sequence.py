@@ -277,12 +277,12 @@ def _announced(said: _ModuleEntry) -> Iterator[Message]:
 
 def _announce_failed(said: _ModuleEntry) -> Iterator[Message]:
     yield from said.call(said.subject, "PUBLISH hello: the new master")
-    yield from said.note("does not name the new master")
+    yield from said.note("does not report the new master")
 
 
 def _agreed(said: _ModuleEntry) -> Iterator[Message]:
     leader = LEADER if said.columns.key(said.run.leader) else PROGRAM
-    yield from said.reply(leader, CLIENTS, "every Sentinel names the new master")
+    yield from said.reply(leader, CLIENTS, "every Sentinel reports the new master")
 
 
 def _disconnected(said: _ModuleEntry) -> Iterator[Message]:

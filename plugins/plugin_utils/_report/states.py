@@ -70,7 +70,7 @@ _INNER: dict[str, tuple[str, str, str]] = {
     EntryKind.FENCE_RAISED: ("WritesWait", "Writes wait", "the old master acknowledges none"),
     EntryKind.DEMOTED: ("Demoted", "No master", "the old master is a replica"),
     EntryKind.TRIGGERED: ("Triggered", "Sentinel at work", "it has begun the failover"),
-    EntryKind.PROMOTED: ("Promoted", "Promoted", "not every Sentinel names it yet"),
+    EntryKind.PROMOTED: ("Promoted", "Promoted", "not every Sentinel reports it yet"),
 }
 
 

@@ -59,6 +59,6 @@ def _refuse_unknown_target(name: str, address: str, masters: Mapping[str, Result
     if name not in masters:
         raise RefusalError(f"No Sentinel knows a master {name}.")
     if not masters[name].get("master"):
-        raise RefusalError(f"The Sentinels do not name one master of {name}.")
+        raise RefusalError(f"The Sentinels do not report one master of {name}.")
     if address not in {row["address"] for row in masters[name].get("nodes") or ()}:
         raise RefusalError(f"{name} has no node {address}.")

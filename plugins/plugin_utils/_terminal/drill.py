@@ -18,7 +18,7 @@ PARTS = (
     ("agreed", "the Sentinels agree on that"),
     ("elected", "a Sentinel is elected to lead"),
     ("promoted", "a replica is promoted"),
-    ("named", "every Sentinel names it"),
+    ("named", "every Sentinel reports it"),
     ("followed", "every other replica follows it"),
 )
 """The parts of an automatic failover, as the module watch_failover times them."""

@@ -60,7 +60,7 @@ class Look:
 
     @property
     def agreed(self) -> str | None:
-        """The only master, if every Sentinel names it."""
+        """The only master, if every Sentinel reports it."""
         return self.masters[0] if len(self.masters) == 1 and set(self.named.values()) == {*self.masters} else None
 
 
@@ -149,7 +149,7 @@ def _not_moved(run: Run, writes: Sequence[Write]) -> list[str]:
     if not run.meddled:
         others = {named for sentinel, named in run.at_end.named.items() if sentinel not in run.died_s} - {claimed}
         wrong = _not_the_master(run.at_end, claimed)
-        return wrong + [f"a Sentinel names {other}" for other in others if run.result["outcome"] == "switched"]
+        return wrong + [f"a Sentinel reports {other}" for other in others if run.result["outcome"] == "switched"]
     if run.result["outcome"] == "unchanged":
         return []
     # Roles may have changed since the module looked. But a master that took writes before that look was there to be seen.

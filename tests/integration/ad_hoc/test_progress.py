@@ -151,7 +151,7 @@ def test_a_run_tells_each_step_while_it_lasts() -> None:
 
         fenced = ad_hoc(workspace, arguments)
         assert fenced.code == 0, fenced.text
-        assert re.search(r"every Sentinel names .*, \d+\.\d ms after writes were stopped", fenced.text)
+        assert re.search(r"every Sentinel reports .*, \d+\.\d ms after writes were stopped", fenced.text)
         planned = ad_hoc(workspace, arguments, "--check")
         assert list(dict.fromkeys(planned.steps)) == ["discover", "plan"]
 

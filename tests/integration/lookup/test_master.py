@@ -89,7 +89,7 @@ def test_a_majority_is_enough_and_less_is_not(shared: Deployment, workspace: Wor
         with pytest.raises(LabError) as failed:
             look_up(workspace, shared, "'alpha'")
         assert (
-            "No majority of the Sentinels names one master of alpha: at most 1 of 3 name the same, 2 are needed. "
+            "No majority of the Sentinels reports one master of alpha: at most 1 of 3 name the same, 2 are needed. "
             f"Sentinel {first.address}: {address}; Sentinel {second.address}: Connection refused; "
             f"Sentinel {third.address}: Connection refused."
         ) in str(failed.value)

@@ -79,7 +79,7 @@ def test_gitlab() -> None:
 
 
 def test_kolla() -> None:
-    """Both files are restored at every start, so the first host comes back as a master, with a Sentinel that names it."""
+    """Both files are restored at every start, so the first host comes back as a master, with a Sentinel that reports it."""
     with started("redis-7.0", 5, 60, **with_password(["appendonly yes"])) as deployment:
         first_host = (deployment.master(), deployment.sentinels[0])
         templates = [process.config_path.read_text() for process in first_host]

@@ -241,7 +241,7 @@ def test_a_sentinel_that_cannot_look_up_the_new_master(server: str, tmp_path: Pa
         assert f"its host cannot resolve {new}" in result["msg"]
         assert not [other for other in deployment.sentinels[:2] if other.address in result["msg"]]
         assert result["timeline"][-1]["at_ms"] < MOST_IN_VAIN_MS * times_slower()
-        # This Sentinel still names the old master, and the next run says why.
+        # This Sentinel still reports the old master, and the next run says why.
         assert names(unresolving, old)
         refused = fail_over(deployment, **options)
         assert (refused["outcome"], refused["error"]) == ("refused", "sentinels_disagree")

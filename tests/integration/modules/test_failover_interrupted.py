@@ -490,7 +490,7 @@ def test_an_operator_fails_over_at_the_same_time(deployment: Deployment, step: s
 
 @pytest.mark.parametrize("step", ["triggered", "promoted", "announced"])
 def test_an_operator_fails_over_behind_our_trigger(deployment: Deployment, step: str) -> None:
-    """The operator's failover takes the epoch of the run. The run tells no Sentinel that would then name another master than the others for ever.
+    """The operator's failover takes the epoch of the run. The run tells no Sentinel that would then report another master than the others for ever.
 
     If the Sentinels come to name two masters by themselves, the result says so.
     """
@@ -498,7 +498,7 @@ def test_an_operator_fails_over_behind_our_trigger(deployment: Deployment, step:
 
 
 def named_for_ever(deployment: Deployment) -> dict[str, str]:
-    """The master that each Sentinel names, if they name two masters in one epoch; otherwise nothing.
+    """The master that each Sentinel reports, if they report two masters in one epoch; otherwise nothing.
 
     This happens when two Sentinels begin a failover in the same epoch and choose two masters. Sentinel never resolves it by itself.
     """
@@ -510,7 +510,7 @@ def named_for_ever(deployment: Deployment) -> dict[str, str]:
 
 
 def assert_split_is_told(named: dict[str, str], result: dict[str, Any]) -> None:
-    """Check that the result names the Sentinel that stands alone, and the master that this Sentinel names."""
+    """Check that the result names the Sentinel that stands alone, and the master that this Sentinel reports."""
     assert result["outcome"] in ("unknown", "incomplete"), str(result)
     assert result["lossless"] is False, str(result)
     ((alone, other),) = [(address, name) for address, name in named.items() if list(named.values()).count(name) == 1]
@@ -663,9 +663,9 @@ def test_a_failover_that_sentinel_makes_by_itself_afterwards_is_not_called_lossl
 
 
 def _moved_by(leader: Process, master: Process, sentinels: Sequence[Process]) -> bool:
-    """Whether every Sentinel names `master`, and no failover goes on.
+    """Whether every Sentinel reports `master`, and no failover goes on.
 
-    If no Sentinel names it, `leader` is told to fail over. So a failover that was given up is begun again.
+    If no Sentinel reports it, `leader` is told to fail over. So a failover that was given up is begun again.
     """
     if any(_is_leading(each) for each in sentinels):
         return False

@@ -184,7 +184,7 @@ def test_a_master_that_is_down_and_that_sentinel_does_not_move_is_moved_plainly(
 
 
 def test_a_master_that_comes_back_empty_as_a_replica_does_not_overwrite_the_others() -> None:
-    """Its configuration file still names the old master, as a file that is made from a template does."""
+    """Its configuration file still reports the old master, as a file that is made from a template does."""
     with Deployment(replicas=2, sentinels=3, down_after_ms=5000) as deployment:
         old = deployment.master()
         assert fail_over(deployment)["outcome"] == "switched"

@@ -157,7 +157,7 @@ def test_a_name_that_a_failover_has_left_behind_is_finished(deployment: Deployme
 
 
 def named(deployment: Deployment, name: str) -> list[str]:
-    """The master that each Sentinel names."""
+    """The master that each Sentinel reports."""
     replies = [sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name) for sentinel in deployment.sentinels]
     return [f"{host}:{port}" for host, port in replies]
 

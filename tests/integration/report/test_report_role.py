@@ -177,7 +177,7 @@ def test_real_runs_are_reported(tmp_path: Path) -> None:
         moved = f"mymaster was moved from {old_master} to {new_master}. No acknowledged write was lost"
         assert moved in switched
         assert "CHG0031337" in switched
-        assert "every Sentinel names the new master" in switched
+        assert "every Sentinel reports the new master" in switched
         assert "Checks after" in switched
         assert "Only planned, nothing was changed." in made[f"planned.{ending}"]
         assert "127.0.0.1:1 is no replica of mymaster" in made[f"refused.{ending}"]

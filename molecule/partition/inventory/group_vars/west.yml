@@ -20,7 +20,7 @@ cases:
     outcome: incomplete
     error: left_to_do
     gap_s: 12
-  # The Sentinels name the target, which may have become a master or not. So no other node is promoted, and the next run finishes the move.
+  # The Sentinels report the target, which may have become a master or not. So no other node is promoted, and the next run finishes the move.
   - case: {name: target lost in the promotion, step: promote, cut: controller, host: target, options: {timeout: 6}}
     outcome: unknown
     error: promotion_timeout

@@ -24,7 +24,7 @@ from ..stranded import ANSWER_S, Stranded, read_refusals, time_to_wait_s
 
 DISCONNECT_POLL_S = 0.003
 MOST_DISCONNECT_WAIT_S = 0.06
-"""How long, at most, the connections of the old master stay open once every Sentinel names the new master.
+"""How long, at most, the connections of the old master stay open once every Sentinel reports the new master.
 
 A client that asked a Sentinel right before that moment may be about to send a write to the old master, on a new connection. It must get its
 -READONLY before the connection is closed. Otherwise it cannot know what became of the write.
@@ -33,7 +33,7 @@ NEW_CONNECTION_AGE_S = 1
 
 
 def close_connections(run: Run, client: Client) -> None:
-    """Close the connections of all clients of a demoted master, as Sentinel does. Call this when the Sentinels name the new master.
+    """Close the connections of all clients of a demoted master, as Sentinel does. Call this when the Sentinels report the new master.
 
     Raises:
         LinkError: The node cannot be asked.

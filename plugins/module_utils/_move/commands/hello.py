@@ -77,7 +77,7 @@ def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, po
 
 
 def publish_hello(run: Run, routes: Routes, epoch: int, master: Address) -> tuple[Address, ...]:
-    """Tell Sentinels, in parallel, that a node is the master since an epoch. Return the Sentinels that name it now.
+    """Tell Sentinels, in parallel, that a node is the master since an epoch. Return the Sentinels that report it now.
 
     The other Sentinels hear it from these within two seconds.
     """
@@ -96,7 +96,7 @@ def hellos(run: Run, routes: Routes, epoch: int) -> dict[Address, Message[Sentin
 def accepted_by(
     run: Run, routes: Routes, answers: Mapping[Address, Any], epoch: int, master: Address
 ) -> tuple[Address, ...]:
-    """Record the answers to :func:`hellos`. Return the Sentinels that name the new master and lead no failover."""
+    """Record the answers to :func:`hellos`. Return the Sentinels that report the new master and lead no failover."""
     accepted = []
     for sentinel, route in routes.items():
         reply = answers.get(sentinel, route)
@@ -104,11 +104,11 @@ def accepted_by(
             run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, reply.message)
         elif run.same_now(reply.reported, master) and not reply.entry.failover_in_progress:
             run.timeline.add(
-                EntryKind.ANNOUNCED, sentinel, f"Sentinel {sentinel} names {reply.reported} since epoch {epoch}"
+                EntryKind.ANNOUNCED, sentinel, f"Sentinel {sentinel} reports {reply.reported} since epoch {epoch}"
             )
             accepted.append(sentinel)
         else:
-            run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, f"it read the hello and names {reply.reported}")
+            run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, f"it read the hello and reports {reply.reported}")
     return tuple(accepted)
 
 
@@ -116,7 +116,7 @@ def announce_anew(run: Run, master: Address, after_epoch: int) -> tuple[int, tup
     """Correct a hello: tell every Sentinel that another node is the master, with the next epoch. None is told while a later failover is seen.
 
     Returns:
-        The epoch, and the Sentinels that name that node now.
+        The epoch, and the Sentinels that report that node now.
     """
     epoch, routes = after_epoch + 1, routes_to(run.snapshot, master)
     poll = reserve_epoch(run, routes, epoch)

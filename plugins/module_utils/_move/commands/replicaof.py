@@ -63,7 +63,7 @@ def let_follow(run: Run, address: Address, before: Replication, master: Address)
 
 
 def _demote_stray(run: Run, address: Address, master: Address) -> None:
-    """Make a second master, which no Sentinel names, a replica. A proxy that looks at roles may have sent writes to it: then they are lost."""
+    """Make a second master, which no Sentinel reports, a replica. A proxy that looks at roles may have sent writes to it: then they are lost."""
     node = run.snapshot.node(address)
     old = node is not None and node.compatible_version < (6, 2, 0)
     before = replication(run, address) if old else None
@@ -90,7 +90,7 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
 
 
 def not_to_follow(run: Run, plan: Plan, master: Address, known: Mapping[Address, Replication]) -> dict[Address, str]:
-    """Nodes that must not be told to follow, each with the reason: another server may have the address now, or a Sentinel names the node."""
+    """Nodes that must not be told to follow, each with the reason: another server may have the address now, or a Sentinel reports the node."""
     found = {
         address: _why_not_ours(run, plan, master, it) for address, it in known.items() if _has_changed(run, address, it)
     }
@@ -102,7 +102,7 @@ def not_to_follow(run: Run, plan: Plan, master: Address, known: Mapping[Address,
         named = [reply.reported for reply in poll_sentinels(run).replies.values()]
         found.update(
             {
-                address: "a Sentinel names it by now"
+                address: "a Sentinel reports it by now"
                 for address in known
                 if any(run.same_now(address, it) for it in named)
             }

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Ends the state in which a Sentinel names the replica to promote, and that is not known to be a master.
+"""Ends the state in which a Sentinel reports the replica to promote, and that is not known to be a master.
 
 The hello has ended the leader's failover, so no Sentinel will promote anybody for half a minute. The state arises if the promotion fails, if the
 leader accepts the hello late, or if a run is killed between the two.
@@ -92,7 +92,7 @@ def promote_announced(
     ordered: Address | None = None,
     tried: bool = False,
 ) -> Promotion | None:
-    """See that exactly one replica is a master, and that the Sentinels name it.
+    """See that exactly one replica is a master, and that the Sentinels report it.
 
     Args:
         run: The run.
@@ -104,7 +104,7 @@ def promote_announced(
         tried: Whether this run has sent the order to promote already.
 
     Returns:
-        ``None`` if the replica cannot become a master. The Sentinels name the old master again then, which is still a replica.
+        ``None`` if the replica cannot become a master. The Sentinels report the old master again then, which is still a replica.
 
     Raises:
         UnknownOutcomeError: The replica does not answer, so it may be a master. Or the Sentinels could not be corrected.
@@ -125,10 +125,10 @@ def promote_announced(
                 run.announced_in_vain = plan.replica_to_promote
             by = PromotedBy.MODULE if ordered is None and master == plan.replica_to_promote else PromotedBy.SENTINEL
             return Promotion(master, by, leader, *_name_everywhere(run, plan, master, epoch, poll), for_leader=True)
-        wait.pending = f"a Sentinel names {plan.replica_to_promote}, and no node is seen to be a master"
+        wait.pending = f"a Sentinel reports {plan.replica_to_promote}, and no node is seen to be a master"
     raise failure(
         "promotion_timeout",
-        f"a Sentinel names {plan.replica_to_promote}, and {attempts.node} was not seen as a master within {run.request.timeout_s:g} s",
+        f"a Sentinel reports {plan.replica_to_promote}, and {attempts.node} was not seen as a master within {run.request.timeout_s:g} s",
     )
 
 
@@ -176,7 +176,7 @@ def _one_master(run: Run, plan: Plan, demotion: Demotion, attempts: _Attempts) -
     if masters[:1] == [plan.old_master]:
         raise failure(
             "promotion_in_doubt",
-            f"a Sentinel names {node}, and {plan.old_master} is a master again; {node} was not promoted",
+            f"a Sentinel reports {node}, and {plan.old_master} is a master again; {node} was not promoted",
         )
     if not masters and (_promote(run, attempts) if node in answers else _is_followed(run, plan, demotion, node)):
         masters = [node]
@@ -207,7 +207,7 @@ def _promote(run: Run, attempts: _Attempts) -> bool:
 def _name_everywhere(
     run: Run, plan: Plan, master: Address, epoch: int, poll: SentinelPoll
 ) -> tuple[int, tuple[Address, ...]]:
-    """Tell the Sentinels of the master. Return its epoch, and the Sentinels that name it."""
+    """Tell the Sentinels of the master. Return its epoch, and the Sentinels that report it."""
     if master == plan.replica_to_promote:
         named = [address for address, reply in poll.replies.items() if run.same_now(reply.reported, master)]
         routes = {
@@ -216,17 +216,17 @@ def _name_everywhere(
         return epoch, (*named, *publish_hello(run, routes, epoch, master))
     epoch, accepted = announce_anew(run, master, epoch)
     if not accepted:
-        raise failure("promotion_in_doubt", f"{master} is a master, and a Sentinel names {plan.replica_to_promote}")
+        raise failure("promotion_in_doubt", f"{master} is a master, and a Sentinel reports {plan.replica_to_promote}")
     return epoch, accepted
 
 
 def _withdraw(run: Run, plan: Plan, attempts: _Attempts, epoch: int, crashed: bool) -> None:
-    """Let the Sentinels name the old master again, because a node cannot be promoted."""
+    """Let the Sentinels report the old master again, because a node cannot be promoted."""
     keep_data_if_crashed(run, plan)
     node = attempts.node
     why = f"{node} has crashed as it was promoted" if crashed else f"{node} refuses to be promoted"
     if not announce_anew(run, plan.old_master, epoch)[1]:
-        raise failure("promotion_in_doubt", f"{why}, and a Sentinel names {plan.replica_to_promote}")
+        raise failure("promotion_in_doubt", f"{why}, and a Sentinel reports {plan.replica_to_promote}")
     run.record.note_failed_promotion(f"{why}, so the Sentinels were told of {plan.old_master} again")
     if crashed and attempts.may_have_arrived:
         run.record.may_have_lost(f"{why}: if it took writes in that moment, they may be lost")

@@ -45,7 +45,7 @@ def poll_until_decided(run: Run, master: Address) -> SentinelPoll:
 
 
 def successor(run: Run, master: Address, poll: SentinelPoll) -> Address | None:
-    """The node that all Sentinels of the highest epoch name in place of this master. ``None`` if there is none, or if that may still change."""
+    """The node that all Sentinels of the highest epoch report in place of this master. ``None`` if there is none, or if that may still change."""
     epoch = max((reply.entry.config_epoch for reply in poll.replies.values()), default=0)
     names = [reply.reported for reply in poll.replies.values() if reply.entry.config_epoch == epoch]
     if not names or poll.undecided() or run.same_now(names[0], master):
@@ -110,11 +110,11 @@ def _retire(run: Run, demoted: Address) -> None:
 
 
 def _wait_until_not_reported(run: Run, demoted: Address) -> None:
-    """Wait until no Sentinel names a demoted master, or the time is over. A client that is sent away earlier asks a Sentinel that leads it back."""
+    """Wait until no Sentinel reports a demoted master, or the time is over. A client that is sent away earlier asks a Sentinel that leads it back."""
     for wait in run.polling_loop(DECISION_POLL_S, HELLO_WAIT_S, strict=True):
         if not is_reported(run, poll_sentinels(run), demoted):
             return
-        wait.pending = f"a Sentinel still names {demoted}, so its clients are not sent away yet"
+        wait.pending = f"a Sentinel still reports {demoted}, so its clients are not sent away yet"
 
 
 def yield_if_replaced(run: Run, master: Address) -> None:

@@ -57,7 +57,7 @@ def _leave_one_master(run: Run, replaced: Address, named: Address, epoch: int) -
 
 
 def _wrong_roles(run: Run, replaced: Address, named: Address) -> str:
-    """Why the node that the Sentinels name is not known to be the only master. Empty if it is."""
+    """Why the node that the Sentinels report is not known to be the only master. Empty if it is."""
     of_named = role(run, named)
     if of_named is None:
         return f"{named} does not say whether it is a master"
@@ -86,7 +86,7 @@ def _entries_at_rest(poll: SentinelPoll) -> list[MasterEntry]:
 def later_failover(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> tuple[Address, int] | None:
     """The master of a failover that came after this move, and its epoch. ``None`` if there was none.
 
-    A Sentinel that is late also names another master, but with an epoch before this move.
+    A Sentinel that is late also reports another master, but with an epoch before this move.
     """
     later = [
         (it.config_epoch, it.address)

@@ -22,7 +22,7 @@ NO_MASTER = "no node was a master"
 
 
 def restore_reported_master(run: Run, poll: SentinelPoll, named: Address, why: str = NO_MASTER) -> bool:
-    """If every Sentinel names a node that is a replica, and certainly no node is a master, make it a master again.
+    """If every Sentinel reports a node that is a replica, and certainly no node is a master, make it a master again.
 
     Otherwise no node would take writes for half a minute. A node that has restarted stays a replica: the others would copy its data, which may be old.
 

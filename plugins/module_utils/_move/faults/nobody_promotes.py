@@ -30,7 +30,7 @@ def roll_back_if_safe(
     """No Sentinel promotes: make the old master a master again, if that is provably safe. Return the error that says what became of it.
 
     If the candidate was ever a master, the old master stays a replica, even if somebody has made the candidate a replica since. The old master
-    also stays a replica if a Sentinel names another master, or leads a failover. A candidate that has died since this run began (``dead``) does not
+    also stays a replica if a Sentinel reports another master, or leads a failover. A candidate that has died since this run began (``dead``) does not
     count, even if it has come back as a master: no Sentinel has led a client to it.
     """
     poll = poll_sentinels(run)

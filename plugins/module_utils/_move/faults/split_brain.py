@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds Sentinels of one epoch that name two masters, and makes them name one master again.
+"""Finds Sentinels of one epoch that report two masters, and makes them report one master again.
 
 Two Sentinels that are told to fail over at the same moment draw the same epoch, without a vote (``SENTINEL FAILOVER`` in ``sentinel.c``). If
 they choose two replicas, every Sentinel keeps the master that it heard of first. It accepts no hello of an epoch that it has, only of a higher one.
@@ -35,12 +35,12 @@ SPREAD_POLL_S = 0.1
 
 @dataclass(frozen=True)
 class SplitBrain:
-    """Some Sentinels name the new master, and some name another node, all with the same epoch.
+    """Some Sentinels report the new master, and some report another node, all with the same epoch.
 
     Attributes:
         master: The new master.
         epoch: The configuration epoch of all these Sentinels.
-        others: The Sentinels that name another node, each with that node.
+        others: The Sentinels that report another node, each with that node.
     """
 
     master: Address
@@ -48,8 +48,8 @@ class SplitBrain:
     others: Mapping[Address, Address]
 
     def __str__(self) -> str:
-        apart = ", ".join(f"Sentinel {sentinel} names {named}" for sentinel, named in self.others.items())
-        return f"{apart}, the others name {self.master}, all of epoch {self.epoch}"
+        apart = ", ".join(f"Sentinel {sentinel} reports {named}" for sentinel, named in self.others.items())
+        return f"{apart}, the others report {self.master}, all of epoch {self.epoch}"
 
 
 @dataclass(frozen=True)
@@ -57,7 +57,7 @@ class Resolution:
     """The result of an attempt to make the Sentinels agree.
 
     Attributes:
-        master: The master that all Sentinels name now. ``None`` if they do not agree.
+        master: The master that all Sentinels report now. ``None`` if they do not agree.
         why_not: Why they do not agree.
         should_be: The node that should be the master, if that is known.
     """
@@ -68,7 +68,7 @@ class Resolution:
 
 
 def find_split(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> SplitBrain | None:
-    """The split, if with the epoch of this move some Sentinels name the new master and some a third node. Else ``None``."""
+    """The split, if with the epoch of this move some Sentinels report the new master and some a third node. Else ``None``."""
     of_epoch = {
         sentinel: reply.reported
         for sentinel, reply in poll.replies.items()
@@ -82,11 +82,11 @@ def find_split(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> Spl
 def record_split(run: Run, split: SplitBrain) -> None:
     """Record a split. Clients may have asked one of the other Sentinels, and have written to another node."""
     for sentinel, named in split.others.items():
-        detail = f"names {named} of epoch {split.epoch}, of which others name {split.master}"
+        detail = f"names {named} of epoch {split.epoch}, of which others report {split.master}"
         run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, sentinel, detail)
     if run.record.demoted_first:
         # Otherwise ``lossless`` is false already, for a reason that costs more writes.
-        why = "Sentinels of one epoch named two masters: what clients of the other one wrote may be lost"
+        why = "Sentinels of one epoch reported two masters: what clients of the other one wrote may be lost"
         run.record.deny_lossless(why)
 
 
@@ -115,7 +115,7 @@ def resolve_split(run: Run, split: SplitBrain) -> Resolution:
 
 
 def split_error(run: Run, split: SplitBrain, resolution: Resolution) -> FailoverError:
-    """The error that says that Sentinels still name two masters."""
+    """The error that says that Sentinels still report two masters."""
     hint = f": {resolution.should_be} should be" if resolution.should_be else ""
     return failure("sentinels_split", f"{split}; {resolution.why_not}", name=run.request.master_name, hint=hint)
 
@@ -160,7 +160,7 @@ def _disturbance(split: SplitBrain, poll: SentinelPoll) -> str:
 def _announce(run: Run, split: SplitBrain, kept: Address, epoch: int) -> Resolution:
     """Tell every Sentinel that ``kept`` is the master, and make it a master again if it is a replica.
 
-    The Sentinels that name the other node are told first, so that they stop making replicas follow that node.
+    The Sentinels that report the other node are told first, so that they stop making replicas follow that node.
     """
     routes = routes_to(run.snapshot, kept)
     now = {sentinel: split.others.get(sentinel, split.master) for sentinel in routes}
@@ -177,9 +177,9 @@ def _announce(run: Run, split: SplitBrain, kept: Address, epoch: int) -> Resolut
     dissenting = _wait_for_the_others(run, kept, [sentinel for sentinel in run.sentinels if sentinel not in accepted])
     if dissenting:
         who = ", ".join(map(str, dissenting))
-        return Resolution(None, f"this run told them of epoch {epoch}, but Sentinel {who} does not name {kept}", kept)
+        return Resolution(None, f"this run told them of epoch {epoch}, but Sentinel {who} does not report {kept}", kept)
     run.record.split_resolved()
-    run.note(f"{split}; this run told them of epoch {epoch}, and now all of them name {kept}")
+    run.note(f"{split}; this run told them of epoch {epoch}, and now all of them report {kept}")
     return Resolution(kept)
 
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the new master takes writes. That all Sentinels name it is not enough.
+"""Whether the new master takes writes. That all Sentinels report it is not enough.
 
 This module is private to the collection redis_ha.sentinel.
 """

@@ -39,7 +39,7 @@ FRESH_POLL_WAIT_S = 1.0
 DEAD_SERVER_WAIT_S = 5.0
 """How long to wait if only servers that no longer answer are missing. Others are waited for longer."""
 STAYS_WAIT_S = 0.5
-"""How long to wait if a Sentinel knows the epoch of this move and names another master. It keeps that master for ever."""
+"""How long to wait if a Sentinel knows the epoch of this move and reports another master. It keeps that master for ever."""
 
 PROMOTION_POLL_S = 0.004
 
@@ -56,7 +56,7 @@ def replicas_shown(run: Run, sentinels: Collection[Address]) -> dict[Address, tu
 
 
 def reported_master(run: Run, sentinel: Address) -> Address | None:
-    """The master that a Sentinel names to clients.
+    """The master that a Sentinel reports to clients.
 
     Raises:
         ServerError: The Sentinel cannot be asked.
@@ -86,7 +86,7 @@ def poll_commands(run: Run) -> list[tuple[object, ...]]:
 
 
 def is_reported(run: Run, poll: SentinelPoll, node: Address) -> bool:
-    """Whether at least one Sentinel names this node as the master in a poll."""
+    """Whether at least one Sentinel reports this node as the master in a poll."""
     return any(run.same_now(reply.reported, node) for reply in poll.replies.values())
 
 
@@ -127,7 +127,7 @@ def is_fresh(run: Run, poll: SentinelPoll) -> bool:
 def concurrent_failovers(
     run: Run, poll: SentinelPoll, old_master: Address, leader: Address | None = None
 ) -> dict[Address, str]:
-    """Sentinels that name another master than the old one, or lead a failover and are not ``leader``. Each with a text that says what it does."""
+    """Sentinels that report another master than the old one, or lead a failover and are not ``leader``. Each with a text that says what it does."""
     found = {}
     for address, reply in poll.replies.items():
         if reply.reported is not None and not run.same_now(reply.reported, old_master):
@@ -169,7 +169,7 @@ def dissenting_sentinels(run: Run, master: Address, sentinels: Sequence[Address]
         if isinstance(answer, ServerError):
             found[address] = Dissent(False, answer.message)
         elif not run.same_now(answer, master):
-            found[address] = Dissent(True, f"it names {answer}")
+            found[address] = Dissent(True, f"it reports {answer}")
     return found
 
 
@@ -205,12 +205,12 @@ def poll_until_fresh(run: Run, found: Callable[[SentinelPoll], str], since_s: fl
 
 
 def reports_a_third(run: Run, named: Address | None, master: Address) -> bool:
-    """Whether a Sentinel names neither the new master nor the old one. A Sentinel that is late still names the old one."""
+    """Whether a Sentinel reports neither the new master nor the old one. A Sentinel that is late still reports the old one."""
     return named is not None and not any(run.same_now(named, known) for known in (master, run.record.old_master))
 
 
 def stays(run: Run, entry: MasterEntry, epoch: int | None) -> bool:
-    """Whether a Sentinel that names another master will keep it. A Sentinel accepts no other master for an epoch that it already has."""
+    """Whether a Sentinel that reports another master will keep it. A Sentinel accepts no other master for an epoch that it already has."""
     before = max((view.master.config_epoch for view in run.snapshot.monitoring_sentinels if view.master), default=0)
     heard = epoch is not None and entry.config_epoch >= epoch and entry.config_epoch > before
     return heard and not entry.failover_in_progress

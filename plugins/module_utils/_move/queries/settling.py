@@ -96,7 +96,7 @@ def _notice_new_master(run: Run, master: Address, waiting: NodeStates, new: Repl
         waiting.silent_since_s, waiting.heard_of = None, False
     elif waiting.silent_since_s is None:
         waiting.silent_since_s = run.clock.now_s()
-    # If the new master cannot be asked, the Sentinels are believed, once one of them has heard it since: they name it as the master.
+    # If the new master cannot be asked, the Sentinels are believed, once one of them has heard it since: they report it as the master.
     waiting.demoted = new if isinstance(new, Replication) and not new.is_master else None
     if isinstance(new, Replication):
         notice_refusal(run, master, new)
@@ -139,7 +139,7 @@ def notice_silence(run: Run, master: Address, waiting: NodeStates, poll: Sentine
 
 
 def unsettled_sentinels(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> dict[Address, str]:
-    """The Sentinels that do not name the new master yet or still lead a failover, each with the reason."""
+    """The Sentinels that do not report the new master yet or still lead a failover, each with the reason."""
     found = dict(poll.unreachable)
     for address, reply in poll.replies.items():
         if reply.entry.failover_in_progress:
@@ -147,12 +147,12 @@ def unsettled_sentinels(run: Run, poll: SentinelPoll, master: Address, epoch: in
             why = f"; its host cannot resolve {master.host}, and it keeps trying" if stuck else ""
             found[address] = f"its failover is not over ({reply.entry.failover_state}){why}"
         elif not run.same_now(reply.entry.address, master):
-            found[address] = f"it names {reply.entry.address}{_why_it_stays(run, reply.entry, master, epoch)}"
+            found[address] = f"it reports {reply.entry.address}{_why_it_stays(run, reply.entry, master, epoch)}"
     return found
 
 
 def _why_it_stays(run: Run, entry: MasterEntry, master: Address, epoch: int) -> str:
-    """Why a Sentinel knows the epoch of this move and still names another master: it adopts the epoch first, and then cannot resolve the host."""
+    """Why a Sentinel knows the epoch of this move and still reports another master: it adopts the epoch first, and then cannot resolve the host."""
     if not stays(run, entry, epoch) or not is_name(master):
         return ""
     return f", though it has heard of epoch {epoch}: {unresolved(master.host)}"

@@ -42,13 +42,13 @@ SILENT_S = 1.0
 
 
 def agree(run: Run, promotion: Promotion) -> Promotion:
-    """Wait until every Sentinel names the new master. The end of the run decides whether a late one is left to do.
+    """Wait until every Sentinel reports the new master. The end of the run decides whether a late one is left to do.
 
     Returns:
-        The promotion. If the Sentinels named two masters and now all name the other one, that one is its master.
+        The promotion. If the Sentinels reported two masters and now all report the other one, that one is its master.
 
     Raises:
-        UnknownOutcomeError: Sentinels of one epoch still name two masters.
+        UnknownOutcomeError: Sentinels of one epoch still report two masters.
         IncompleteError: Sentinel has moved the master on meanwhile.
     """
     behind = [address for address in run.sentinels if address not in promotion.reported_by]
@@ -62,9 +62,9 @@ def agree(run: Run, promotion: Promotion) -> Promotion:
                 dissents = dissenting_sentinels(run, kept, run.sentinels)
     if not dissents:
         run.record.agreed(run.clock.now_s())
-        run.timeline.add(EntryKind.AGREED, promotion.master, f"every Sentinel names {promotion.master}")
+        run.timeline.add(EntryKind.AGREED, promotion.master, f"every Sentinel reports {promotion.master}")
     for address, text in dissents.items():
-        run.note(f"Sentinel {address} did not name {promotion.master} in time: {text}")
+        run.note(f"Sentinel {address} did not report {promotion.master} in time: {text}")
     return promotion
 
 
@@ -104,27 +104,27 @@ def _is_in_vain(run: Run, promotion: Promotion, dissents: Mapping[Address, Disse
 
 
 def _has_moved_on(run: Run, promotion: Promotion, poll: SentinelPoll) -> bool:
-    """Whether every Sentinel names a third node, neither the old nor the new master, and none is about to promote another one."""
+    """Whether every Sentinel reports a third node, neither the old nor the new master, and none is about to promote another one."""
     at_rest = not poll.unreachable and not poll.undecided()
     return at_rest and all(reports_a_third(run, reply.reported, promotion.master) for reply in poll.replies.values())
 
 
 def _epoch_of(run: Run, promotion: Promotion, poll: SentinelPoll) -> int:
-    """The epoch of the Sentinels that name the new master."""
+    """The epoch of the Sentinels that report the new master."""
     ours = [it.entry.config_epoch for it in poll.replies.values() if run.same_now(it.reported, promotion.master)]
     return max(ours, default=promotion.epoch or 0)
 
 
 def _bring_together(run: Run, promotion: Promotion, dissents: Mapping[Address, Dissent]) -> Address | None:
-    """If Sentinels of one epoch name two masters, make all of them name one.
+    """If Sentinels of one epoch report two masters, make all of them report one.
 
-    A Sentinel that names another master of a later epoch is right, and is left as it is.
+    A Sentinel that reports another master of a later epoch is right, and is left as it is.
 
     Returns:
-        The master that all Sentinels name now. ``None`` if they had not named two.
+        The master that all Sentinels report now. ``None`` if they had not reported two.
 
     Raises:
-        UnknownOutcomeError: They still name two masters.
+        UnknownOutcomeError: They still report two masters.
         IncompleteError: Sentinel has moved the master on meanwhile.
     """
     tried: Resolution | None = None

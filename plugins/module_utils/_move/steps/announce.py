@@ -113,7 +113,7 @@ def announce_master(run: Run, plan: Plan, demotion: Demotion, routes: Routes, ep
 
 
 def announce_to_the_rest(run: Run, plan: Plan, epoch: int) -> Promotion:
-    """Some Sentinels name the candidate already: tell the others now, with the same epoch. By themselves they hear it within two seconds."""
+    """Some Sentinels report the candidate already: tell the others now, with the same epoch. By themselves they hear it within two seconds."""
     with run.step(ANNOUNCE):
         aware = plan.leaders[0]
         routes = {
@@ -127,5 +127,5 @@ def announce_to_the_rest(run: Run, plan: Plan, epoch: int) -> Promotion:
 
 
 def _current(run: Run, sentinel: Address) -> Address | None:
-    """The master that a Sentinel named when the run began."""
+    """The master that a Sentinel reported when the run began."""
     return next(view.current for view in run.snapshot.monitoring_sentinels if view.address == sentinel)

@@ -62,7 +62,7 @@ def follow_in_turn(run: Run, plan: Plan, costly: Sequence[Address], master: Addr
     """Make the replicas that need a full synchronisation follow, one after the other. Each costs the new master a copy of all its data.
 
     The copy for one replica may take minutes. So each replica is asked anew before its turn. The function stops when the time is over, when this
-    master has become a replica, or when no Sentinel names it any more. The end of the run reports the replicas that do not follow yet.
+    master has become a replica, or when no Sentinel reports it any more. The end of the run reports the replicas that do not follow yet.
     """
     if not costly:
         return

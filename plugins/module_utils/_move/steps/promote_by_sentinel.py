@@ -79,10 +79,10 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
                 if watch.is_over:
                     return watch.promotion
             answered = now is not None
-            wait.pending = f"Sentinel {led.leader} leads the failover, and nobody names a new master yet"
+            wait.pending = f"Sentinel {led.leader} leads the failover, and nobody reports a new master yet"
     raise failure(
         "promotion_timeout",
-        f"no Sentinel named a new master within {run.request.timeout_s:g} s, and Sentinel {led.leader} has not given up",
+        f"no Sentinel reported a new master within {run.request.timeout_s:g} s, and Sentinel {led.leader} has not given up",
     )
 
 
@@ -119,9 +119,9 @@ def _promoted(run: Run, master: Address, led: LedFailover, for_leader: bool) -> 
 
 
 def _winner(run: Run, plan: Plan, poll: SentinelPoll) -> Address | None:
-    """The replica that a Sentinel names as the new master. ``None`` if there is none yet.
+    """The replica that a Sentinel reports as the new master. ``None`` if there is none yet.
 
-    The leader names it once it has seen the promotion, even if the module cannot reach the replica. The other Sentinels name it once the leader
+    The leader reports it once it has seen the promotion, even if the module cannot reach the replica. The other Sentinels report it once the leader
     has told them.
     """
     named = [
@@ -143,7 +143,7 @@ def _winner(run: Run, plan: Plan, poll: SentinelPoll) -> Address | None:
 def _gave_up(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll) -> bool:
     """Whether the leader has certainly given up.
 
-    A silent leader may still act, unless it has crashed. No Sentinel may lead a failover or name another master. Besides, an event must say
+    A silent leader may still act, unless it has crashed. No Sentinel may lead a failover or report another master. Besides, an event must say
     that the failover was aborted, or the candidate must still be a replica 3 s after the trigger.
     """
     if concurrent_failovers(run, poll, plan.old_master):

@@ -70,7 +70,7 @@ def refuse_if_disturbed(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
     """See that enough Sentinels answer, and that no other failover is in progress. Every strategy does this right before it begins.
 
     Raises:
-        RefusedError: Too few Sentinels answer, or one is in TILT, leads a failover, or names another master. Or the user wants the run to end, or it
+        RefusedError: Too few Sentinels answer, or one is in TILT, leads a failover, or reports another master. Or the user wants the run to end, or it
             is too late.
     """
     run.stop_if_requested()
@@ -87,5 +87,5 @@ def refuse_if_disturbed(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
         if reply.entry.failover_in_progress:
             raise failure("failover_started", f"Sentinel {address} has begun a failover of its own")
         if not run.snapshot.same(reply.entry.address, plan.old_master):
-            raise failure("master_changed", f"Sentinel {address} now names {reply.entry.address}")
+            raise failure("master_changed", f"Sentinel {address} now reports {reply.entry.address}")
     return poll

@@ -44,7 +44,7 @@ from ..queries.settling import NodeStates, notice_silence, poll_nodes, record_re
 from ..values import SentinelPoll
 
 RESOLVE_WITHIN_S = STAYS_WAIT_S + RESOLVE_FOR_S
-"""How long the module tries to make Sentinels agree that name two masters. After that it gives up."""
+"""How long the module tries to make Sentinels agree that report two masters. After that it gives up."""
 SETTLE_POLL_S = 0.01
 LONGEST_SETTLE_POLL_S = 0.1
 POLL_PART_OF_WAIT = 0.05
@@ -62,7 +62,7 @@ class _Settling(NodeStates):
     Attributes:
         orders_sent: How often each node was told once more to follow.
         promoted_again: Whether the new master was made a master once more.
-        split: The split of the Sentinels, if the last poll showed one: some name another master with the epoch of this move.
+        split: The split of the Sentinels, if the last poll showed one: some report another master with the epoch of this move.
         split_since_s: Since when there is a split, in monotonic seconds.
         resolve_at_s: When to try next to make the Sentinels agree, in monotonic seconds.
         gave_up: Whether the wait has ended with something left to do.
@@ -81,7 +81,7 @@ class _Settling(NodeStates):
 
 
 def settle(run: Run, plan: Plan, raised: PriorityOverrides | None = None, deadline_s: float | None = None) -> None:
-    """Restore the priorities. Wait until no failover is in progress, every replica follows, and every Sentinel names the new master.
+    """Restore the priorities. Wait until no failover is in progress, every replica follows, and every Sentinel reports the new master.
 
     Args:
         run: The run.
@@ -91,7 +91,7 @@ def settle(run: Run, plan: Plan, raised: PriorityOverrides | None = None, deadli
 
     Raises:
         IncompleteError: Sentinel has moved the master on meanwhile.
-        UnknownOutcomeError: Sentinels still name two masters.
+        UnknownOutcomeError: Sentinels still report two masters.
     """
     master = run.record.new_master or plan.replica_to_promote
     with run.step(SETTLE):
@@ -163,7 +163,7 @@ def _wait_settled(
     """Wait until every server has settled, or the time is over.
 
     Returns:
-        An error, if the Sentinels do not come to name this master. An address, if they had named two masters and now all name the other one.
+        An error, if the Sentinels do not come to report this master. An address, if they had named two masters and now all report the other one.
     """
     counted_from_s = run.clock.now_s()
     epoch = 0
@@ -229,7 +229,7 @@ def _wait_limit_s(
 def _promote_again(run: Run, master: Address, waiting: _Settling, poll: SentinelPoll) -> None:
     """Make the new master a master again, once, if another failover at the same time has left no master at all.
 
-    Two leaders that chose two replicas may make each of them follow the other. Then every Sentinel names a master that is a replica. No node would
+    Two leaders that chose two replicas may make each of them follow the other. Then every Sentinel reports a master that is a replica. No node would
     take writes until the next failover of the Sentinels, half a minute later.
     """
     if waiting.demoted is None:
@@ -244,7 +244,7 @@ def _promote_again(run: Run, master: Address, waiting: _Settling, poll: Sentinel
 
 
 def _notice_split(run: Run, master: Address, waiting: _Settling, poll: SentinelPoll, epoch: int) -> None:
-    """Record whether Sentinels of one epoch name two masters, and since when."""
+    """Record whether Sentinels of one epoch report two masters, and since when."""
     split = find_split(run, poll, master, epoch)
     if split is not None and waiting.split is None:
         waiting.split_since_s = run.clock.now_s()

@@ -98,7 +98,7 @@ def by_sentinel(
         leaders: The Sentinels that may lead, the best first.
         poll: The last poll of all Sentinels.
         demotion: The demotion of the old master. ``None`` if the old master was not demoted. If the run found the candidate as a master that no
-            Sentinel knows (``candidate_is_master``), only the master that a Sentinel names counts.
+            Sentinel knows (``candidate_is_master``), only the master that a Sentinel reports counts.
         led: The failover that is already in progress, if there is one.
 
     Raises:
@@ -132,7 +132,7 @@ def by_hello(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
     A failover that begins later gets a higher epoch, and wins. A silent Sentinel may lead a failover of the same epoch, so every one must answer.
 
     Returns:
-        ``None`` if something speaks against telling them, or if no Sentinel names the new master afterwards.
+        ``None`` if something speaks against telling them, or if no Sentinel reports the new master afterwards.
 
     Raises:
         UnknownOutcomeError: Somebody has made the old master a master again, or it does not say what it is.

@@ -58,7 +58,7 @@ def _moved_to(request: Mapping[str, Any], before: Result, now: Result) -> str:
 
 
 def _reported_master(health: Result) -> str:
-    """The address of the master that the Sentinels name. If Ansible has masked it, the run id of the master stands for the host."""
+    """The address of the master that the Sentinels report. If Ansible has masked it, the run id of the master stands for the host."""
     snapshot = health.get("snapshot") or {}
     named = str(snapshot.get("master") or "")
     if not is_masked(named):

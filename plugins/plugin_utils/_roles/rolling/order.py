@@ -187,7 +187,7 @@ def why_not(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: i
         if not group.touched_by(batch):
             continue
         if not group.master:
-            return f"{together} cannot be taken away: the Sentinels do not name one master of {group.name}."
+            return f"{together} cannot be taken away: the Sentinels do not report one master of {group.name}."
         if lost := [node.address for node in group.nodes if not node.host]:
             # Such a node may be on one of these hosts, and may be the master.
             return (

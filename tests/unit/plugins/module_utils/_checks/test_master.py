@@ -52,7 +52,7 @@ CASES = [
         "master_role",
         before(nodes=nodes(master_node(S))),
         "critical",
-        ("the Sentinels name 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it holds no data",),
+        ("the Sentinels report 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it holds no data",),
         "It was started without replicaof, and holds no data. Sentinel makes it a replica within about 20 s: wait, and look again with topology_info.",
     ),
     Case(
@@ -61,7 +61,7 @@ CASES = [
         before(nodes=nodes(TOOK_OVER, master_node(S, link={"offset": 900}))),
         "critical",
         (
-            "the Sentinels name 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it has the same history, and has taken no write since "
+            "the Sentinels report 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it has the same history, and has taken no write since "
             "10.0.0.1:6379 took over",
         ),
         "It came back as a master. Sentinel makes it a replica within about 20 s, and nothing is lost: wait, and look again with topology_info.",
@@ -72,7 +72,7 @@ CASES = [
         before(nodes=nodes(TOOK_OVER, master_node(S, link={"offset": 950}))),
         "critical",
         (
-            "the Sentinels name 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it has the same history, and 50 bytes were written to it since "
+            "the Sentinels report 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it has the same history, and 50 bytes were written to it since "
             "10.0.0.1:6379 took over",
         ),
         "It came back, or was cut off. Sentinel makes it a replica within about 20 s, and then the writes that only it has are lost. If they may matter, "
@@ -84,7 +84,7 @@ CASES = [
         before(nodes=nodes(master_node(S, info={"loading": "0", "db0": "keys=1"}))),
         "critical",
         (
-            "the Sentinels name 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it may hold writes that the other master lacks",
+            "the Sentinels report 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it may hold writes that the other master lacks",
         ),
     ),
     Case(
@@ -107,7 +107,7 @@ CASES = [
         name="one_master",
         context=after(nodes=nodes_after(master_node(S))),
         status="critical",
-        details=("10.0.0.2:6379, 10.0.0.3:6379 all say that they are masters; the Sentinels name 10.0.0.2:6379",),
+        details=("10.0.0.2:6379, 10.0.0.3:6379 all say that they are masters; the Sentinels report 10.0.0.2:6379",),
         remedy="Sentinel demotes those that it does not name within about 20 s: wait and look again. What is written to them meanwhile is lost.",
     ),
     case_after(
@@ -115,7 +115,7 @@ CASES = [
         name="one_master",
         context=after(nodes=nodes_after(follower(R))),
         status="critical",
-        details=("no node says that it is a master; the Sentinels name 10.0.0.2:6379",),
+        details=("no node says that it is a master; the Sentinels report 10.0.0.2:6379",),
         remedy="Run redis_ha.sentinel.failover again: it finishes what was interrupted. Sentinel itself takes much longer.",
     ),
     case_after(
@@ -123,7 +123,7 @@ CASES = [
         name="one_master",
         context=after(nodes=nodes_after(follower(R), master_node(S))),
         status="critical",
-        details=("10.0.0.3:6379 says that it is the master; the Sentinels name 10.0.0.2:6379",),
+        details=("10.0.0.3:6379 says that it is the master; the Sentinels report 10.0.0.2:6379",),
         remedy="Wait ten seconds and look again. If they still differ, run redis_ha.sentinel.failover with expected_master.",
     ),
 ]

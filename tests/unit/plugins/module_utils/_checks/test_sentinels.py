@@ -97,7 +97,7 @@ CASES = [
         ("Sentinel 10.0.0.3:26379: it refuses the login: Authentication required.",),
         "Set sentinel_username and sentinel_password to a user that this server accepts, or leave them out if it requires no login.",
     ),
-    Case("of one mind", "sentinels_agree", before(), "ok", ("all name 10.0.0.1:6379, configuration epoch 1",), ""),
+    Case("of one mind", "sentinels_agree", before(), "ok", ("all report 10.0.0.1:6379, configuration epoch 1",), ""),
     Case(
         "another address, of one epoch",
         "sentinels_agree",
@@ -108,7 +108,7 @@ CASES = [
             "10.0.0.3:26379 says 10.0.0.2:6379 of epoch 1",
         ),
         "Sentinels of one epoch never agree by themselves: they were set up with different masters, or two failovers began at once. Find out, with "
-        "topology_info, which of these nodes is the master. On each Sentinel that names another node: SENTINEL REMOVE. Only then, on each of them: "
+        "topology_info, which of these nodes is the master. On each Sentinel that reports another node: SENTINEL REMOVE. Only then, on each of them: "
         "SENTINEL MONITOR with the address of the master.",
     ),
     Case(

@@ -143,7 +143,7 @@ def test_nothing_to_do_is_done_at_once() -> None:
 
 
 def test_a_move_takes_the_snapshot_that_it_is_handed_and_has_the_write_pause_to_itself() -> None:
-    """A move holds the shared write pause from the last poll before the fence until every Sentinel names the new master."""
+    """A move holds the shared write pause from the last poll before the fence until every Sentinel reports the new master."""
     world = World()
     pool, clock = FakePool(world), FakeClock(world)
     snapshot = take_snapshot(pool, NAME, PROBED_COMMANDS)

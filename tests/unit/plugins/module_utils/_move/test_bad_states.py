@@ -589,7 +589,7 @@ def test_a_node_that_cannot_be_made_a_master_again_is_left_to_do() -> None:
 @pytest.mark.parametrize("seed", range(1, 13))
 @pytest.mark.parametrize("late_s", [0.15, 0.4])
 def test_two_leaders_behind_a_host_that_stalls_end_with_one_master(late_s: float, seed: int) -> None:
-    """All Sentinels name the node that is the master in the end, whichever it is. They do so at once, not half a minute later."""
+    """All Sentinels report the node that is the master in the end, whichever it is. They do so at once, not half a minute later."""
     world = rival_at(DEMOTED + 1, R, S, seed)
     world.sentinels[L0].current_epoch += 1
     world.faults.append(Fault("stall", TRIGGER, L0, delay_s=late_s))

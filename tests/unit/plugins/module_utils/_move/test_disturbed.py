@@ -197,7 +197,7 @@ def test_a_new_master_that_has_become_a_replica_is_left_alone_while_another_node
 
 
 def test_the_master_of_a_later_failover_is_left_a_replica_while_the_one_that_it_follows_does_not_answer() -> None:
-    """Every Sentinel names S by now. Its leader has not promoted it, and clients of R go on writing."""
+    """Every Sentinel reports S by now. Its leader has not promoted it, and clients of R go on writing."""
     world = World(1)
 
     def move_on() -> None:
@@ -281,7 +281,7 @@ def test_sentinels_that_cannot_be_brought_together_at_the_end_are_told() -> None
     world.faults.append(Fault("run", "CONFIG REWRITE", OM, alone=True, action=disturb))
     result = run(world, timeout_s=15.0)
     assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "sentinels_split", False)
-    assert f"Sentinel {L2} names {S}" in result["msg"]
+    assert f"Sentinel {L2} reports {S}" in result["msg"]
     assert "not every Sentinel has read that epoch" in result["msg"]
 
 

@@ -114,7 +114,7 @@ def test_a_master_that_stays_and_does_not_answer_is_named() -> None:
     world.nodes[OM].alive = False
     result = run(world, target=OM)
     assert result["outcome"] == "unchanged"
-    assert result["notes"][-1] == f"the Sentinels name {OM}, but it could not be asked: Connection refused"
+    assert result["notes"][-1] == f"the Sentinels report {OM}, but it could not be asked: Connection refused"
 
 
 def test_promoted_by_sentinel_it_loses_nothing_either() -> None:
@@ -536,7 +536,7 @@ def test_a_replica_that_we_lose_is_a_master_where_its_leader_says_so(promotion: 
 def test_a_host_with_leader_and_replica_that_we_lose_is_not_robbed_of_the_master(
     after_s: float, promotion: str
 ) -> None:
-    """The other Sentinels name R as soon as the leader has told them. If one of them were triggered, it would move the master away from R."""
+    """The other Sentinels report R as soon as the leader has told them. If one of them were triggered, it would move the master away from R."""
     world = World(1)
     lose_when_told(world, lambda leader: (leader, R), after_s)
     result = run(world, promotion=promotion)
@@ -1013,7 +1013,7 @@ def test_a_sentinel_that_the_caller_can_do_without_may_stop_answering() -> None:
 
 
 def test_a_plain_failover_yields_to_one_that_began_meanwhile() -> None:
-    """A leader that names the new master already would take a later trigger as an order to move away from it, though it is healthy."""
+    """A leader that reports the new master already would take a later trigger as an order to move away from it, though it is healthy."""
     world = with_master_called_dead()
     world.faults.append(
         Fault("run", "CONFIG SET replica-priority", S, action=lambda: world.start_failover(world.sentinels[L2]))
@@ -1064,7 +1064,7 @@ def test_an_override_stands_as_long_as_the_demotion_may() -> None:
 
 @pytest.mark.parametrize("seed", range(4))
 def test_a_master_that_nobody_names_yields_to_the_one_that_sentinel_chooses(seed: int) -> None:
-    """If the run took that master for the new one, it would demote the one that every Sentinel names."""
+    """If the run took that master for the new one, it would demote the one that every Sentinel reports."""
     world = World(seed, priorities={R: 100, S: 50}, proxy=False)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
     killed(world, target=R)
@@ -1253,7 +1253,7 @@ def test_no_copy_is_waited_for_on_a_replica_that_sentinel_has_promoted_meanwhile
 
 
 def moved_on_to_s(then: Callable[[World], object]) -> World:
-    """A model in which a later failover replaces the new master before the run has settled. `then` is called when every Sentinel names S."""
+    """A model in which a later failover replaces the new master before the run has settled. `then` is called when every Sentinel reports S."""
     world = World(1)
 
     def overtake() -> None:
@@ -1355,7 +1355,7 @@ def test_the_old_master_is_given_back_though_it_has_closed_our_connection() -> N
 
 
 def test_a_failover_of_a_later_epoch_while_the_sentinels_agree_is_told_and_not_worked_against() -> None:
-    """An operator tells a Sentinel to fail over that has a higher epoch and has not heard of the run. In the end all name another replica."""
+    """An operator tells a Sentinel to fail over that has a higher epoch and has not heard of the run. In the end all report another replica."""
     world = World(1, priorities={R: 100, S: 50})
     rival = world.sentinels[L2]
 
@@ -1546,7 +1546,7 @@ def test_a_master_that_an_interrupted_run_demoted_is_not_called_the_master(reque
 
 
 def world_with_a_sentinel_that_is_back(behind: Address = L2) -> World:
-    """A world in which a move to R ended long ago. One Sentinel was down meanwhile, and names the old master until the next hello."""
+    """A world in which a move to R ended long ago. One Sentinel was down meanwhile, and reports the old master until the next hello."""
     world = World(1)
     sentinel = world.sentinels[behind]
     sentinel.alive = False

@@ -311,7 +311,7 @@ def test_it_moves_on_once_only() -> None:
 
 
 def test_what_may_have_lost_writes_is_moved_on_and_not_called_lossless() -> None:
-    """R was a master, too, when Sentinel named another replica. Nobody can show what a proxy has written to R."""
+    """R was a master, too, when Sentinel reported another replica. Nobody can show what a proxy has written to R."""
     world = World(2, priorities={R: 100, S: 50}, proxy=False)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
     killed(world, target=R)
@@ -395,7 +395,7 @@ def test_a_coordinated_failover_of_somebody_else_is_not_moved_on() -> None:
 
 
 def test_a_failover_of_somebody_else_is_not_moved_on_though_sentinel_has_demoted_the_old_master() -> None:
-    """The leader waits for a slow full synchronisation. Another Sentinel names the new master already, and has made the old one a replica."""
+    """The leader waits for a slow full synchronisation. Another Sentinel reports the new master already, and has made the old one a replica."""
     world = World(1, replicas=(R, S, S2))
     prefer(world, S)
     slow = world.nodes[S2]

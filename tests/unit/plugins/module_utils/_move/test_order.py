@@ -267,7 +267,7 @@ def test_a_late_acceptance_counts_although_the_leader_is_silent_afterwards() -> 
     assert world.writes_refused_s < 3
 
 
-# ---- the replica fails when the leader names it already --------------------------------------------------------------
+# ---- the replica fails when the leader reports it already --------------------------------------------------------------
 
 
 @pytest.mark.parametrize("kind", ["refuse", "die_before"])

@@ -109,7 +109,7 @@ REFUSALS: dict[str, tuple[str, Callable[[], Snapshot], dict[str, Any]]] = {
         {},
     ),
     "one does not know the name": ("sentinels_disagree", lambda: one_view(master=None, current=None), {}),
-    "they name two masters": ("sentinels_disagree", lambda: one_view(current=R), {}),
+    "they report two masters": ("sentinels_disagree", lambda: one_view(current=R), {}),
     "two epochs": ("sentinels_disagree", lambda: one_view(master=master_entry(config_epoch=7)), {}),
     "tilt": ("tilt", lambda: one_view(tilt=True), {}),
     "no quorum": ("no_quorum", lambda: one_view(quorum_ok=False, quorum_detail="NOQUORUM 1 usable"), {}),
@@ -568,7 +568,7 @@ def test_the_target_that_was_named_goes_before_the_version() -> None:
 
 
 def test_the_first_sentinel_given_leads_where_the_module_promotes_and_last_where_sentinel_does() -> None:
-    """If the module promotes, the leader hears of it first. If Sentinel promotes, the leader names the old master for longer than the others."""
+    """If the module promotes, the leader hears of it first. If Sentinel promotes, the leader reports the old master for longer than the others."""
     assert plan().leaders == (L0, L1, L2)
     assert plan(promotion="sentinel").leaders == (L1, L2, L0)
     assert plan(strategy="plain", accept_loss=True).leaders == (L1, L2, L0)

@@ -175,14 +175,14 @@ def test_an_excused_replica_is_reported_and_not_waited_for() -> None:
             [sentinel_view(L0), sentinel_view(L1, current=R), sentinel_view(L2)],
             master_node(),
             "master_settled",
-            f"the Sentinels name different masters of mymaster: {OM} and {R}",
+            f"the Sentinels report different masters of mymaster: {OM} and {R}",
         ),
         (None, unreachable(OM), "master_settled", f"master {OM} cannot be asked: Connection refused"),
         (
             None,
             replica_node(OM),
             "master_settled",
-            f"the Sentinels name {OM} as the master, and it says that it is a replica",
+            f"the Sentinels report {OM} as the master, and it says that it is a replica",
         ),
         (
             [

@@ -37,8 +37,8 @@ LEFT_ALONE = {
     "the master does not answer": seen(master=unreachable(OM)),
     "the master is a replica": seen(master=replica_node(OM, info=MASTER.info)),
     "a failover is in progress": seen(with_view(1, master=master_entry(flags=frozenset({"failover_in_progress"})))),
-    "a Sentinel names it in a later epoch": seen(with_view(1, current=R, master=master_entry(config_epoch=2))),
-    "a Sentinel names it in the same epoch": seen(with_view(1, current=R)),
+    "a Sentinel reports it in a later epoch": seen(with_view(1, current=R, master=master_entry(config_epoch=2))),
+    "a Sentinel reports it in the same epoch": seen(with_view(1, current=R)),
     "most Sentinels are silent": seen([views()[0], *map(dead, views()[1:])]),
 }
 

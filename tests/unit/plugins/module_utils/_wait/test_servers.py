@@ -123,7 +123,7 @@ CASES: dict[str, tuple[Snapshot, str]] = {
         with_sentinel(quorum_ok=False, quorum_detail="NOQUORUM"),
         "without a quorum: NOQUORUM",
     ),
-    "the Sentinels disagree": (with_sentinel(current=R), "the Sentinels do not name one master"),
+    "the Sentinels disagree": (with_sentinel(current=R), "the Sentinels do not report one master"),
 }
 
 

@@ -37,7 +37,7 @@ def as_node(master: Address | None, offset: int = 700, link: str = "up", second_
 
 
 def as_sentinel(named: Address | None) -> Answer:
-    """Answers as a Sentinel that names a master, or does not know it."""
+    """Answers as a Sentinel that reports a master, or does not know it."""
     return lambda _command: [named.host, str(named.port)] if named else None
 
 

@@ -19,7 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.timing im
     missing_bytes,
     new_master,
     stopped_s,
-    story,
+    timeline_of,
     verdict,
     write_gap_ms,
 )
@@ -132,7 +132,7 @@ def test_what_the_new_master_never_got_is_counted_where_it_can_be() -> None:
 
 
 def test_the_story_is_told_in_the_order_of_time_and_of_this_master_alone() -> None:
-    told = story(whole(), 10.0)
+    told = timeline_of(whole(), 10.0)
     assert [row["at_ms"] for row in told] == sorted(row["at_ms"] for row in told)
     assert told[0] == {"at_ms": 0.0, "who": f"node {OLD}", "what": "does not answer"}
     assert {"at_ms": 5500.0, "who": f"node {NEW}", "what": "is master"} in told

@@ -49,17 +49,17 @@ def test_what_matters_has_the_time_since_writes_were_stopped() -> None:
     formatter = MoveFormatter()
     up = formatter.line(said(400.0, EntryKind.FENCE_RAISED, "fence", str(OM), f"{OM} acknowledges no more writes"))
     down = formatter.line(said(404.2, EntryKind.DEMOTED, "demote", str(OM), f"{OM} is a replica of {R}"))
-    agreed = formatter.line(said(412.5, EntryKind.AGREED, "announce", str(R), f"every Sentinel names {R}"))
+    agreed = formatter.line(said(412.5, EntryKind.AGREED, "announce", str(R), f"every Sentinel reports {R}"))
     assert up == f"    0.400 s  fence       {OM} acknowledges no more writes"
     assert down == f"    0.404 s  demote      {OM} is a replica of {R}, 4.2 ms after writes were stopped"
     assert agreed is not None
-    assert agreed.endswith(f"every Sentinel names {R}, 12.5 ms after writes were stopped")
+    assert agreed.endswith(f"every Sentinel reports {R}, 12.5 ms after writes were stopped")
 
 
 def test_without_a_fence_no_time_since_then_is_told() -> None:
-    line = MoveFormatter().line(said(412.5, EntryKind.AGREED, "agree", str(R), f"every Sentinel names {R}"))
+    line = MoveFormatter().line(said(412.5, EntryKind.AGREED, "agree", str(R), f"every Sentinel reports {R}"))
     assert line is not None
-    assert line.endswith(f"every Sentinel names {R}")
+    assert line.endswith(f"every Sentinel reports {R}")
 
 
 def test_a_wait_says_what_it_waits_for() -> None:
@@ -77,7 +77,7 @@ def test_an_entry_without_words_of_its_own_has_those_of_its_kind() -> None:
 def test_what_sentinels_publish_and_what_is_told_in_sum_has_no_line() -> None:
     formatter = MoveFormatter()
     assert formatter.line(TimelineEntry(1.0, f"sentinel {L0}", "+tilt", "fence", "", "").as_result()) is None
-    assert formatter.line(said(1.0, EntryKind.ANNOUNCED, "announce", str(L0), "it names it")) is None
+    assert formatter.line(said(1.0, EntryKind.ANNOUNCED, "announce", str(L0), "it reports it")) is None
 
 
 def test_nothing_that_a_server_says_moves_the_cursor() -> None:
@@ -94,8 +94,8 @@ def test_a_whole_run_is_told_step_by_step() -> None:
     result_keys = [line.split()[2] for line in lines]
     assert list(dict.fromkeys(result_keys)) == list(dict.fromkeys(begun))
     assert not any("the subject" in line for line in lines)
-    assert sum(f"every Sentinel names {R}" in line for line in lines) == 1
-    assert not any(line.count("every Sentinel names") > 1 for line in lines)
+    assert sum(f"every Sentinel reports {R}" in line for line in lines) == 1
+    assert not any(line.count("every Sentinel reports") > 1 for line in lines)
     assert len(lines) <= 2 * len(begun)
 
 

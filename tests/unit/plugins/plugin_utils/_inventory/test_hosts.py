@@ -181,7 +181,7 @@ def test_without_agreement_nobody_is_master_or_replica_and_a_warning_says_why() 
     assert all(not {"redis_masters", "redis_replicas"} & set(host.groups) for host in found.values())
     assert f"redis_{NAME}" in found[OM.host].groups
     (warning,) = warnings({NAME: split})
-    assert warning.startswith("No majority of the Sentinels names one master of mymaster")
+    assert warning.startswith("No majority of the Sentinels reports one master of mymaster")
     assert f"Sentinel {L0}: {OM}" in warning
     assert warning.endswith("None of its nodes is in redis_masters.")
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which master a majority of the Sentinels names, and which reason is given if there is no majority."""
+"""Which master a majority of the Sentinels reports, and which reason is given if there is no majority."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ def test_a_majority_of_all_that_are_known(views: list[SentinelView], master: Add
 
 def test_the_reason_says_what_each_of_them_said() -> None:
     assert vote(naming(L0, OM), naming(L1, R), dead(L2)).reason == (
-        f"No majority of the Sentinels names one master of {NAME}: at most 1 of 3 name the same, 2 are needed. "
+        f"No majority of the Sentinels reports one master of {NAME}: at most 1 of 3 name the same, 2 are needed. "
         f"Sentinel {L0}: {OM}; Sentinel {L1}: {R}; Sentinel {L2}: Connection refused."
     )
 

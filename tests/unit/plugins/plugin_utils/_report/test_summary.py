@@ -271,7 +271,7 @@ def test_facts_of_a_switch() -> None:
     ]
     assert fact(said, "Acknowledged writes lost").explanation == SWITCHED["lossless_reason"]
     assert fact(said, "Write pause").explanation == (
-        "from 2026-11-27 01:02:04.492 UTC until every Sentinel named the new master and it took writes"
+        "from 2026-11-27 01:02:04.492 UTC until every Sentinel reported the new master and it took writes"
     )
 
 

@@ -289,7 +289,7 @@ def test_messages_of_a_fenced_switch_in_their_order() -> None:
         "Sentinel, leads → clients: names the new master",
         f"this run → Sentinel {SECOND}: PUBLISH hello: the new master",
         f"this run → Sentinel {THIRD}: PUBLISH hello: the new master",
-        "Sentinel, leads → clients: every Sentinel names the new master",
+        "Sentinel, leads → clients: every Sentinel reports the new master",
         "this run → replica: REPLICAOF the new master",
         "this run → master before: CONFIG REWRITE, CLIENT KILL",
         "master before → clients: connections closed",

@@ -229,7 +229,7 @@ def test_in_the_report_each_part_stands_beside_that_of_the_planned_move() -> Non
     assert found["the first Sentinel takes the master for down"] == ("5.10 s", "none is needed")
     assert found["a replica is promoted"][0] == "5.40 s"
     assert found["a replica is promoted"][1].endswith(" ms")
-    assert found["every Sentinel names it"] == ("6.40 s", duration(SWITCHED["write_gap_ms"]))
+    assert found["every Sentinel reports it"] == ("6.40 s", duration(SWITCHED["write_gap_ms"]))
     assert found["every other replica follows it"][0] == "not seen"
     assert found["clients can write again"] == ("6.40 s", "12 ms")
     assert [(fact.label, fact.value) for fact in page.facts] == [
@@ -245,7 +245,7 @@ def test_without_a_move_back_the_move_of_the_history_stands_beside_it_with_what_
     result = conclude(seen(watch=watched(), stop={"rc": 0}, start={"rc": 0}, history=json.dumps(move)))
     page = read_drill(result, read_run({}, master_name="shop"))
     assert page.beside == "the move of Tuesday"
-    assert parts(page)["every Sentinel names it"] == ("6.40 s", "")
+    assert parts(page)["every Sentinel reports it"] == ("6.40 s", "")
     assert parts(page)["clients can write again"] == ("6.40 s", "11 ms")
 
 

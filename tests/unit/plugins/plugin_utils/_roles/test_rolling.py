@@ -167,7 +167,7 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
     ),
     "the Sentinels disagree": (
         asked({"shop": {**MIXED["shop"], "master": None}}),
-        "the Sentinels do not name one master of shop",
+        "the Sentinels do not report one master of shop",
     ),
     "the check before": (
         asked(MIXED, health=[{"item": "shop", "checks": [{"name": "quorum", "status": "critical", "detail": "none"}]}]),
