@@ -352,3 +352,24 @@ def test_redis_py_missing_and_too_old(tmp_path: Path) -> None:
             [python, "-c", "import redis"], env=environment, capture_output=True, text=True, check=False
         )
         assert "No module named 'distutils'" in imported.stderr
+
+
+def test_a_leader_that_waits_for_a_dead_new_master_is_named() -> None:
+    """A replica cannot log in to the new master, so the leader's failover goes on. The quorum needs all three Sentinels."""
+    with Deployment(quorum=3, down_after_ms=3000) as running:
+        leader, *others = running.sentinels
+        promoted, straggler = running.replicas()
+        straggler.command("CONFIG", "SET", "replica-priority", "0", "masterauth", "wrong")
+        running.ask_every_second()
+        running.wait_for(lambda: "0" in shown_priorities(leader), 30, "the leader to see the priority")
+        leader.command("SENTINEL", "FAILOVER", "mymaster")
+
+        def entries() -> list[dict[str, str]]:
+            return [row(it, "MASTER", "mymaster") for it in others]
+
+        running.wait_for(lambda: {it["port"] for it in entries()} == {str(promoted.port)}, 30, "the hello")
+        promoted.kill()
+        running.wait_for(lambda: all("s_down" in it["flags"] for it in entries()), 30, "the new master to be down")
+        result = fail_over(running, timeout=20)
+        assert result["failed"], str(result)
+        assert f"the new master {promoted.address} is down, and Sentinel {leader.address} stays" in result["msg"]
