@@ -29,6 +29,9 @@ with contextlib.suppress(ImportError):
 SHORTEST_WAIT_S = 0.001
 """How long a read waits at least, in seconds. So an answer that has arrived is read even if this host stalled until the time was up."""
 
+KILL_CLIENTS = (("CLIENT", "KILL", "TYPE", "normal"), ("CLIENT", "KILL", "TYPE", "pubsub"))
+"""The commands by which Sentinel disconnects the clients of a node. They spare the sender and the links of replication."""
+
 Key = TypeVar("Key", bound=Hashable)
 Value = TypeVar("Value")
 Reply = Any

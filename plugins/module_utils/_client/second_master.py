@@ -14,7 +14,7 @@ from contextlib import suppress
 from .._model.address import Address
 from .._model.errors import LinkError, ServerError
 from .._model.profile import parse_commands
-from .connection import Client
+from .connection import KILL_CLIENTS, Client
 
 
 def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewrite: bool) -> bool:
@@ -32,7 +32,6 @@ def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewr
         client.execute_once("REPLICAOF", master.host, master.port)
     except ServerError:
         return False
-    orders: list[tuple[object, ...]] = [("CLIENT", "KILL", "TYPE", kind) for kind in ("normal", "pubsub")]
     with suppress(LinkError):
-        client.query_many([*orders, *([("CONFIG", "REWRITE")] if rewrite else [])], keep_errors=True)
+        client.query_many([*KILL_CLIENTS, *([("CONFIG", "REWRITE")] if rewrite else [])], keep_errors=True)
     return True

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
 from .._checks.result import joined
+from .._client.connection import KILL_CLIENTS
 from .._client.snapshot_many import with_settings
 from .._model.address import Address
 from .._model.errors import ServerError
@@ -91,4 +92,4 @@ def _close_connections(job: Job, nodes: Sequence[NodeView]) -> None:
     """Readers would go on reading data that no longer change. Now that Sentinel does not list the node, they reconnect elsewhere."""
     for node in nodes:
         with suppress(ServerError):
-            job.pool.node(node.address).query_many([("CLIENT", "KILL", "TYPE", kind) for kind in ("normal", "pubsub")])
+            job.pool.node(node.address).query_many([*KILL_CLIENTS])

@@ -12,7 +12,7 @@ import contextlib
 from collections.abc import Sequence
 
 from ..._checks.commands import may
-from ..._client.connection import Client
+from ..._client.connection import KILL_CLIENTS, Client
 from ..._client.lock import LOCK_NAME
 from ..._model.address import Address
 from ..._model.errors import ServerError
@@ -40,7 +40,7 @@ def close_connections(run: Run, client: Client) -> None:
         ReplyError: The node refuses.
     """
     rows = _let_the_new_ones_go(run, client)
-    client.transact(("CLIENT", "KILL", "TYPE", "normal"), ("CLIENT", "KILL", "TYPE", "pubsub"))
+    client.transact(*KILL_CLIENTS)
     if run.same_now(client.address, run.record.old_master):
         _expect_back(run, client, rows)
 
