@@ -20,6 +20,7 @@ from typing import Any, Callable
 from .._checks.commands import PROBED_COMMANDS
 from .._checks.hosts import servers_on
 from .._client.clock import Clock
+from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
 from .._client.snapshot_many import take_snapshots, watched_masters, with_settings
 from .._client.snapshot_one import with_hellos
@@ -34,6 +35,7 @@ from .._move.main import fail_over
 from .._move.record import Record
 from .._move.result import tried_again
 from .._move.stranded import Stranded
+from .._plan.reconnection import RECONNECT_POLL_S, RECONNECT_WAIT_S, awaits_reconnection
 from .placement import DrainPlan, DrainRequest, Row, pace, plan_drain
 from .result import Ended
 
@@ -75,7 +77,7 @@ def drain(
         RefusedError: No Sentinel can be asked, or no server is on these hosts.
     """
     began_s = clock.now_s()
-    snapshots = ask_everybody(pool, request)
+    snapshots = _snapshots_when_reconnected(pool, request, clock)
     asked_at_s = clock.now_s()
     plan = plan_drain(snapshots, request)
     refused = any(row.refused for row in plan.rows)
@@ -85,6 +87,15 @@ def drain(
     # Interrupted moves come first: they may have left no master, and then writes are refused until they are finished.
     to_do = sorted((row for row in plan.rows if row.is_to_do), key=lambda row: row.moves)
     return plan, moves.make(to_do)
+
+
+def _snapshots_when_reconnected(pool: ConnectionPool, request: DrainRequest, clock: Clock) -> dict[str, Snapshot]:
+    snapshots: dict[str, Snapshot] = {}
+    for _waited_s in polling_loop(clock, RECONNECT_POLL_S, RECONNECT_WAIT_S):
+        snapshots = ask_everybody(pool, request)
+        if not any(awaits_reconnection(snapshot, request.of(name)) for name, snapshot in snapshots.items()):
+            break
+    return snapshots
 
 
 def ask_everybody(pool: ConnectionPool, request: DrainRequest) -> dict[str, Snapshot]:

@@ -107,6 +107,13 @@ def _shown_priorities(deployment: Deployment) -> set[str]:
     return {str(row["slave-priority"]) for row in fields}
 
 
+def test_a_drain_right_after_a_drain_takes_the_old_masters() -> None:
+    with Deployment("redis-7.0", masters=NAMES[:2], replicas=1, host=(A, B, C), down_after_ms=20_000) as pair:
+        for host in (A, B, A):
+            result = drain(pair, host)
+            assert result["counts"] == {"switched": 2}, str(result)
+
+
 def test_all_hosts_at_once_is_refused_for_each_master(three_hosts: Deployment) -> None:
     before = hosts_of(three_hosts)
     result = drain(three_hosts, A, B, C)

@@ -82,6 +82,14 @@ def wait_until_overwritten(deployment: Deployment, master: Process) -> None:
     deployment.wait_for(overwritten, 60, "the old master to copy its replica")
 
 
+def test_a_failback_right_after_a_switchover_is_not_refused(deployment: Deployment) -> None:
+    """The Sentinels have not reconnected to the old master yet."""
+    old, new = deployment.master(), deployment.replicas()[0]
+    for target in (new, old, new):
+        result = run_module("failover", **options(deployment, target=target.address))
+        assert (result["outcome"], result["lossless"]) == ("switched", True), str(result)
+
+
 def test_a_write_after_the_lease_is_kept(copying: Deployment) -> None:
     master, replicas = copying.master(), copying.replicas()
     result = run_with(

@@ -15,6 +15,7 @@ from ..._model.entry_kinds import EntryKind
 from ..._model.errors import LinkError
 from ..._model.snapshot import Snapshot
 from ..._model.steps import DISCOVER
+from ..._plan.reconnection import RECONNECT_POLL_S, RECONNECT_WAIT_S, awaits_reconnection
 from ..._plan.recovery import hello_under_way
 from ..context import Run
 
@@ -26,7 +27,7 @@ HELLO_POLL_S = 0.25
 def discover(run: Run, listen: bool) -> None:
     """Give the run its snapshot. With ``listen``, also subscribe to the events of the Sentinels."""
     with run.step(DISCOVER):
-        run.snapshot = _snapshot_when_all_know(run)
+        run.snapshot = _snapshot_when_reconnected(run, _snapshot_when_all_know(run))
         run.record.discovered(run.snapshot)
         if listen and run.unsubscribed is None:
             run.unsubscribed = _listen(run)
@@ -42,6 +43,17 @@ def _snapshot_when_all_know(run: Run) -> Snapshot:
             break
         run.stop_if_requested()
         wait.pending = "not every Sentinel has heard of the master yet"
+    return snapshot
+
+
+def _snapshot_when_reconnected(run: Run, snapshot: Snapshot) -> Snapshot:
+    """This snapshot, or a later one if Sentinels are reconnecting to a replica. A drain has waited for that in its shared snapshot."""
+    for wait in run.polling_loop(RECONNECT_POLL_S, RECONNECT_WAIT_S):
+        snapshot = ask_everybody(run) if wait.is_retry else snapshot
+        if snapshot is run.shared.snapshot or not awaits_reconnection(snapshot, run.request):
+            break
+        run.stop_if_requested()
+        wait.pending = "a Sentinel is reconnecting to a replica"
     return snapshot
 
 

@@ -1,0 +1,45 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Finds out whether a move should wait a moment, because Sentinels are reconnecting to a healthy replica.
+
+Every move closes the Sentinels' connections to the old master, and Sentinel reconnects at most once a second (``sentinelReconnectInstance``). Until
+then it would not promote that node, so a failback in the next task would be refused. Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.replies import NEVER_MS, ReplicaEntry
+from .._model.request import Request
+from .._model.snapshot import Snapshot
+
+RECONNECT_WAIT_S = 2.5
+"""Two attempts of a Sentinel to reconnect, and time for its first INFO."""
+RECONNECT_POLL_S = 0.2
+
+
+def awaits_reconnection(snapshot: Snapshot, request: Request) -> bool:
+    """Whether a switchover is to begin, and a Sentinel is reconnecting to its target, or without a target to any replica."""
+    target = request.target
+    return _begins_switchover(snapshot, request) and any(
+        _is_reconnecting(entry)
+        for node in snapshot.nodes
+        if node.reachable and not node.is_master and (target is None or snapshot.same(target, node.address))
+        for _view, entry in snapshot.rows(node.address)
+    )
+
+
+def _begins_switchover(snapshot: Snapshot, request: Request) -> bool:
+    """Whether a healthy master is to move. Nothing may delay a run that finds no master, or a move under way."""
+    master = snapshot.node(snapshot.master_address)
+    if master is None or not master.is_master:
+        return False
+    if any(view.master and view.master.failover_in_progress for view in snapshot.sentinels):
+        return False
+    is_expected = request.expected_master is None or snapshot.same(request.expected_master, master.address)
+    return is_expected and (not request.avoid or snapshot.on_host(master.address, request.avoid))
+
+
+def _is_reconnecting(entry: ReplicaEntry) -> bool:
+    has_just_answered = "s_down" not in entry.flags and entry.last_ok_ping_ms < 1000 * RECONNECT_WAIT_S
+    return has_just_answered and ("disconnected" in entry.flags or entry.info_age_ms >= NEVER_MS)
