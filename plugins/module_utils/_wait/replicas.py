@@ -183,7 +183,7 @@ def _unsettled_master(snapshot: Snapshot, address: Address | None, master: NodeV
 
 
 def _sentinel(snapshot: Snapshot, view: SentinelView) -> dict[str, Any]:
-    state, detail, remedy = AGREED, f"names {view.current}", ""
+    state, detail, remedy = AGREED, f"reports {view.current}", ""
     if not view.reachable:
         state, detail, remedy = UNREACHABLE, view.error, "Start it, or make it reachable."
     elif view.master is None or view.current is None:

@@ -514,7 +514,7 @@ def assert_split_is_told(named: dict[str, str], result: dict[str, Any]) -> None:
     assert result["outcome"] in ("unknown", "incomplete"), str(result)
     assert result["lossless"] is False, str(result)
     ((alone, other),) = [(address, name) for address, name in named.items() if list(named.values()).count(name) == 1]
-    assert re.search(rf"Sentinel {alone}:? (it )?names {other}", result["msg"]), str(result)
+    assert re.search(rf"Sentinel {alone}:? (it )?reports {other}", result["msg"]), str(result)
 
 
 def row_of(sentinel: Process) -> dict[str, str]:
@@ -584,7 +584,7 @@ def test_sentinels_that_name_two_masters_of_one_epoch_are_brought_together(
         recording = recording_after(deployment, recorder)
     assert (result["outcome"], result["promotion"]) == ("switched", "program"), str(result)
     assert result["lossless"] is False
-    assert "named two masters" in result["lossless_reason"]
+    assert "reported two masters" in result["lossless_reason"]
     assert any(misled.address in note for note in result["notes"]), str(result)
     again = [entry for entry in result["timeline"] if entry["kind"] == "promoted" and "again" in entry["detail"]]
     assert len(again) == led_away

@@ -82,7 +82,7 @@ def find_split(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> Spl
 def record_split(run: Run, split: SplitBrain) -> None:
     """Record a split. Clients may have asked one of the other Sentinels, and have written to another node."""
     for sentinel, named in split.others.items():
-        detail = f"names {named} of epoch {split.epoch}, of which others report {split.master}"
+        detail = f"reports {named} of epoch {split.epoch}, of which others report {split.master}"
         run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, sentinel, detail)
     if run.record.demoted_first:
         # Otherwise ``lossless`` is false already, for a reason that costs more writes.

@@ -131,7 +131,7 @@ def concurrent_failovers(
     found = {}
     for address, reply in poll.replies.items():
         if reply.reported is not None and not run.same_now(reply.reported, old_master):
-            found[address] = f"names {reply.reported}"
+            found[address] = f"reports {reply.reported}"
         elif reply.entry.failover_in_progress and address != leader:
             found[address] = f"has begun a failover of its own ({reply.entry.failover_state})"
     return found

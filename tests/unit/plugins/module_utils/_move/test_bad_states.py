@@ -469,8 +469,8 @@ def test_two_leaders_that_lead_each_others_replica_are_brought_together() -> Non
     result = run(world)
     assert (result["outcome"], result["lossless"], named(world), masters(world)) == ("switched", False, {R}, [R])
     assert_truthful(world, result)
-    assert "named two masters" in result["lossless_reason"]
-    assert f"names {S}" in str(result["notes"])
+    assert "reported two masters" in result["lossless_reason"]
+    assert f"reports {S}" in str(result["notes"])
     assert result["timeline"][-1]["at_ms"] < 3000
     again = next(index for index, it in enumerate(world.exchanges) if it[1] == R and "NO ONE" in text(it[2][-1]))
     assert any(it[1] == R and "CONFIG REWRITE" in text(it[2][-1]) for it in world.exchanges[again:])
@@ -628,7 +628,7 @@ def test_two_leaders_that_cannot_be_brought_together_are_never_called_switched(
     world.faults.append(Fault("run", TAKEN, L2, action=lambda: trouble(world)))
     result = run(world, timeout_s=5.0)
     assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "sentinels_split", False)
-    assert f"names {S}" in result["msg"]
+    assert f"reports {S}" in result["msg"]
     assert why in result["msg"]
     assert result["remedy"]
 

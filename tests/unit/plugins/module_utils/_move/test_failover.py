@@ -1097,7 +1097,7 @@ def test_the_old_master_is_not_given_back_once_a_sentinel_names_another() -> Non
     result = run(world, target=R)
     assert masters(world) == [S]
     assert (result["outcome"], result["error"]) == ("unknown", "promotion_in_doubt")
-    assert f"names {S}" in result["msg"]
+    assert f"reports {S}" in result["msg"]
     assert_never_split(world)
     assert world.lost() == 0
 
