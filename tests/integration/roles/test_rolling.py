@@ -211,6 +211,8 @@ def test_the_host_in_hand_is_cordoned_until_it_is_done(fleet: Deployment, worksp
     work = tmp_path / "work.yml"
     there = [node for name in NAMES for node in fleet.nodes(name) if node.host == HOSTS[0]]
     only = {"rolling_hosts": "redis-1", "rolling_cordon": True, "rolling_maintenance_tasks": str(work)}
+    only["rolling_give_back"] = True
+    before = masters(fleet)
     work.write_text("- ansible.builtin.fail:\n")
     assert roll(workspace, fleet, "", tmp_path / "state.json", **only).message.startswith("Stopped at redis-1, during")
     assert {priority(node) for node in there} == {2_000_000_100}
@@ -218,6 +220,7 @@ def test_the_host_in_hand_is_cordoned_until_it_is_done(fleet: Deployment, worksp
     again = roll(workspace, fleet, "", tmp_path / "state.json", **only)
     assert again.succeeded, again.stdout
     assert {priority(node) for node in there} == {100}
+    assert masters(fleet) == before
     fleet.wait_ready()
 
 
