@@ -50,6 +50,14 @@ def info(deployment, new, **more):
     return run_module("replace_host_info", **{"sentinels": deployment.sentinel_addresses, **given, **more})
 
 
+def moved_master(deployment, new, name):
+    """The one master. It is on the new host, unless a kill right after the trigger has left the choice to Sentinel."""
+    (master,) = (it for it in (*deployment.nodes(name), new[name]) if it.command("ROLE")[0] == "master")
+    assert master.host != OLD
+    assert master is new[name] or re.search(r"MASTER MODE enabled.* name=sentinel-", master.log_text())
+    return master
+
+
 def family(pid):
     """A process and its descendants, each stopped before its children are listed. Ansible's workers have sessions of their own."""
     with suppress(ProcessLookupError, FileNotFoundError):
@@ -62,9 +70,11 @@ def family(pid):
 
 @contextmanager
 def killed_afterwards(workspace, variables):
-    command = ["ansible-playbook", "redis_ha.sentinel.replace_host", "-e", json.dumps(variables)]
-    quiet = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
-    with subprocess.Popen(command, env=workspace.environment(), cwd=workspace.folder, **quiet) as process:
+    """Run the playbook, and kill it when the block ends. It prints to the output of the test."""
+    command = ["ansible-playbook", "redis_ha.sentinel.replace_host", "-v", "-e", json.dumps(variables)]
+    with subprocess.Popen(
+        command, env=workspace.environment(), cwd=workspace.folder, stdin=subprocess.DEVNULL
+    ) as process:
         try:
             yield
         finally:
@@ -104,8 +114,9 @@ def test_a_host_is_replaced_without_a_loss(kills, deployment, spares, workspace,
     assert run.succeeded, run.stdout
     assert run.artifacts["redis_ha_replace_host"]["replaced"] is True
     for name in NAMES:
-        assert new[name].command("ROLE")[0] == "master"
-        with new[name].client() as client:
+        master = moved_master(deployment, new, name)
+        assert kills or master is new[name], run.stdout
+        with master.client() as client:
             assert written[name].lost(client) == 0
         assert not any(it.startswith(OLD) for sentinel in staying for it in listed(sentinel, name))
         checked = run_module("health_check", sentinels=staying[0].address, master_name=name, patience=30)
@@ -194,26 +205,26 @@ def test_the_plan_refuses_what_a_later_step_would_fail_on(deployment, spares):
 
 @pytest.mark.exhaustive
 @pytest.mark.timeout(900)
-@pytest.mark.parametrize("is_promoted", [False, True], ids=["before the promotion", "after it"])
-def test_a_move_that_was_killed_halfway_is_finished(is_promoted, deployment, spares, workspace):
+@pytest.mark.parametrize(
+    ("command", "delivered"),
+    [("SENTINEL FAILOVER", False), ("SENTINEL FAILOVER", True), ("REPLICAOF NO ONE", True)],
+    ids=["before the trigger", "after the trigger", "after the promotion"],
+)
+def test_a_move_that_was_killed_halfway_is_finished(command, delivered, deployment, spares, workspace):
     new, sentinels = {name: spares.node(NEW) for name in NAMES}, deployment.sentinel_addresses
     for name in NAMES:
         assert run_module("replica", sentinels=sentinels, master_name=name, address=new[name].address)["changed"]
     with LightWriters(sentinels, NAMES, pause_ms=20.0) as writers:
         servers = [*deployment.addresses, *(it.address for it in new.values())]
-        with Tripwire(
-            servers, "REPLICAOF NO ONE" if is_promoted else "SENTINEL FAILOVER", delivered=is_promoted
-        ) as wire:
+        with Tripwire(servers, command, delivered=delivered) as wire:
             options = {"hosts": OLD, "prefer": NEW, "max_parallel": 1, "address_map": wire.address_map}
             with RunningModule("drain", sentinels=sentinels, **options) as running:
                 running.process.communicate(timeout=120)
         assert wire.struck
-        assert is_promoted or info(deployment, new)["unfinished"]
+        assert delivered or info(deployment, new)["unfinished"]
         run = workspace.run("replace_host.yml", words(deployment, new))
         written = writers.end()
     assert run.succeeded, run.stdout
     for name in NAMES:
-        (master,) = (it for it in (*deployment.nodes(name), new[name]) if it.command("ROLE")[0] == "master")
-        assert master.host != OLD
-        with master.client() as client:
+        with moved_master(deployment, new, name).client() as client:
             assert written[name].lost(client) == 0
