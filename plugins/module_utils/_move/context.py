@@ -27,6 +27,7 @@ from .._model.snapshot import Snapshot
 from .._model.steps import Step
 from .record import Record
 from .stranded import Stranded
+from .values import FenceSettings
 
 REPORT_EVERY_S = 2.0
 """How often a run that waits reports what it waits for."""
@@ -75,6 +76,7 @@ class Run:
         stranded: The clients that may come back to the old master. ``None`` before its connections are closed.
         run_ids: The run id of each candidate when it was seen to have caught up. A restart before that has cost it nothing.
         announced_in_vain: A replica that a hello of this move named, and that was not promoted. Sentinel's ``+switch-master`` to it shows no master.
+        restart_fences: The replicas that have restarted while Sentinel promoted, each with the settings to restore. Empty ones if it is not fenced.
     """
 
     pool: ConnectionPool
@@ -89,6 +91,7 @@ class Run:
     stranded: Stranded | None = None
     run_ids: dict[Address, str] = field(default_factory=dict)
     announced_in_vain: Address | None = None
+    restart_fences: dict[Address, FenceSettings] = field(default_factory=dict)
 
     @contextmanager
     def step(self, step: Step) -> Iterator[None]:

@@ -21,6 +21,9 @@ from .._model.strategy import PromotedBy
 HAS_PROMOTED = frozenset({"reconf_slaves", "update_config"})
 """The states of a failover whose leader has seen the promotion and has adopted the new epoch (``sentinelRefreshInstanceInfo``)."""
 
+FenceSettings = tuple[tuple[str, int], ...]
+"""The settings that a fence changes, each with the value to restore."""
+
 
 @dataclass(frozen=True)
 class SentinelReply:

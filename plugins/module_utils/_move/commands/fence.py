@@ -23,6 +23,7 @@ from ..._model.replies import Position, Replication, parse_info, parse_replicati
 from ..._plan.fence import SURE_PART_OF_LEASE, FenceKind, longest_pause_ms
 from ..._plan.plan import Plan
 from ..context import Run
+from ..values import FenceSettings
 
 FENCE_SETTINGS = ("min-replicas-to-write", "min-replicas-max-lag")
 CHANGES = ("rdb_changes_since_last_save", "rdb_last_save_time")
@@ -280,7 +281,7 @@ class SettingsFence(Fence):
 
     def __init__(self, client: Client, spare: Client, plan: Plan, clock: Clock) -> None:
         super().__init__(client, spare, plan, clock)
-        self._settings: tuple[tuple[str, int], ...] = ()
+        self._settings: FenceSettings = ()
         self._changes: tuple[str, ...] = ()
 
     @property
@@ -294,12 +295,8 @@ class SettingsFence(Fence):
         """Do nothing: the settings stand until they are restored."""
 
     def _stop_writes(self) -> str:
-        count, lag = (int(self._client.query("CONFIG", "GET", name)[1]) for name in FENCE_SETTINGS)
-        self._settings = tuple(zip(FENCE_SETTINGS, (count, lag)))
-        fence: list[tuple[object, ...]] = [
-            ("CONFIG", "SET", "min-replicas-max-lag", FENCE_MAX_LAG + lag),
-            ("CONFIG", "SET", "min-replicas-to-write", FENCE_MIN_REPLICAS + count),
-        ]
+        self._settings = read_fence_settings(self._client)
+        fence = fencing_commands(self._settings)
         raise_first_error(self._commit(self._client, self._client.open_transaction(), fence))
         self._changes, info = self._changes_and_info()
         return info
@@ -309,7 +306,7 @@ class SettingsFence(Fence):
 
     def _demotion(self, follow: tuple[object, ...]) -> list[tuple[object, ...]]:
         # On 6.0 an INFO inside MULTI enters the replication stream. The replica would miss it, and this node would have to resynchronise in full.
-        return [follow, *_restored(self._settings)]
+        return [follow, *restoring_commands(self._settings)]
 
     def _last_position(self, results: list[Reply]) -> Position:
         changes, info = self._changes_and_info()
@@ -326,7 +323,7 @@ class SettingsFence(Fence):
         if self._settings:
             # A fence that is still on its way would stand for good.
             self.revoke()
-            self._client.transact(*_restored(self._settings))
+            self._client.transact(*restoring_commands(self._settings))
 
     def _not_lifted(self, error: ServerError) -> float:
         """Try again for some seconds: these settings do not end by themselves. To restore them twice does no harm."""
@@ -338,7 +335,7 @@ class SettingsFence(Fence):
                 error = again
         # The error says that writes are refused. If a later call lifted the fence, the result would be wrong.
         self._up = False
-        settings = ", ".join(f"{name} {value}" for name, value in self._settings)
+        settings = settings_in_words(self._settings)
         raise failure(
             "fence_left", f"writes on {self.address} are still refused: {error}", settings=settings
         ) from error
@@ -353,8 +350,25 @@ def _pause(milliseconds: int) -> tuple[object, ...]:
     return ("CLIENT", "PAUSE", milliseconds, "WRITE")
 
 
-def _restored(settings: tuple[tuple[str, int], ...]) -> list[tuple[object, ...]]:
+def read_fence_settings(client: Client) -> FenceSettings:
+    """The settings that a fence changes, as a node has them now."""
+    return tuple((name, int(client.query("CONFIG", "GET", name)[1])) for name in FENCE_SETTINGS)
+
+
+def fencing_commands(settings: FenceSettings) -> list[tuple[object, ...]]:
+    (_, count), (_, lag) = settings
+    return [
+        ("CONFIG", "SET", "min-replicas-max-lag", FENCE_MAX_LAG + lag),
+        ("CONFIG", "SET", "min-replicas-to-write", FENCE_MIN_REPLICAS + count),
+    ]
+
+
+def restoring_commands(settings: FenceSettings) -> list[tuple[object, ...]]:
     return [("CONFIG", "SET", name, value) for name, value in settings]
+
+
+def settings_in_words(settings: FenceSettings) -> str:
+    return ", ".join(f"{name} {value}" for name, value in settings)
 
 
 def _replication(info: str) -> Replication:

@@ -21,6 +21,7 @@ from ..context import Run
 from ..queries.crashes import has_crashed, has_restarted, refuses_connection, why_data_are_in_doubt
 from ..queries.nodes import FAST_ANSWER_S, replication, replications, role
 from ..queries.sentinels import poll_sentinels, replicas_shown
+from .restart_fence import fence_if_restarted
 
 NOTICED_S = 2.0
 """How long a Sentinel may take to show what its timers have noticed. Its ticks and pings take a second."""
@@ -44,6 +45,7 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
     """
     # The data come first: the leader may be slow, or may refuse the lower timeout.
     _keep_data(run, plan.old_master)
+    fence_if_restarted(run, replica)
     if _is_promoted_with_everything(run, plan, replica):
         return False
     try:
@@ -58,6 +60,7 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
 
 def _wait_until_given_up(run: Run, plan: Plan, replica: Address, leader: Address) -> bool:
     for _waited_s in run.polling_loop(FOLLOW_POLL_S, GIVES_UP_MS / 1000 + NOTICED_S, strict=True):
+        fence_if_restarted(run, replica)
         if role(run, replica) == "master":
             if _is_promoted_with_everything(run, plan, replica):
                 return False

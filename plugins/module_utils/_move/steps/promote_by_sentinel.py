@@ -19,6 +19,7 @@ from ..._plan.plan import Plan
 from ..context import Run
 from ..faults.announced_not_promoted import after_late_hello, has_ended_by_hello
 from ..faults.crash import keep_data_if_crashed
+from ..faults.restart_fence import fence_if_restarted
 from ..faults.stalled_leader import (
     announce_for_leader,
     end_failover_in_tilt,
@@ -31,6 +32,7 @@ from ..queries.sentinels import (
     LEADER_SILENCE_S,
     PROMOTION_POLL_S,
     SENTINEL_POLL_S,
+    chosen_replica,
     concurrent_failovers,
     poll_sentinels,
 )
@@ -71,10 +73,12 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
             now = role(run, plan.replica_to_promote)
             if now == "master" and not by_polls and not has_restarted(run, plan.replica_to_promote):
                 return _promoted(run, plan.replica_to_promote, led, watch.helped)
-            fell_silent = answered and now is None
-            if run.clock.now_s() >= poll_at_s or fell_silent:
+            # A quick restart shows in no failed question.
+            restarted = demotion is not None and _fence_restarted(run, plan, led, answers=now is not None)
+            may_have_crashed = restarted or (answered and now is None)
+            if run.clock.now_s() >= poll_at_s or may_have_crashed:
                 poll_at_s = run.clock.now_s() + (SENTINEL_POLL_S if led.hello_epoch is None else HELLO_POLL_S)
-                poll = _poll_during_promotion(run, plan, guard=fell_silent and demotion is not None)
+                poll = _poll_during_promotion(run, plan, guard=may_have_crashed and demotion is not None)
                 _act_on(run, plan, watch, poll, demotion)
                 if watch.is_over:
                     return watch.promotion
@@ -84,6 +88,12 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
         "promotion_timeout",
         f"no Sentinel reported a new master within {run.request.timeout_s:g} s, and Sentinel {led.leader} has not given up",
     )
+
+
+def _fence_restarted(run: Run, plan: Plan, led: LedFailover, answers: bool) -> bool:
+    """Fence the replica that the leader promotes if it has just restarted, and return whether it has. ``answers`` is about the planned one."""
+    chosen = chosen_replica(run, led) or plan.replica_to_promote
+    return (answers or not run.same_now(chosen, plan.replica_to_promote)) and fence_if_restarted(run, chosen)
 
 
 def _act_on(run: Run, plan: Plan, watch: _PromotionWait, poll: SentinelPoll, demotion: Demotion | None) -> None:

@@ -26,6 +26,7 @@ from ..commands.hello import other_sentinels
 from ..context import Run
 from ..faults.crash import has_certainly_crashed
 from ..faults.nobody_promotes import has_lost_data, roll_back_if_safe
+from ..faults.restart_fence import restart_fences_lifted_afterwards
 from ..queries.crashes import has_crashed, has_restarted
 from ..queries.nodes import FAST_ANSWER_S, replications
 from ..steps.agree import wait_for_leaders_hello
@@ -109,20 +110,21 @@ def by_sentinel(
     candidate_is_master = demotion is not None and demotion.candidate_is_master
     caught_up = demotion.caught_up if demotion is not None else ()
     triggered: list[Address] = []
-    for _attempt in range(TRIGGER_ATTEMPTS):
-        led = led or trigger_failover(run, plan, leaders, poll, demotion)
-        if led is None:
-            break
-        triggered.append(led.leader)
-        promotion = wait_for_promotion(run, plan, led, demotion)
-        if promotion is not None and wait_for_leaders_hello(run, plan, led, promotion, demotion):
-            second_master = candidate_is_master and not run.same_now(promotion.master, plan.replica_to_promote)
-            return replace(promotion, second_master=plan.replica_to_promote) if second_master else promotion
-        if plan.strategy != Strategy.FENCED or any(has_crashed(run, replica) for replica in caught_up):
-            # Either the old master is still a master, and nothing is urgent. Or a replica may have lost its data, and Sentinel could choose it.
-            break
-        led, poll = None, None
-    return without_a_leader(run, plan, triggered, demotion)
+    with restart_fences_lifted_afterwards(run):
+        for _attempt in range(TRIGGER_ATTEMPTS):
+            led = led or trigger_failover(run, plan, leaders, poll, demotion)
+            if led is None:
+                break
+            triggered.append(led.leader)
+            promotion = wait_for_promotion(run, plan, led, demotion)
+            if promotion is not None and wait_for_leaders_hello(run, plan, led, promotion, demotion):
+                second_master = candidate_is_master and not run.same_now(promotion.master, plan.replica_to_promote)
+                return replace(promotion, second_master=plan.replica_to_promote) if second_master else promotion
+            if plan.strategy != Strategy.FENCED or any(has_crashed(run, replica) for replica in caught_up):
+                # Either the old master is still a master, and nothing is urgent. Or a replica may have lost its data, and Sentinel could choose it.
+                break
+            led, poll = None, None
+        return without_a_leader(run, plan, triggered, demotion)
 
 
 def by_hello(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
