@@ -356,7 +356,7 @@ def read_fence_settings(client: Client) -> FenceSettings:
 
 
 def fencing_commands(settings: FenceSettings) -> list[tuple[object, ...]]:
-    (_, count), (_, lag) = settings
+    count, lag = (value for _name, value in settings)
     return [
         ("CONFIG", "SET", "min-replicas-max-lag", FENCE_MAX_LAG + lag),
         ("CONFIG", "SET", "min-replicas-to-write", FENCE_MIN_REPLICAS + count),
