@@ -274,7 +274,10 @@ class Deployment:
         self._wait_until(self._missing, time.monotonic(), timeout_s)
 
     def wait_for(self, condition: Callable[[], _Result], timeout_s: float, what: str) -> _Result:
-        """Poll a condition until it is true, and return its result. NotReadyError means not yet. On a busy machine the time-out is longer."""
+        """Poll a condition until it is true, and return its result. On a busy machine the time-out is longer.
+
+        NotReadyError means not yet. So does a closed connection: whoever changes the role of a node disconnects its clients.
+        """
         began_s = time.monotonic()
         while True:
             try:
@@ -282,7 +285,7 @@ class Deployment:
                 seen = repr(result)
                 if result:
                     return result
-            except NotReadyError as error:
+            except (NotReadyError, redis.ConnectionError) as error:
                 seen = str(error)
             waited_s = time.monotonic() - began_s
             if waited_s > timeout_s * times_slower():
