@@ -166,10 +166,11 @@ def remove_folders_of_dead_runs() -> list[str]:
 
 
 def traces(*, used: bool) -> set[str]:
-    """Return what runs, their tools and their engines have skippedside of the checkout. `used` includes what a process still uses."""
+    """Return what runs, their tools and their engines have left outside of the checkout. `used` includes what a process still uses."""
     there = Path(tempfile.gettempdir()).iterdir()
-    # No scenario starts ansible-test. If its folders are there, somebody else is running it.
-    named = [it for it in there if it.name.startswith(_TEMPORARY_PREFIXES) and not it.name.startswith("ansible-test-")]
+    # No scenario starts these tools. If their folders are there, they belong to the linters, which run at the same time.
+    of_linters = ("ansible-test-", "ansible-lint-")
+    named = [it for it in there if it.name.startswith(_TEMPORARY_PREFIXES) and not it.name.startswith(of_linters)]
     named += _NETWORKS.glob("redis-ha-*")
     folders = [path for path in named if used or not _is_used(path)]
     found = {str(path) for path in folders}
