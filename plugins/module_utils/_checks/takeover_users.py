@@ -8,7 +8,9 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Iterator
+from itertools import groupby
 
 from .._model.profile import User
 from .difference import Difference, Pair, Weight, shown
@@ -79,6 +81,7 @@ def _findings(pair: Pair, name: str, master: User | None, replica: User | None) 
         ours, theirs = (frozenset({"&*"}) if it.channels is None else it.channels for it in (master, replica))
         yield from _patterns("channels", ours, theirs, "&*")
     yield from _commands(pair, master.commands, replica.commands)
+    master, replica = (it._replace(more=frozenset(map(_selector_in_order, it.more))) for it in (master, replica))
     if master.more != replica.more:
         yield (
             not _allows_everything(replica) and _more_is_less(master, replica),
@@ -113,11 +116,40 @@ def _covers(pattern: str, wanted: str) -> bool:
 
 
 def _commands(pair: Pair, master: tuple[str, ...], replica: tuple[str, ...]) -> Iterator[Finding]:
+    if _runs(master) == _runs(replica):
+        return
+    master, replica = _in_order(master), _in_order(replica)
     ours, theirs = _runs(master), _runs(replica)
     as_given = min(pair.master.compatible_version, pair.replica.compatible_version) >= RULES_AS_GIVEN
     comparable = pair.same_series or as_given or ("+@all",) in (master, replica) or not _granted(replica)
     if ours != theirs and comparable:
         yield not _permits_as_much(master, replica), "commands", shown(" ".join(master)), shown(" ".join(replica))
+
+
+def _in_order(rules: Iterable[str]) -> tuple[str, ...]:
+    """The rules in one order, with the same effect. Before Redis 7.2, each process lists single commands in an order of its own.
+
+    Between two categories, rules for different commands do not affect each other. A subcommand keeps its place before or after its command.
+    """
+    ordered: list[str] = []
+    for is_category, group in groupby(rules, key=lambda rule: rule[1:2] == "@"):
+        rules_for: Counter[str] = Counter()
+        keyed = []
+        for rule in group:
+            command, _bar, subcommand = rule[1:].partition("|")
+            rules_for[command] += not subcommand
+            keyed.append((("", 0, "") if is_category else (command, rules_for[command], subcommand), rule))
+        ordered += [rule for _key, rule in sorted(keyed, key=lambda it: it[0])]
+    return tuple(ordered)
+
+
+def _selector_in_order(rule: str) -> str:
+    """A selector with its commands in one order. Any other rule stays as it is."""
+    if not rule.startswith("("):
+        return rule
+    words = rule[1:-1].split()
+    commands = [word for word in words if word[0] in "+-"]
+    return f"({' '.join([*(word for word in words if word[0] not in '+-'), *_in_order(commands)])})"
 
 
 def _runs(rules: Iterable[str]) -> list[set[str]]:

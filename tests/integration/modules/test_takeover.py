@@ -91,7 +91,9 @@ def logged_in(node: Process, **login: Any) -> Iterator[redis.Redis]:
 
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
 def test_nodes_that_are_alike_get_no_warning_and_a_missing_user_is_found(server: str) -> None:
-    users = ["user app on >secret ~app:* +@read +@write +@connection -keys"]
+    # Before Redis 7.2 each process lists the single commands in an order of its own.
+    commands = "-keys -flushall -flushdb +info +time -sort +lastsave -scan +slowlog -randomkey"
+    users = [f"user app on >secret ~app:* +@read +@write +@connection {commands}"]
     with Deployment(server, replicas=1, sentinels=1, node_config=users) as deployment:
         master, replica = deployment.nodes()
         with logged_in(master, username="app", password="secret") as application:
