@@ -18,6 +18,7 @@ from .._client.pool import ConnectionPool
 from .._client.redis_py import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, redis_py_to_install, redis_py_version
 from .._input.secrets import MASK, has_credentials
 from .._model.errors import FailoverError, ServerError
+from .._model.notes import warnings_of
 from .answers import BRIEF, Answer
 from .argspec import ADDRESS_OPTIONS
 from .connection_options import CONNECTION, CONNECTION_CONSTRAINTS
@@ -97,6 +98,8 @@ def run_module(
             "remedy": "Look at this server and at the options that lead to it.",
         }
     result = mask_of(module.params)(answer.of(result, module.params))
+    for warning in warnings_of(result):
+        module.warn(warning)
     if result.get("failed"):
         module.fail_json(**result)
     module.exit_json(**result)

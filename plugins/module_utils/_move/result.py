@@ -14,6 +14,7 @@ from typing import Any
 
 from .._model.errors import FailoverError
 from .._model.former_keys import agree_ms, with_former_steps, with_what
+from .._model.notes import UNWRITABLE_REMEDY
 from .._model.outcome import Outcome
 from .._model.text_enum import text_or_none
 from .._plan.plan import Action
@@ -21,10 +22,6 @@ from .record import Record
 
 NAME_WHAT_IS_LEFT = ("left_to_do", "master_elsewhere")
 """Errors whose message names everything that is left to do. With any other error, the notes name it."""
-UNWRITABLE_REMEDY = (
-    "Let these nodes write to their configuration files and folders, and send them CONFIG REWRITE. If the files are read-only on purpose or managed"
-    " elsewhere, put the new roles there, and set rewrite_config to false."
-)
 
 
 def result_of(record: Record, timeline: list[dict[str, Any]], outcome: Outcome, changed: bool) -> dict[str, Any]:

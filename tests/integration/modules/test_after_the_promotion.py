@@ -14,7 +14,7 @@ import redis
 
 from lab import Deployment, Process
 from lab.disturbed_run import run_with
-from lab.modules import run_module
+from lab.modules import run_in_subprocess, run_module
 from lab.unwritable import unwritable_files
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
@@ -58,8 +58,12 @@ def test_files_that_cannot_be_written_fail_module_and_drain_alike_until_they_can
             assert result["msg"].count("CONFIG REWRITE failed") == 3
             assert "rewrite_config" in result["remedy"]
             assert "time" not in result["remedy"]
-            assert ask(deployment, target=deployment.master().address)["error"] == "left_to_do"
             deployment.wait_ready()
+            again = run_in_subprocess(
+                "failover", sentinels=deployment.sentinel_addresses, master_name="mymaster", avoid=[HOSTS[0]]
+            )
+            assert (again["outcome"], again["changed"], again.get("failed")) == ("unchanged", False, None)
+            assert ["could not save its role" in str(it) for it in again["warnings"]] == [True] * 3
             drained = run_module("drain", sentinels=deployment.sentinel_addresses, hosts=[deployment.master().host])
             assert drained["failed"]
             assert [(it["error"], it["remedy"]) for it in drained["masters"]] == [("left_to_do", result["remedy"])]

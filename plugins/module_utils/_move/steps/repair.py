@@ -17,7 +17,7 @@ from ..._model.identity import own_nodes
 from ..._model.replies import parse_info, parse_role
 from ..._model.steps import REPAIR
 from ..._plan.plan import Repair
-from ..commands.config_files import rewrite, save_other_roles
+from ..commands.config_files import rewrite, try_to_save_roles
 from ..commands.disconnect_clients import watch_old_master
 from ..context import Run
 
@@ -66,7 +66,7 @@ def complete_role_changes(run: Run) -> None:
     if run.request.rewrite_config:
         # Sentinel may have saved a raised priority, which a killed run has restored in memory only.
         by_sentinel = [it for it, info in calls.items() if isinstance(info, dict) and info.get("cmdstat_slaveof")]
-        save_other_roles(run, dict.fromkeys((*changed, *by_sentinel)))
+        try_to_save_roles(run, dict.fromkeys((*changed, *by_sentinel)))
     for address in changed:
         if not nodes[address].is_master:
             _send_stranded_away(run, address)

@@ -13,6 +13,7 @@ from typing import Any
 
 from ....module_utils._model.error_table import ERRORS
 from ....module_utils._model.no_log import is_masked
+from ....module_utils._model.notes import ROLE_NOT_SAVED, UNWRITABLE_REMEDY, warnings_of
 from ..._common.results import NOT_KNOWN_WHY, Result
 from ..._common.text import address, address_parts, listed
 from .results import DONE, EMPTY_RESULT, TaskResults, is_interrupted, is_late
@@ -120,7 +121,22 @@ def _after_second_run(results: TaskResults) -> dict[str, Any]:
             lossless=False,
             lossless_reason="the run that moved the master ended without a result, and left no proof; the check afterwards compares with what was seen before",
         )
+        retry.update(_unsaved(retry))
     return retry
+
+
+def _unsaved(retry: Result) -> dict[str, Any]:
+    """What changes in the result if a node cannot save the role that the first run gave it. The second run has moved nothing, and only warns."""
+    unsaved = [text for text in warnings_of(retry) if ROLE_NOT_SAVED in text]
+    if not unsaved:
+        return {}
+    return {
+        "outcome": "incomplete",
+        "error": "left_to_do",
+        "msg": f"{'; '.join(unsaved)}.",
+        "remedy": UNWRITABLE_REMEDY,
+        "seen": {"unwritable": sorted(text.partition(" ")[0] for text in unsaved)},
+    }
 
 
 def _misplaced(results: TaskResults, result: Result) -> dict[str, Any]:

@@ -69,3 +69,19 @@ def test_an_old_master_that_comes_back_as_a_master_is_demoted_at_once() -> None:
     assert (result["outcome"], result["lossless"], masters(world)) == ("switched", False, [R])
     assert result["phases_ms"]["settle"] < 1000
     assert old.rewritten_master == R
+
+
+@pytest.mark.parametrize(
+    ("error", "note"),
+    [
+        ("ERR Rewriting config file: Read-only file system", f"warning: {OM} could not save its role"),
+        ("ERR The server is running without a config file", f"{OM} has no configuration file"),
+    ],
+)
+def test_a_run_that_moves_nothing_does_not_fail_on_a_file(error: str, note: str) -> None:
+    world = World(1)
+    run(world, target=R)
+    world.faults.append(Fault("refuse", "CONFIG REWRITE", OM, alone=True, times=9, error=error))
+    result = run(world, target=R)
+    assert (result["outcome"], result["changed"], result["error"]) == ("unchanged", False, None)
+    assert any(it.startswith(note) for it in result["notes"])

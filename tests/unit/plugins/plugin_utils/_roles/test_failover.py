@@ -442,6 +442,14 @@ def test_a_master_that_the_killed_run_had_moved_already_is_switched_without_proo
     assert "left no proof" in result["lossless_reason"]
 
 
+def test_a_role_that_the_killed_run_has_changed_must_be_saved() -> None:
+    notes = [f"warning: {OLD_TEXT} could not save its role: CONFIG REWRITE failed"]
+    unchanged = {**SWITCHED, "changed": False, "outcome": "unchanged", "old_master": NEW, "notes": notes}
+    result = run(first=KILLED, move=unchanged)["result"]
+    assert (result["outcome"], result["error"], result["failed"]) == ("incomplete", "left_to_do", True)
+    assert result["seen"] == {"unwritable": [OLD_TEXT]}
+
+
 @pytest.mark.parametrize(
     ("move", "baseline"), [(SWITCHED, BEFORE["snapshot"]), (LATE, BEFORE["snapshot"]), (REFUSED, {})]
 )
