@@ -115,7 +115,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructa
 
 from ..module_utils._ansible.connection_options import CONNECTION
 from ..module_utils._client.pool import ConnectionPool
-from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
+from ..module_utils._client.snapshots import take_snapshots, watched_masters
 from ..plugin_utils._guard.names import nearest
 from ..plugin_utils._inventory.connect import opened_fleet
 from ..plugin_utils._inventory.groups import GroupNameTakenError

@@ -68,7 +68,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils._ansible.connection_options import CONNECTION
-from ..module_utils._client.snapshot_many import ask_sentinels
+from ..module_utils._client.snapshots import ask_sentinels
 from ..plugin_utils._inventory.connect import opened_fleet
 from ..plugin_utils._inventory.majority import agreement
 

@@ -221,7 +221,7 @@ from ..module_utils._checks.result import Check
 from ..module_utils._client.clock import Clock
 from ..module_utils._client.polling import polling_loop
 from ..module_utils._client.pool import ConnectionPool
-from ..module_utils._client.snapshot_one import take_snapshot
+from ..module_utils._client.snapshots import take_snapshot
 from ..module_utils._health.main import examine, is_healthy, may_recover
 from ..module_utils._health.probes import probed_context, save_role, save_sentinel_configs
 from ..module_utils._info.output import deployment_view, require_master

@@ -134,7 +134,7 @@ from ..module_utils._ansible.read_options import addresses, invalid, master_name
 from ..module_utils._client.clock import Clock
 from ..module_utils._client.polling import polling_loop
 from ..module_utils._client.pool import ConnectionPool
-from ..module_utils._client.snapshot_one import take_snapshot
+from ..module_utils._client.snapshots import take_snapshot
 from ..module_utils._model.address import Address
 from ..module_utils._model.errors import LinkError, ServerError
 

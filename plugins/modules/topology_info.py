@@ -387,8 +387,7 @@ from ..module_utils._ansible.answers import OF_TOPOLOGY
 from ..module_utils._ansible.argspec import TOPOLOGY
 from ..module_utils._ansible.module import run_module
 from ..module_utils._client.pool import ConnectionPool
-from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
-from ..module_utils._client.snapshot_one import take_snapshot
+from ..module_utils._client.snapshots import take_snapshot, take_snapshots, watched_masters
 from ..module_utils._info.output import deployment_view, require_master
 
 

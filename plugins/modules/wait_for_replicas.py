@@ -189,7 +189,7 @@ from ..module_utils._ansible.argspec import WAIT
 from ..module_utils._ansible.module import run_module
 from ..module_utils._ansible.read_options import addresses, master_name
 from ..module_utils._client.pool import ConnectionPool
-from ..module_utils._client.snapshot_one import take_snapshot
+from ..module_utils._client.snapshots import take_snapshot
 from ..module_utils._wait.replicas import nobody_knows, replication_progress
 
 

@@ -131,7 +131,7 @@ from ..module_utils._ansible.module import run_module
 from ..module_utils._ansible.read_options import addresses, invalid
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.second_master import demote
-from ..module_utils._client.snapshot_many import take_snapshots, watched_masters
+from ..module_utils._client.snapshots import take_snapshots, watched_masters
 from ..module_utils._model.errors import LinkError, RefusedError
 from ..module_utils._model.snapshot import Snapshot
 from ..module_utils._wait.second_masters import CHANGES_OF_ROLE, second_masters

@@ -11,8 +11,7 @@ from __future__ import annotations
 from .._checks.result import critical, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._client.pool import ConnectionPool
-from .._client.snapshot_many import watched_masters
-from .._client.snapshot_one import take_snapshot
+from .._client.snapshots import take_snapshot, watched_masters
 from .._input.lists import words
 from .._model.address import Address
 from .read_options import invalid

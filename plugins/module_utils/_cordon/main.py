@@ -20,7 +20,7 @@ from .._client.connection import Client
 from .._client.lock import take_lock
 from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
-from .._client.snapshot_many import ask_sentinels, take_snapshots, watched_masters, with_settings
+from .._client.snapshots import ask_sentinels, take_snapshots, watched_masters, with_settings
 from .._info.output import require_master
 from .._model.address import Address
 from .._model.errors import LinkError, ServerError

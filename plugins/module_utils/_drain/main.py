@@ -22,8 +22,7 @@ from .._checks.hosts import servers_on
 from .._client.clock import Clock
 from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
-from .._client.snapshot_many import take_snapshots, watched_masters, with_settings
-from .._client.snapshot_one import with_hellos
+from .._client.snapshots import take_snapshots, watched_masters, with_hellos, with_settings
 from .._client.timeline import Timeline
 from .._model.address import Address
 from .._model.errors import LinkError

@@ -17,7 +17,8 @@ from .._checks.replication_login import by_certificate
 from .._checks.result import CRITICAL, Check, joined
 from .._client.logins import try_logins
 from .._client.polling import polling_loop
-from .._client.snapshot_one import ask_node, ask_settings, take_snapshot
+from .._client.snapshots import take_snapshot
+from .._client.views import ask_node, ask_settings
 from .._model.address import Address
 from .._model.errors import ServerError, failure
 from .._model.snapshot import NodeView, Snapshot

@@ -14,7 +14,7 @@ from contextlib import suppress
 
 from .._checks.result import joined
 from .._client.connection import KILL_CLIENTS
-from .._client.snapshot_many import with_settings
+from .._client.snapshots import with_settings
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.snapshot import NodeView, Snapshot

@@ -15,8 +15,8 @@ from typing import Callable
 from .._checks.result import joined
 from .._client.lock import take_lock
 from .._client.polling import polling_loop
-from .._client.snapshot_many import take_snapshots, watched_masters
-from .._client.snapshot_one import NO_SUCH_MASTER
+from .._client.snapshots import take_snapshots, watched_masters
+from .._client.views import NO_SUCH_MASTER
 from .._model.address import Address
 from .._model.errors import ServerError, failure
 from .._model.snapshot import Snapshot

@@ -16,7 +16,7 @@ from .._checks.commands import PROBED_COMMANDS
 from .._checks.difference import Weight, described
 from .._checks.result import joined, refuse
 from .._checks.takeover import compare
-from .._client.snapshot_many import with_settings
+from .._client.snapshots import with_settings
 from .._model.errors import failure
 from .._model.snapshot import Snapshot
 from .admission import is_member

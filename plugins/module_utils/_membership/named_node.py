@@ -14,7 +14,8 @@ from dataclasses import replace
 
 from .._checks.commands import PROBED_COMMANDS, command_checks
 from .._checks.result import refuse
-from .._client.snapshot_one import ask_node, ask_settings, snapshot_of
+from .._client.snapshots import snapshot_of
+from .._client.views import ask_node, ask_settings
 from .._model.address import Address
 from .._model.snapshot import NodeView, Snapshot
 from .job import Job

@@ -17,7 +17,7 @@ from collections.abc import Mapping, Sequence
 
 from .._checks.result import joined
 from .._client.polling import polling_loop
-from .._client.snapshot_many import ask_about
+from .._client.views import ask_sentinel
 from .._model.address import Address
 from .._model.errors import FailoverError, ServerError, failure
 from .._model.replies import Replication, parse_info, parse_replication
@@ -76,7 +76,7 @@ def _poll(job: Job, plans: Mapping[str, ResetPlan]) -> Views:
     for name, plan in plans.items():
         for sentinel in plan.sentinels:
             names.setdefault(sentinel, []).append(name)
-    views = {sentinel: ask_about(job.pool.sentinel(sentinel), asked) for sentinel, asked in names.items()}
+    views = {sentinel: ask_sentinel(job.pool.sentinel(sentinel), asked) for sentinel, asked in names.items()}
     for name, plan in plans.items():
         of_master = [views[sentinel][name] for sentinel in plan.sentinels]
         has_moved = any(not plan.snapshot.same(view.current, plan.master) for view in of_master)

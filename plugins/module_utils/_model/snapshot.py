@@ -25,8 +25,8 @@ class SentinelView:
     """What one Sentinel says about one master; ``error`` says why if it could not be asked.
 
     ``run_id`` stays the same after a restart; Redis 6.0 does not report it. ``process_id`` changes at each start; every version reports it.
-    ``masters`` holds all masters that the Sentinel monitors, this one included, if it monitors several. In a snapshot that was taken for many
-    masters at once, it holds only those on the servers of this snapshot.
+    ``masters`` holds all masters that the Sentinel monitors, this one included, if it monitors several. A snapshot keeps
+    only those on its own servers.
     """
 
     address: Address
@@ -169,7 +169,7 @@ class Snapshot:
 
     ``identities`` maps every address and name that was seen to the one resolved address of that server. ``hellos`` holds what Sentinels were
     heard to say on a node. The module listens only on nodes whose connections do not fit what the Sentinels tell. ``master_hosts`` maps
-    the name of every master that the Sentinels monitor to its host. It is filled only if the snapshot was taken for many masters at once. ``stuck`` has
+    the name of every master that the Sentinels monitor to its host. It is filled if the Sentinels were asked for their other masters. ``stuck`` has
     the replicas that did not keep up while the module waited for them, each with what was seen.
     """
 

@@ -15,8 +15,7 @@ from .._checks.commands import PROBED_COMMANDS
 from .._checks.context import BEFORE, Thresholds
 from .._client.clock import Clock
 from .._client.pool import ConnectionPool
-from .._client.snapshot_many import take_snapshots, watched_masters, with_settings
-from .._client.snapshot_one import take_snapshot, with_hellos
+from .._client.snapshots import take_snapshot, take_snapshots, watched_masters, with_hellos, with_settings
 from .._health.main import examine, planned
 from .._health.probes import probed_context
 from .._info.output import require_master

@@ -9,7 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from ..._checks.commands import PROBED_COMMANDS
-from ..._client.snapshot_one import take_snapshot
+from ..._client.snapshots import take_snapshot
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import LinkError

@@ -14,7 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers 
     OVERRIDE_PRIORITY,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.lock import take_lock
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshot_one import take_snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshots import take_snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._cordon.main import cordon
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._cordon.plan import CordonRequest

@@ -17,7 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshot_one import take_snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshots import take_snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.main import (
     EVENTS_LOST_CHANNEL,

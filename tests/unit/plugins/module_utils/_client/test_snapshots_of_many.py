@@ -10,13 +10,13 @@ from functools import partial
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshot_many import (
-    MASTERS_AT_ONCE,
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshots import (
     ask_sentinels,
     take_snapshots,
     watched_masters,
     with_settings,
 )
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.views import MASTERS_AT_ONCE
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError, ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Host
@@ -111,7 +111,7 @@ def test_sentinels_are_asked_once_for_fifty_masters_and_nodes_once_for_all() -> 
     pool = ManyMastersPool([S1, S2, S3], three(watched))
     found = take_snapshots(pool, watched, settings=False)
     assert found.keys() == set(watched)
-    assert {sentinel: pool.asked(sentinel) for sentinel in (S1, S2, S3)} == dict.fromkeys((S1, S2, S3), 1 + 3)
+    assert {sentinel: pool.asked(sentinel) for sentinel in (S1, S2, S3)} == dict.fromkeys((S1, S2, S3), 3)
     for name in watched:
         assert [view.address for view in found[name].sentinels] == [S1, S2, S3]
         assert [node.address for node in found[name].nodes] == [node_of(name), node_of(name, 1)]

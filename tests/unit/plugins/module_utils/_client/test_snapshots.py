@@ -11,12 +11,8 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Client
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshot_one import (
-    ask_node,
-    ask_settings,
-    take_snapshot,
-    with_hellos,
-)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshots import take_snapshot, with_hellos
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.views import ask_node, ask_settings
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.identity import foreign_nodes

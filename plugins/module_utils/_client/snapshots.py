@@ -1,0 +1,396 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Asks every Sentinel and every node, and returns a snapshot for each master. Each server is asked once, however many masters it serves.
+
+The Sentinels may list a node of another deployment. Such a node is only asked what it is. This module is private to the collection
+redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import Callable
+
+from .._checks.access import IS_A_DATA_NODE, access_check
+from .._checks.limits import require_few_masters, require_few_servers
+from .._checks.result import refuse
+from .._model.address import Address
+from .._model.errors import ReplyError, ServerError
+from .._model.identity import ID_DIGITS, is_name, one_server_once, own_nodes, unexplained_watchers
+from .._model.replies import HELLO_CHANNEL, Hello, MasterEntry, parse_hello, parse_info, parse_master_entry
+from .._model.snapshot import Host, NodeView, SentinelView, Snapshot
+from .connection import Client
+from .error_translation import ClosedError
+from .pool import ConnectionPool
+from .views import ask_node, ask_sentinel, ask_settings, master_count, text_and_code
+
+HELLO_WAIT_S = 2.5
+"""Every Sentinel publishes a hello on each node every 2 s, one for each master name (``sentinel_publish_period``, plus its ticks)."""
+
+Probe = Mapping[str, tuple[object, ...]]
+"""Commands to try on a node without running them, by name."""
+
+
+def take_snapshot(
+    pool: ConnectionPool,
+    master_name: str,
+    probe: Probe | None = None,
+    also: Iterable[Address] = (),
+    hosts: Iterable[str] = (),
+    listen: bool | None = None,
+) -> Snapshot:
+    """Take the snapshot of one master. The connections stay open, because a move goes on with them.
+
+    Args:
+        pool: The clients.
+        master_name: The name of the master.
+        probe: Commands to try on each node without running them, by name. If given, the Sentinels are probed, too.
+        also: Further addresses to resolve: those that the user named. Their host may be the run id of a server.
+        hosts: Host names to resolve.
+        listen: Whether to listen for hellos, up to 2.5 s, on nodes with ``unexplained_watchers``. ``None`` means: if ``probe`` is given.
+
+    Raises:
+        RefusedError: More servers are listed than the limits allow.
+    """
+    views = ask_sentinels(pool, [master_name], probe is not None, other_masters=True)
+    snapshots = _with_nodes(pool, views, {master_name: also}, hosts, keep_open=True)
+    snapshot = with_settings(pool, snapshots, probe, keep_open=True)[master_name]
+    return with_hellos(pool, snapshot) if listen or (listen is None and probe is not None) else snapshot
+
+
+def take_snapshots(
+    pool: ConnectionPool,
+    master_names: Iterable[str],
+    settings: bool = True,
+    probe: bool = False,
+    hosts: Iterable[str] = (),
+    targets: Mapping[str, Address] | None = None,
+) -> dict[str, Snapshot]:
+    """Take a snapshot of each master. No connection to a node stays open.
+
+    Args:
+        pool: The clients.
+        master_names: The names of the masters.
+        settings: Also ask the nodes of each deployment for their settings.
+        probe: Also find out, by harmless commands, what the Sentinels permit, and which masters each of them watches.
+        hosts: Host names to resolve.
+        targets: A further address to resolve for each of these masters: where the user wants it.
+
+    Raises:
+        RefusedError: There are more masters or servers than the limits allow.
+    """
+    views = ask_sentinels(pool, master_names, probe, other_masters=probe)
+    also = {name: [target] for name, target in (targets or {}).items()}
+    snapshots = _with_nodes(pool, views, also, hosts, keep_open=False)
+    return with_settings(pool, snapshots) if settings else snapshots
+
+
+# ---- the Sentinels ----------------------------------------------------------------------------------------------------
+
+
+def watched_masters(pool: ConnectionPool) -> list[str]:
+    """The names of all masters that the named Sentinels watch.
+
+    Raises:
+        RefusedError: None of these Sentinels can be asked, or one has too many masters to list.
+    """
+    answers = pool.gather(pool.options.sentinels, lambda address: _master_names(pool.sentinel(address)))
+    failures = {address: answer for address, answer in answers.items() if isinstance(answer, ServerError)}
+    if failures and len(failures) == len(answers):
+        address, error = next(iter(failures.items()))
+        is_data_node = isinstance(error, ReplyError) and "unknown command" in error.message.lower()
+        text, code = (IS_A_DATA_NODE, "unreachable") if is_data_node else text_and_code(error)
+        raise refuse([access_check("sentinel", address, text, code)]) from error
+    return sorted({name for answer in answers.values() if not isinstance(answer, ServerError) for name in answer})
+
+
+def _master_names(client: Client) -> list[str]:
+    try:
+        return [parse_master_entry(row).name for row in client.query("SENTINEL", "MASTERS")]
+    except ClosedError:
+        # The list may be longer than a reply may be. INFO has the number.
+        with suppress(ServerError):
+            require_few_masters(master_count(parse_info(client.query("INFO"))))
+        raise
+
+
+def ask_sentinels(
+    pool: ConnectionPool, master_names: Iterable[str], probe: bool = False, other_masters: bool = False
+) -> dict[str, tuple[SentinelView, ...]]:
+    """What every Sentinel says about each of these masters.
+
+    The given Sentinels are asked about all masters, and every other Sentinel about the masters for which it is listed. A Sentinel that answers
+    at several addresses appears once, by the first of them.
+
+    Args:
+        pool: The clients.
+        master_names: The names of the masters.
+        probe: Also find out, by harmless commands, what the Sentinels permit.
+        other_masters: Also ask each Sentinel for all masters that it watches.
+
+    Raises:
+        RefusedError: There are more masters or Sentinels than the limits allow.
+    """
+    views: dict[str, list[SentinelView]] = {name: [] for name in master_names}
+    require_few_masters(len(views))
+    asked: dict[str, set[Address]] = {name: set() for name in views}
+    to_ask = {address: list(views) for address in _first_of_each(pool, pool.options.sentinels)}
+
+    def ask(address: Address) -> dict[str, SentinelView]:
+        return ask_sentinel(pool.sentinel(address), to_ask[address], probe, other_masters)
+
+    while views and to_ask:
+        for address, answer in pool.gather(to_ask, ask).items():
+            for name in to_ask[address]:
+                asked[name].add(pool.endpoint(address))
+                _add_view(views[name], _view_of(address, answer, name))
+        to_ask = {}
+        for name, of_master in views.items():
+            unasked = _unasked_peers(pool, of_master, asked[name])
+            require_few_servers(name, sentinels=len(asked[name]) + len(unasked))
+            for address in unasked:
+                to_ask.setdefault(address, []).append(name)
+    return {name: tuple(of_master) for name, of_master in views.items()}
+
+
+def _first_of_each(pool: ConnectionPool, addresses: Iterable[Address]) -> list[Address]:
+    found: dict[Address, Address] = {}
+    for address in addresses:
+        found.setdefault(pool.endpoint(address), address)
+    return list(found.values())
+
+
+def _view_of(address: Address, answer: Mapping[str, SentinelView] | ServerError, master_name: str) -> SentinelView:
+    if isinstance(answer, ServerError):
+        error, code = text_and_code(answer)
+        return SentinelView(address, error=error, error_code=code)
+    return answer[master_name]
+
+
+def _add_view(views: list[SentinelView], view: SentinelView) -> None:
+    if not view.process_id or all(view.process_id != known.process_id for known in views):
+        views.append(view)
+
+
+def _unasked_peers(pool: ConnectionPool, views: Sequence[SentinelView], asked: set[Address]) -> list[Address]:
+    known = {view.run_id for view in views if view.run_id}
+    peers = (entry for view in views for entry in view.peers if entry.run_id not in known)
+    return _first_of_each(pool, (entry.address for entry in peers if pool.endpoint(entry.address) not in asked))
+
+
+class Watched:
+    """An index of the masters that the Sentinels watch. It finds the names under which they watch the servers of one deployment.
+
+    Comparing each deployment with every name would instead take four times as long for twice as many masters.
+
+    Attributes:
+        hosts: The host of each master, by the name of the master.
+    """
+
+    def __init__(self, pool: ConnectionPool, views: Iterable[Iterable[SentinelView]]) -> None:
+        self.hosts: dict[str, Host] = {}
+        self._by_server: dict[int, dict[Address | str, list[MasterEntry]]] = {}
+        for view in (view for of_master in views for view in of_master):
+            # All views of one Sentinel share the same ``masters``, so each table is indexed once.
+            if id(view.masters) not in self._by_server:
+                self._by_server[id(view.masters)] = self._index(pool, view.masters)
+
+    def _index(self, pool: ConnectionPool, masters: Iterable[MasterEntry]) -> dict[Address | str, list[MasterEntry]]:
+        found: dict[Address | str, list[MasterEntry]] = {}
+        for entry in masters:
+            endpoint = pool.endpoint(entry.address)
+            self.hosts.setdefault(entry.name, Host(endpoint.host, entry.address.host))
+            for server in (endpoint, entry.run_id):
+                if server:
+                    found.setdefault(server, []).append(entry)
+        return found
+
+    def of_these_servers(
+        self, views: Iterable[SentinelView], answered: Mapping[Address, NodeView]
+    ) -> tuple[SentinelView, ...]:
+        """The views, each reduced to the masters that are one of these servers."""
+        servers: list[Address | str] = [*answered, *(node.run_id for node in answered.values())]
+        return tuple(replace(view, masters=self._of(view, servers)) if view.masters else view for view in views)
+
+    def _of(self, view: SentinelView, servers: Iterable[Address | str]) -> tuple[MasterEntry, ...]:
+        table = self._by_server[id(view.masters)]
+        return tuple({entry.name: entry for server in servers for entry in table.get(server, ())}.values())
+
+
+# ---- the nodes --------------------------------------------------------------------------------------------------------
+
+
+def _with_nodes(
+    pool: ConnectionPool,
+    views: Mapping[str, Sequence[SentinelView]],
+    also: Mapping[str, Iterable[Address]],
+    hosts: Iterable[str],
+    keep_open: bool,
+) -> dict[str, Snapshot]:
+    """Ask the nodes that the Sentinels list, then the replicas that only a master shows, and put the snapshots together."""
+    resolved = {host: pool.resolve(pool.options.reachable_host(host)) for host in hosts}
+    members = {name: _named_addresses(of_master) for name, of_master in views.items()}
+    asked: dict[Address, NodeView] = {}
+    _ask_those_not_asked(pool, asked, members, keep_open)
+    for name, of_master in views.items():
+        members[name] += _attached(pool, of_master, asked)
+    _ask_those_not_asked(pool, asked, members, keep_open)
+    watched = Watched(pool, views.values())
+    snapshots = {}
+    for name, of_master in views.items():
+        answered = {endpoint: asked[endpoint] for endpoint in map(pool.endpoint, members[name])}
+        sentinels = watched.of_these_servers(of_master, answered)
+        snapshot = snapshot_of(pool, name, sentinels, list(answered.values()), also.get(name, ()), resolved)
+        snapshots[name] = replace(snapshot, master_hosts=watched.hosts)
+    return snapshots
+
+
+def _named_addresses(views: Iterable[SentinelView]) -> list[Address]:
+    """The nodes of one master that its Sentinels list. For each Sentinel, the master comes first."""
+    found: dict[Address, None] = {}
+    for view in views:
+        if view.current is not None:
+            found.setdefault(view.current)
+        for entry in view.replicas:
+            found.setdefault(entry.address)
+    return list(found)
+
+
+def _attached(pool: ConnectionPool, views: Iterable[SentinelView], asked: Mapping[Address, NodeView]) -> list[Address]:
+    """The replicas that are attached to the master. Sentinel may know some of them and not list them."""
+    masters = {pool.endpoint(view.current) for view in views if view.current is not None}
+    replications = (asked[endpoint].replication for endpoint in masters)
+    return [
+        replica.address
+        for replication in replications
+        if replication is not None and replication.is_master
+        for replica in replication.attached
+        # A program that only reads the stream of changes attaches with port 0.
+        if replica.address.port
+    ]
+
+
+def _ask_those_not_asked(
+    pool: ConnectionPool, asked: dict[Address, NodeView], members: Mapping[str, Sequence[Address]], keep_open: bool
+) -> None:
+    """Ask the members that were not asked yet, and add their answers to ``asked``, by the address at which each node is reached."""
+    for name, of_master in members.items():
+        require_few_servers(name, replicas=len(set(of_master)) - 1)
+    addresses = [address for of_master in members.values() for address in of_master]
+    # In parallel, because a name server may be slow. The pool remembers the results.
+    pool.gather({it.host for it in map(pool.options.reachable, addresses) if is_name(it)}, pool.resolve)
+    new = [address for address in _first_of_each(pool, addresses) if pool.endpoint(address) not in asked]
+    asked.update({pool.endpoint(node.address): node for node in _ask_nodes(pool, new, ask_node, keep_open)})
+
+
+def _ask_nodes(
+    pool: ConnectionPool, addresses: Iterable[Address], ask: Callable[[Client], NodeView], keep_open: bool
+) -> list[NodeView]:
+    """The view of each node. If all connections stayed open, a thousand nodes would need more than a process may have."""
+
+    def ask_one(address: Address) -> NodeView:
+        client = pool.node(address)
+        try:
+            return ask(client)
+        finally:
+            if not keep_open:
+                client.close()
+
+    return [
+        NodeView(address, *text_and_code(answer)) if isinstance(answer, ServerError) else answer
+        for address, answer in pool.gather(addresses, ask_one).items()
+    ]
+
+
+def with_settings(
+    pool: ConnectionPool, snapshots: Mapping[str, Snapshot], probe: Probe | None = None, keep_open: bool = False
+) -> dict[str, Snapshot]:
+    """The snapshots with the further answers of ``ask_settings``, for the nodes of each deployment. All nodes are asked in parallel.
+
+    Args:
+        pool: The clients.
+        snapshots: The snapshot of each master, by the name of the master.
+        probe: Commands to try on each of these nodes without running them, by name.
+        keep_open: Leave the connections to the nodes open.
+    """
+    own = {node.address: node for snapshot in snapshots.values() for node in own_nodes(snapshot) if node.reachable}
+    asked = _ask_nodes(pool, own, lambda client: ask_settings(client, own[client.address], probe), keep_open)
+    known = {node.address: node for node in asked}
+    return {
+        name: replace(snapshot, nodes=tuple(known.get(node.address, node) for node in snapshot.nodes))
+        for name, snapshot in snapshots.items()
+    }
+
+
+def with_hellos(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot:
+    """The snapshot with the hellos heard on nodes with ``unexplained_watchers``. Listening takes seconds, and is seldom needed."""
+    strange = unexplained_watchers(snapshot)
+    if not strange:
+        return snapshot
+    heard = pool.gather(strange, lambda address: _hear(pool, snapshot, address, strange[address]))
+    hellos = {address: answer for address, answer in heard.items() if not isinstance(answer, ServerError)}
+    everything = {address for said in hellos.values() for hello in said for address in (hello.sentinel, hello.master)}
+    identities = {**{address: pool.endpoint(address) for address in everything}, **snapshot.identities}
+    return replace(snapshot, hellos=hellos, identities=identities)
+
+
+def _hear(pool: ConnectionPool, snapshot: Snapshot, address: Address, strangers: set[str]) -> tuple[Hello, ...]:
+    """The hellos heard on a node until every Sentinel in ``strangers`` has named another master, or the time is up."""
+    hellos: set[Hello] = set()
+
+    def is_explained(text: str) -> bool:
+        hello = parse_hello(text)
+        if hello is not None:
+            hellos.add(hello)
+            if hello.master_name != snapshot.master_name:
+                strangers.discard(hello.run_id[:ID_DIGITS])
+        return not strangers
+
+    pool.hear(address, HELLO_CHANNEL, HELLO_WAIT_S, is_explained)
+    return tuple(sorted(hellos))
+
+
+# ---- who is who -------------------------------------------------------------------------------------------------------
+
+
+def snapshot_of(
+    pool: ConnectionPool,
+    master_name: str,
+    sentinels: tuple[SentinelView, ...],
+    answered: Sequence[NodeView],
+    also: Iterable[Address],
+    hosts: Mapping[str, str],
+) -> Snapshot:
+    """What these Sentinels and nodes said, as one snapshot. Every address in it, and those in ``also``, are resolved."""
+    nodes, duplicate_addresses = one_server_once(answered)
+    by_run_id = {node.run_id: node.address for node in nodes if node.run_id}
+    merged = {pool.endpoint(second): pool.endpoint(first) for second, first in duplicate_addresses.items()}
+    endpoints = {
+        address: pool.endpoint(by_run_id.get(address.host, address))
+        for address in {*also, *_addresses(sentinels, answered)}
+    }
+    return Snapshot(
+        master_name=master_name,
+        sentinels=sentinels,
+        nodes=tuple(sorted(nodes, key=lambda node: node.address)),
+        identities={address: merged.get(endpoint, endpoint) for address, endpoint in endpoints.items()},
+        hosts=hosts,
+    )
+
+
+def _addresses(sentinels: Iterable[SentinelView], nodes: Iterable[NodeView]) -> set[Address]:
+    """Every address that a Sentinel or a node mentions."""
+    found = {node.address for node in nodes}
+    for view in sentinels:
+        found |= {view.address, *(entry.address for entry in view.replicas), *(entry.address for entry in view.peers)}
+        found |= {entry.master for entry in view.replicas if entry.master.port}
+        found |= {entry.address for entry in view.masters}
+        found |= {view.current} if view.current else set()
+    for node in nodes:
+        if node.replication is not None:
+            found |= {attached.address for attached in node.replication.attached}
+            found |= {node.replication.master} if node.replication.master else set()
+    return found

@@ -1,0 +1,283 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Asks one Sentinel or one node, and returns its view. ``snapshots.py`` decides whom to ask.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from .._checks.access import IS_A_DATA_NODE
+from .._model.address import Address
+from .._model.errors import LinkError, ReplyError, ServerError
+from .._model.replies import (
+    HELLO_PROBE,
+    MasterEntry,
+    parse_info,
+    parse_master_entry,
+    parse_peer_entries,
+    parse_replica_entries,
+    parse_replication,
+    parse_role,
+    parse_version,
+    parse_watchers,
+)
+from .._model.snapshot import NodeView, SentinelView
+from .bounded_reads import MOST_ELEMENTS
+from .connection import Client
+from .profile import profile_of, profile_questions
+
+QUESTIONS = ("MASTER", "GET-MASTER-ADDR-BY-NAME", "REPLICAS", "SENTINELS", "CKQUORUM")
+"""The subcommands of SENTINEL that are asked about each master."""
+
+CONFIG_READ = (
+    "min-replicas-to-write",
+    "min-replicas-max-lag",
+    "replica-priority",
+    "replica-read-only",
+    "maxmemory",
+    "save",
+    "stop-writes-on-bgsave-error",
+    "masteruser",
+)
+"""The settings whose values are part of a snapshot. None of them is a secret."""
+
+NO_SUCH_MASTER = "redis_ha.sentinel:no-such-master"
+"""A master name that no deployment has. A failover of it does nothing, and its error shows what the Sentinel permits and knows."""
+
+PROBES: list[tuple[object, ...]] = [
+    ("SENTINEL", "FAILOVER", NO_SUCH_MASTER),
+    ("SENTINEL", "FAILOVER", NO_SUCH_MASTER, "COORDINATED"),
+    HELLO_PROBE,
+]
+"""Harmless commands. Their replies show whether a Sentinel permits a failover and a hello, and whether it knows COORDINATED."""
+
+MASTERS_AT_ONCE = 50
+"""How many masters one exchange with a Sentinel covers. A Sentinel does nothing else during an exchange, so each is kept short."""
+
+MOST_MASTERS_LISTED = MOST_ELEMENTS // 50
+"""``SENTINEL MASTERS`` has up to 50 elements for each master. A longer list is not asked for: hellos show a second name, too."""
+
+
+def text_and_code(error: ServerError) -> tuple[str, str]:
+    """The text and the code of an error, as a snapshot carries them."""
+    if isinstance(error, ReplyError):
+        return f"{error.prefix} {error.message}", "not_permitted" if error.prefix == "NOPERM" else "error_reply"
+    return error.message, error.code if isinstance(error, LinkError) else LinkError.code
+
+
+def ask_sentinel(
+    client: Client, master_names: Sequence[str], probe: bool = False, other_masters: bool = False
+) -> dict[str, SentinelView]:
+    """Everything that one Sentinel says about these masters. For a Sentinel with one master that takes one round trip.
+
+    Args:
+        client: The Sentinel's client.
+        master_names: The names of the masters.
+        probe: Also send ``PROBES``, to find out what the Sentinel permits and knows.
+        other_masters: Also list all masters that it monitors, if these are several.
+
+    Raises:
+        LinkError: The Sentinel cannot be asked.
+        ReplyError: The Sentinel does not permit the questions.
+    """
+    first = _questions(master_names[:MASTERS_AT_ONCE])
+    info_reply, my_id, *rest = client.query_many(
+        [("INFO",), ("SENTINEL", "MYID"), *first, *(PROBES if probe else [])], keep_errors=True
+    )
+    info = _sentinel_info(client.address, info_reply)
+    about = _about_each(rest[: len(first)])
+    for start in range(MASTERS_AT_ONCE, len(master_names), MASTERS_AT_ONCE):
+        questions = _questions(master_names[start : start + MASTERS_AT_ONCE])
+        about += _about_each(client.query_many(questions, keep_errors=True))
+    own = SentinelView(
+        address=client.address,
+        version=parse_version(info.get("valkey_version") or info.get("redis_version", "")),
+        run_id="" if isinstance(my_id, ReplyError) else str(my_id),
+        process_id=info.get("run_id", ""),
+        tilt=info.get("sentinel_tilt", "0") != "0",
+        tilt_total=int(info.get("sentinel_total_tilt", -1)),
+        masters=_masters(client) if other_masters and 1 < master_count(info) <= MOST_MASTERS_LISTED else (),
+        **_permitted(rest[len(first) :]),
+    )
+    return {name: replace(own, **fields) for name, fields in zip(master_names, about)}
+
+
+def master_count(info: Mapping[str, str]) -> int:
+    """How many masters a Sentinel monitors, from its INFO; 0 if it does not say."""
+    count = info.get("sentinel_masters", "")
+    return int(count) if count.isdecimal() else 0
+
+
+def _questions(master_names: Sequence[str]) -> list[tuple[object, ...]]:
+    return [("SENTINEL", question, name) for name in master_names for question in QUESTIONS]
+
+
+def _about_each(replies: Sequence[Any]) -> list[dict[str, Any]]:
+    return [_about_master(replies[start : start + len(QUESTIONS)]) for start in range(0, len(replies), len(QUESTIONS))]
+
+
+def _masters(client: Client) -> tuple[MasterEntry, ...]:
+    (rows,) = client.query_many([("SENTINEL", "MASTERS")], keep_errors=True)
+    return () if isinstance(rows, ReplyError) else tuple(parse_master_entry(row) for row in rows)
+
+
+def _permitted(probes: Sequence[Any]) -> dict[str, Any]:
+    """The fields of a ``SentinelView`` that say what the Sentinel permits and knows, from its replies to ``PROBES``. Empty without replies."""
+    if not probes:
+        return {}
+    failover, coordinated, hello = probes
+    return {
+        "failover_refused": _probe_refusal(failover),
+        "hello_refused": _probe_refusal(hello),
+        "coordinated": isinstance(coordinated, ReplyError) and "No such master" in coordinated.message,
+    }
+
+
+def _sentinel_info(address: Address, info_reply: Any) -> dict[str, str]:
+    """The parsed INFO of a Sentinel.
+
+    Raises:
+        LinkError: The server is a data node, not a Sentinel.
+        ReplyError: The Sentinel does not permit INFO.
+    """
+    if isinstance(info_reply, ReplyError):
+        raise info_reply
+    info = parse_info(info_reply)
+    if "sentinel_masters" not in info:
+        raise LinkError(str(address), IS_A_DATA_NODE, sent=False)
+    return info
+
+
+def _about_master(replies: Sequence[Any]) -> dict[str, Any]:
+    """The fields of a ``SentinelView`` that are about one master, from the replies to ``QUESTIONS``.
+
+    Raises:
+        ReplyError: One of the questions is not permitted.
+    """
+    for reply in replies:
+        expected = isinstance(reply, ReplyError) and (reply.prefix == "NOQUORUM" or "No such master" in reply.message)
+        if isinstance(reply, ReplyError) and not expected:
+            raise reply
+    master, current, replicas, peers, quorum = replies
+    known = not isinstance(master, ReplyError)
+    return {
+        "master": parse_master_entry(master) if known else None,
+        "current": Address(str(current[0]), int(current[1])) if known and current else None,
+        "replicas": () if isinstance(replicas, ReplyError) else parse_replica_entries(replicas),
+        "peers": () if isinstance(peers, ReplyError) else parse_peer_entries(peers),
+        "quorum_ok": known and not isinstance(quorum, ReplyError),
+        "quorum_detail": quorum.message if isinstance(quorum, ReplyError) else str(quorum),
+    }
+
+
+def _probe_refusal(answer: Any) -> str:
+    if isinstance(answer, ReplyError) and "No such master" not in answer.message:
+        return f"{answer.prefix} {answer.message}"
+    return ""
+
+
+def ask_node(client: Client) -> NodeView:
+    """What one data node is: its role, its replid, and its replicas.
+
+    Raises:
+        LinkError: The node cannot be asked.
+        ReplyError: The node does not permit INFO or ROLE.
+    """
+    info_reply, role = client.query_many([("INFO",), ("ROLE",)], keep_errors=True)
+    for reply in (info_reply, role):
+        if isinstance(reply, ReplyError):
+            raise reply
+    info = parse_info(info_reply)
+    if "sentinel_masters" in info:
+        raise LinkError(str(client.address), "this is a Sentinel, not a data node", sent=False)
+    return node_of(client.address, info, role)
+
+
+def node_of(address: Address, info: Mapping[str, str], role: Any) -> NodeView:
+    """The ``NodeView`` of a data node, from INFO and the reply to ROLE."""
+    return NodeView(
+        address=address,
+        product="valkey" if "valkey_version" in info else "redis",
+        version=parse_version(info.get("valkey_version") or info.get("redis_version", "")),
+        compatible_version=parse_version(info.get("redis_version", "")),
+        run_id=info.get("run_id", ""),
+        role=parse_role(role),
+        replication=parse_replication(info),
+        info=info,
+    )
+
+
+def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[object, ...]] | None = None) -> NodeView:
+    """Add to the view of a node its settings, the Sentinels that watch it, and what it permits. Only for nodes of this deployment.
+
+    Args:
+        client: The node's client.
+        view: What the node has said so far.
+        probe: Commands to try in MULTI without running them, by the name under which a refusal is reported. If given, a move may follow, so the
+            profile of the node is read, too.
+
+    Raises:
+        LinkError: The node cannot be asked.
+    """
+    if view.info.get("loading", "0") != "0":
+        # A node that loads its data refuses most other commands, and redis-py then closes the connection.
+        return view
+    questions: list[tuple[object, ...]] = [
+        ("CLIENT", "HELP"),
+        ("MODULE", "LIST"),
+        ("CLIENT", "LIST", "TYPE", "PUBSUB"),
+        ("CONFIG", "GET", "masterauth"),
+        ("CONFIG", "GET", "requirepass"),
+    ]
+    questions += [("CONFIG", "GET", name) for name in CONFIG_READ]
+    replies = client.query_many(questions + (profile_questions(view.is_master) if probe else []), keep_errors=True)
+    client_help, modules, subscribers, master_auth, own_password, *settings = replies[: len(questions)]
+    return replace(
+        view,
+        config={
+            name: str(reply[1])
+            for name, reply in zip(CONFIG_READ, settings)
+            if not isinstance(reply, ReplyError) and len(reply) == 2
+        },
+        master_auth_set=_is_set(master_auth),
+        password_set=_is_set(own_password),
+        modules=None if isinstance(modules, ReplyError) else tuple(_module_name(module) for module in modules),
+        refused=_refused(client, probe) if probe else {},
+        write_pause=_has_write_pause(client_help, view.compatible_version),
+        watchers=None if isinstance(subscribers, ReplyError) else parse_watchers(subscribers),
+        profile=profile_of(replies[len(questions) :], modules) if probe else None,
+    )
+
+
+def _is_set(setting: Any) -> bool | None:
+    """Whether a secret is set, from the reply to CONFIG GET. The secret itself is not kept. ``None`` if the node refuses to tell."""
+    return None if isinstance(setting, ReplyError) else bool(len(setting) == 2 and setting[1])
+
+
+def _module_name(module: Any) -> str:
+    fields = dict(zip(module[::2], module[1::2]))
+    return str(fields.get("name", ""))
+
+
+def _has_write_pause(client_help: Any, version: tuple[int, int, int]) -> bool:
+    """Whether ``CLIENT PAUSE ms WRITE`` and ``CLIENT UNPAUSE`` can be trusted.
+
+    Version 6.0 has neither command. Versions 6.2.0 to 6.2.5 do not reset the end of a pause, so after a FAILOVER the next pause
+    never ends (redis issue 9467). For other versions the help text of CLIENT decides, so that unknown versions are judged by what
+    they can do.
+    """
+    if (6, 2, 0) <= version < (6, 2, 6):
+        return False
+    if isinstance(client_help, ReplyError):
+        return version >= (6, 2, 6)
+    return any("UNPAUSE" in str(line).upper() for line in client_help)
+
+
+def _refused(client: Client, probe: Mapping[str, tuple[object, ...]]) -> dict[str, str]:
+    return {name: f"{refusal.prefix} {refusal.message}" for name, refusal in client.refusals(probe).items()}
