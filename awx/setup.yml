@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Makes in AWX what a maintenance window needs: project, inventory, credential types, job templates, workflow. Needs the collection awx.awx, and
+# Creates or updates the project, inventory, credential types, job templates and workflows in AWX. Needs the collection awx.awx, and
 # CONTROLLER_HOST with CONTROLLER_OAUTH_TOKEN, or CONTROLLER_USERNAME and CONTROLLER_PASSWORD, in the environment.
 #
 #   ansible-playbook awx/setup.yml -e awx_setup_project_url=... -e awx_setup_image=...
@@ -12,20 +12,27 @@
   gather_facts: false
   vars_files:
     - vars/credential_types.yml
+    - vars/workflows.yml
   vars:
     awx_setup_organization: Default
     awx_setup_name: Redis and Valkey under Sentinel
     # The address of a Git repository that has the content of this folder in its root.
     awx_setup_project_url: ""
     awx_setup_project_branch: ""
-    # An image made from execution-environment.yml. If it is empty, AWX uses its default image.
+    # The name of a Source Control credential, for a private repository.
+    awx_setup_project_credential: ""
+    # Whether each launch first updates the project and reinstalls the collection. No job can start then while Git is down.
+    awx_setup_update_on_launch: false
+    # An image made from execution-environment.yml. If it is empty, AWX uses its default image, which lacks redis-py.
     awx_setup_image: ""
-    # Names of credentials that AWX has already. Their types are in vars/credential_types.yml. If none is named, the job templates keep those that they have.
+    # The name of a Container Registry credential, for a private registry.
+    awx_setup_image_credential: ""
+    # Names of existing credentials for all job templates. They replace those of the same type, and those of the types in vars/credential_types.yml.
     awx_setup_credentials: []
     awx_setup_approval_timeout_s: 14400
     # The name of the inventory that has the hosts of the servers. If it is empty, no job templates for work on these hosts are made.
     awx_setup_hosts_inventory: ""
-    # Names of further credentials for work on these hosts, such as the machine credential with which AWX logs in to them.
+    # Names of further credentials for work on these hosts, such as the machine credential. They replace those of the same type.
     awx_setup_hosts_credentials: []
     # The name of an inventory in which each host stands for a deployment. If it is empty, no job templates for many deployments are made.
     awx_setup_deployments_inventory: ""
@@ -46,13 +53,16 @@
       - {name: Sentinel deployments, playbook: fleet.yml, survey: fleet, check: true, slices: "{{ awx_setup_slices }}"}
       - {name: Sentinel deployments report, playbook: fleet_report.yml, survey: fleet_report, check: false, slices: 1}
     __awx_setup_environment: "{{ awx_setup_name if awx_setup_image | length > 0 else omit }}"
+    __awx_setup_workflows: "{{ awx_setup_workflows | selectattr('inventory', 'ne', '') | list }}"
+    __awx_setup_links: [success_nodes, failure_nodes, always_nodes]
   tasks:
-    - name: Refuse to set up a project from nowhere
+    - name: Require the URL of the project
       ansible.builtin.assert:
         that: awx_setup_project_url | length > 0
-        fail_msg: Set awx_setup_project_url to the Git repository that AWX shall read.
+        fail_msg: Set awx_setup_project_url to the Git repository that AWX reads.
+        quiet: true
 
-    - name: Credential types
+    - name: Create the credential types
       awx.awx.credential_type:
         name: "{{ item.name }}"
         description: "{{ item.description }}"
@@ -62,38 +72,42 @@
       loop: "{{ awx_setup_credential_types }}"
       loop_control:
         label: "{{ item.name }}"
+      register: __awx_setup_own_types
 
-    - name: Execution environment
+    - name: Create the execution environment
       awx.awx.execution_environment:
         name: "{{ awx_setup_name }}"
         organization: "{{ awx_setup_organization }}"
         image: "{{ awx_setup_image }}"
+        credential: "{{ awx_setup_image_credential | default(omit, true) }}"
       when: awx_setup_image | length > 0
 
-    - name: Project
+    - name: Create and update the project
       awx.awx.project:
         name: "{{ awx_setup_name }}"
         organization: "{{ awx_setup_organization }}"
         scm_type: git
         scm_url: "{{ awx_setup_project_url }}"
         scm_branch: "{{ awx_setup_project_branch | default(omit, true) }}"
-        scm_update_on_launch: true
+        credential: "{{ awx_setup_project_credential | default(omit, true) }}"
+        scm_update_on_launch: "{{ awx_setup_update_on_launch }}"
+        update_project: true
         default_environment: "{{ __awx_setup_environment }}"
         wait: true
 
-    - name: Inventory
+    - name: Create the inventory
       awx.awx.inventory:
         name: "{{ awx_setup_name }}"
         organization: "{{ awx_setup_organization }}"
 
-    - name: The one host of it, the execution environment itself
+    - name: Add localhost to the inventory
       awx.awx.host:
         name: localhost
         inventory: "{{ awx_setup_name }}"
         variables:
           ansible_connection: local
 
-    - name: Job templates
+    - name: Create the job templates
       awx.awx.job_template:
         name: "{{ item.name }}"
         organization: "{{ awx_setup_organization }}"
@@ -101,7 +115,6 @@
         inventory: "{{ awx_setup_hosts_inventory if item.on_hosts | default(false) else awx_setup_name }}"
         playbook: "{{ item.playbook }}"
         job_type: run
-        credentials: "{{ (awx_setup_credentials + (awx_setup_hosts_credentials if item.on_hosts | default(false) else [])) | default(omit, true) }}"
         execution_environment: "{{ __awx_setup_environment }}"
         survey_enabled: true
         survey_spec: "{{ lookup('ansible.builtin.file', 'surveys/' ~ item.survey ~ '.json') | from_json }}"
@@ -112,8 +125,9 @@
       loop: "{{ awx_setup_job_templates + (awx_setup_hosts_job_templates if awx_setup_hosts_inventory | length > 0 else []) }}"
       loop_control:
         label: "{{ item.name }}"
+      register: __awx_setup_templates
 
-    - name: Job templates on many deployments
+    - name: Create the job templates for many deployments
       awx.awx.job_template:
         name: "{{ item.name }}"
         organization: "{{ awx_setup_organization }}"
@@ -122,7 +136,6 @@
         playbook: "{{ item.playbook }}"
         job_type: run
         job_slice_count: "{{ item.slices }}"
-        credentials: "{{ awx_setup_credentials | default(omit, true) }}"
         execution_environment: "{{ __awx_setup_environment }}"
         survey_enabled: true
         survey_spec: "{{ lookup('ansible.builtin.file', 'surveys/' ~ item.survey ~ '.json') | from_json }}"
@@ -134,124 +147,63 @@
       loop: "{{ awx_setup_deployments_job_templates if awx_setup_deployments_inventory | length > 0 else [] }}"
       loop_control:
         label: "{{ item.name }}"
+      register: __awx_setup_deployments_templates
 
-    - name: Workflow with an approval between check and move
-      awx.awx.workflow_job_template:
-        name: Sentinel maintenance window
-        organization: "{{ awx_setup_organization }}"
-        inventory: "{{ awx_setup_name }}"
-        survey_enabled: true
-        survey_spec: "{{ lookup('ansible.builtin.file', 'surveys/workflow.json') | from_json }}"
-        allow_simultaneous: false
-        destroy_current_nodes: true
-        workflow_nodes:
-          - identifier: precheck
-            unified_job_template:
-              name: Sentinel precheck
-              organization:
-                name: "{{ awx_setup_organization }}"
-              type: job_template
-            related:
-              success_nodes:
-                - identifier: approval
-          - identifier: approval
-            unified_job_template:
-              name: Move the master
-              description: The check is passed. Approve to move the master that it found; if another one has taken over meanwhile, nothing is done.
-              timeout: "{{ awx_setup_approval_timeout_s }}"
-              type: workflow_approval
-            related:
-              success_nodes:
-                - identifier: failover
-          - identifier: failover
-            unified_job_template:
-              name: Sentinel failover
-              organization:
-                name: "{{ awx_setup_organization }}"
-              type: job_template
+    # AWX takes one credential of each type, and the module detaches every credential that it is not given.
+    - name: Look up the types of the named credentials
+      ansible.builtin.set_fact:
+        __awx_setup_types: "{{ __awx_setup_types | default({}) | combine({item: __found | map(attribute='credential_type') | list}) }}"
+      vars:
+        __found: "{{ query('awx.awx.controller_api', 'credentials', query_params={'name': item}) }}"
+      loop: "{{ awx_setup_credentials + awx_setup_hosts_credentials }}"
 
-    - name: Workflow with an approval between the plan for the hosts and their maintenance
-      awx.awx.workflow_job_template:
-        name: Sentinel rolling maintenance window
+    - name: Attach the credentials
+      awx.awx.job_template:
+        name: "{{ item.item.name }}"
         organization: "{{ awx_setup_organization }}"
-        inventory: "{{ awx_setup_hosts_inventory }}"
-        survey_enabled: true
-        survey_spec: "{{ lookup('ansible.builtin.file', 'surveys/rolling_maintenance.json') | from_json }}"
-        allow_simultaneous: false
-        destroy_current_nodes: true
-        workflow_nodes:
-          # In check mode every master is checked, and the order of the hosts is shown.
-          - identifier: plan
-            job_type: check
-            unified_job_template:
-              name: Sentinel rolling maintenance
-              organization:
-                name: "{{ awx_setup_organization }}"
-              type: job_template
-            related:
-              success_nodes:
-                - identifier: approval
-          - identifier: approval
-            unified_job_template:
-              name: Maintain the hosts
-              description: Every master is fit to be moved, and the order of the hosts stands. Approve to drain and maintain one host after the other.
-              timeout: "{{ awx_setup_approval_timeout_s }}"
-              type: workflow_approval
-            related:
-              success_nodes:
-                - identifier: maintenance
-          - identifier: maintenance
-            unified_job_template:
-              name: Sentinel rolling maintenance
-              organization:
-                name: "{{ awx_setup_organization }}"
-              type: job_template
-      when: awx_setup_hosts_inventory | length > 0
+        credentials: "{{ __named + __attached | rejectattr('credential_type', 'in', __replaced) | map(attribute='id') | map('string') | list }}"
+      vars:
+        __named: "{{ awx_setup_credentials + (awx_setup_hosts_credentials if item.item.on_hosts | default(false) else []) }}"
+        __attached: "{{ query('awx.awx.controller_api', 'job_templates/' ~ item.id ~ '/credentials', return_all=true) }}"
+        __own_types: "{{ __awx_setup_own_types.results | map(attribute='id') | list }}"
+        __replaced: "{{ __named | map('extract', __awx_setup_types) | flatten + (__own_types if awx_setup_credentials else []) }}"
+      loop: "{{ __awx_setup_templates.results + __awx_setup_deployments_templates.results }}"
+      loop_control:
+        label: "{{ item.item.name }}"
+      when: __named | length > 0
 
-    - name: Workflow with an approval between the plan for many deployments and the moves
+    # The nodes are updated in place. AWX denies a waiting approval when its node is deleted.
+    - name: Create the workflows and their nodes
       awx.awx.workflow_job_template:
-        name: Sentinel deployments
+        name: "{{ item.name }}"
         organization: "{{ awx_setup_organization }}"
-        inventory: "{{ awx_setup_deployments_inventory }}"
+        inventory: "{{ item.inventory }}"
         survey_enabled: true
-        survey_spec: "{{ lookup('ansible.builtin.file', 'surveys/fleet.json') | from_json }}"
+        survey_spec: "{{ lookup('ansible.builtin.file', 'surveys/' ~ item.survey ~ '.json') | from_json }}"
         allow_simultaneous: false
-        destroy_current_nodes: true
-        workflow_nodes:
-          # In check mode every master is checked, and its move is planned.
-          - identifier: plan
-            job_type: check
-            unified_job_template:
-              name: Sentinel deployments
-              organization:
-                name: "{{ awx_setup_organization }}"
-              type: job_template
-            related:
-              success_nodes:
-                - identifier: approval
-          - identifier: approval
-            unified_job_template:
-              name: Act on every deployment
-              description: Every deployment is fit, and what would be done stands in the report of the plan. Approve to do it.
-              timeout: "{{ awx_setup_approval_timeout_s }}"
-              type: workflow_approval
-            related:
-              success_nodes:
-                - identifier: act
-          - identifier: act
-            unified_job_template:
-              name: Sentinel deployments
-              organization:
-                name: "{{ awx_setup_organization }}"
-              type: job_template
-            related:
-              # The report is written however the moves ended. It fails if something is left to do.
-              always_nodes:
-                - identifier: report
-          - identifier: report
-            unified_job_template:
-              name: Sentinel deployments report
-              organization:
-                name: "{{ awx_setup_organization }}"
-              type: job_template
-      when: awx_setup_deployments_inventory | length > 0
+        workflow_nodes: "{{ item.nodes }}"
+      loop: "{{ __awx_setup_workflows }}"
+      loop_control:
+        label: "{{ item.name }}"
+
+    # The module replaces all links of one kind, and a node without a parent starts at launch. So the links that users have made are passed, too.
+    - name: Link each node that has no parent
+      awx.awx.workflow_job_template_node:
+        workflow_job_template: "{{ item.0.name }}"
+        organization: "{{ awx_setup_organization }}"
+        identifier: "{{ item.1.after }}"
+        success_nodes: "{{ __children if __link == 'success_nodes' else omit }}"
+        always_nodes: "{{ __children if __link == 'always_nodes' else omit }}"
+      vars:
+        __link: "{{ item.1.link | default('success_nodes') }}"
+        __of_the_workflow:
+          workflow_job_template__name: "{{ item.0.name }}"
+          workflow_job_template__organization__name: "{{ awx_setup_organization }}"
+        __nodes: "{{ query('awx.awx.controller_api', 'workflow_job_template_nodes', query_params=__of_the_workflow, return_all=true) }}"
+        __parent: "{{ __nodes | selectattr('identifier', 'eq', item.1.after) | first }}"
+        __children: "{{ __nodes | selectattr('id', 'in', __parent[__link]) | map(attribute='identifier') | list + [item.1.identifier] }}"
+        __linked: "{{ __nodes | map('dict2items') | flatten | selectattr('key', 'in', __awx_setup_links) | map(attribute='value') | flatten }}"
+      loop: "{{ __awx_setup_workflows | subelements('nodes') | selectattr('1.after', 'defined') | list }}"
+      loop_control:
+        label: "{{ item.0.name }}: {{ item.1.identifier }}"
+      when: item.1.identifier not in __nodes | selectattr('id', 'in', __linked) | map(attribute='identifier')

@@ -13,11 +13,10 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import CHANGING, followed
 
 from lab.awx_rules import accepts, credential_type_faults, survey_faults
-from lab.jobs import survey_answers
-from lab.playbooks import AWX
+from lab.jobs import CREDENTIAL_TYPES, TEMPLATES, WORKFLOWS, launched, survey_answers
+from lab.playbooks import AWX, as_awx_writes
 
 SURVEYS = {path.stem: json.loads(path.read_text()) for path in sorted(AWX.glob("surveys/*.json"))}
-CREDENTIAL_TYPES = DataLoader().load_from_file(str(AWX / "vars/credential_types.yml"))["awx_setup_credential_types"]
 DECIDED_AT_EACH_LAUNCH = {"accept_loss": "false", "drill_allowed": "false", "fleet_role": "precheck"}
 """What can do harm is not left to the inventory. The default is the answer that does none."""
 QUESTION = {"question_name": "Seconds", "variable": "wait", "type": "float", "required": False}
@@ -52,6 +51,37 @@ def test_a_playbook_that_moves_follows_every_answer_and_is_asked_what_a_window_n
     assert asked <= {variable for role in ("failover", "drain") for variable in followed(playbook, role) or ()}
     assert asked & {"waivers", "rolling_waivers"}
     assert asked >= {"not_after", "history_file", "report_directory", "report_title"}
+
+
+@pytest.mark.parametrize("name", WORKFLOWS)
+def test_a_workflow_plans_the_job_that_it_runs_after_the_approval(name: str) -> None:
+    plan, approval, job, *_report = WORKFLOWS[name]["nodes"]
+    assert (plan.get("after"), approval["after"], job["after"]) == (None, plan["identifier"], approval["identifier"])
+    assert not {"link"} & {*approval, *job}, "neither may follow a failure"
+    assert approval["unified_job_template"]["type"] == "workflow_approval"
+    assert plan["unified_job_template"] == job["unified_job_template"]
+    assert (plan["job_type"], job.get("job_type")) == ("check", None)
+    assert TEMPLATES[plan["unified_job_template"]["name"]]["check"], "otherwise AWX ignores the node's job type"
+
+
+def test_a_launch_needs_no_answer_that_has_a_default_and_drops_what_is_not_asked() -> None:
+    asked = {"sentinels": "192.0.2.11", "master_name": "mymaster"}
+    variables = launched("failover", **asked, expected_mastr="192.0.2.21:6379")
+    assert (variables["accept_loss"], "expected_mastr" in variables) == ("false", False)
+    assert launched("workflow", **asked, expected_master="192.0.2.21:6379")["expected_master"] == "192.0.2.21:6379"
+    with pytest.raises(ValueError, match=r"400: master_name, accept_loss$"):
+        launched("failover", sentinels="192.0.2.11", accept_loss=True)
+
+
+def test_extra_variables_are_written_as_awx_writes_them() -> None:
+    assert as_awx_writes({"a": "", "b": {"c": ["0012345", 1, None]}}).splitlines() == [
+        "!unsafe 'a': !unsafe ''",
+        "!unsafe 'b':",
+        "  !unsafe 'c':",
+        "  - !unsafe '0012345'",
+        "  - 1",
+        "  - null",
+    ]
 
 
 @pytest.mark.parametrize(

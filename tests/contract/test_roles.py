@@ -31,6 +31,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.ranges import RANGES
 from ansible_collections.redis_ha.sentinel.plugins.modules import failover as failover_module
+from ansible_collections.redis_ha.sentinel.plugins.modules import status_info
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import ARTIFACTS, ROLE_RESULTS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import EMPTY_RESULT
@@ -438,6 +439,8 @@ def survey(name: str) -> list[dict[str, Any]]:
 
 def variable_of(name: str) -> dict[str, Any]:
     """The rules of a variable that a survey asks for."""
+    if name == "fail_on":
+        return status_info.OPTIONS[name]
     names = playbook_names()
     if name in names:
         return names[name][0]
@@ -468,6 +471,7 @@ def test_a_question_is_as_the_variable_is(name: str, question: dict[str, Any]) -
         "str": {"text"},
         "path": {"text"},
         "list": {"text"},
+        "dict": {"text"},
         "int": {"integer"},
         "float": {"float", "integer"},
         "bool": {"multiplechoice"},
@@ -478,7 +482,8 @@ def test_a_question_is_as_the_variable_is(name: str, question: dict[str, Any]) -
     else:
         assert question["type"] in kinds[option["type"]]
     # A question without a default leaves the value to the inventory and the role.
-    assert question["required"] is ("default" in question) or question["default"] == ""
+    # AWX refuses a launch that lacks a required answer, even if the question has a default.
+    assert not (question["required"] and question.get("default"))
     if "default" in question and not option.get("required") and question["variable"] not in ASKED_WITHOUT_DEFAULT:
         given = {"true": True, "false": False}.get(question["default"], question["default"])
         assert plain(given) == plain(option.get("default"))
@@ -498,11 +503,8 @@ def test_a_question_is_as_the_variable_is(name: str, question: dict[str, Any]) -
             assert int(least) == int(smallest) or option.get("default") in (None, 0)
 
 
-def test_the_workflow_asks_what_the_failover_asks_but_for_the_master_that_the_check_finds() -> None:
-    wanted = [question for question in survey("failover") if question["variable"] != "expected_master"]
-    assert survey("workflow") == wanted
-    (play,) = load(ROOT / "playbooks/precheck.yml")
-    assert "expected_master" in play["tasks"][0]["always"][0]["ansible.builtin.set_stats"]["data"]
+def test_the_workflow_asks_what_the_failover_asks() -> None:
+    assert survey("workflow") == survey("failover")
 
 
 def test_what_is_exported_can_be_no_variable_of_a_role() -> None:
@@ -528,7 +530,7 @@ def test_credentials_inject_what_the_modules_read() -> None:
         for variable, text in kind["injectors"]["env"].items():
             assert variable in read, variable
             injected.add(variable)
-            (used,) = re.findall(r"\A\{\{ ([\w.]+) \}\}\Z", text)
+            (used,) = re.findall(r"\A\{\{ ([\w.]+)(?: if \w+ else '')? \}\}\Z", text)
             if used.startswith("tower.filename."):
                 (used,) = re.findall(r"\A\{\{ (\w+) \}\}\Z", files[used.removeprefix("tower.filename.")])
             else:
@@ -556,32 +558,6 @@ def test_set_up_uses_what_is_there() -> None:
     on_deployments = play["vars"]["awx_setup_deployments_job_templates"]
     assert [template["playbook"] for template in on_deployments] == [f"{name}.yml" for name in DEPLOYMENTS]
     assert [template["survey"] for template in on_deployments] == list(DEPLOYMENTS)
-    workflows = [
-        task["awx.awx.workflow_job_template"] for task in play["tasks"] if "awx.awx.workflow_job_template" in task
-    ]
-    names = {template["name"]: template["playbook"] for template in (*templates, *on_hosts, *on_deployments)}
-    assert [[names.get(node, node) for node in order_of(workflow)] for workflow in workflows] == [
-        ["precheck.yml", "Move the master", "failover.yml"],
-        ["rolling_maintenance.yml", "Maintain the hosts", "rolling_maintenance.yml"],
-        ["fleet.yml", "Act on every deployment", "fleet.yml", "fleet_report.yml"],
-    ]
-    for workflow in workflows[1:]:
-        plan, _approval, doing, *_report = workflow["workflow_nodes"]
-        assert (plan["job_type"], doing.get("job_type")) == ("check", None), "the first shows what the other does"
-
-
-def order_of(workflow: dict[str, Any]) -> list[str]:
-    """The names of what a workflow runs, in order: a job, an approval by a person, and then further jobs."""
-    nodes = {node["identifier"]: node for node in workflow["workflow_nodes"]}
-    order = [workflow["workflow_nodes"][0]["identifier"]]
-    while related := nodes[order[-1]].get("related"):
-        ((successor,),) = related.values()
-        order.append(successor["identifier"])
-    templates = [nodes[name]["unified_job_template"] for name in order]
-    types = [template["type"] for template in templates]
-    assert types[:3] == ["job_template", "workflow_approval", "job_template"]
-    assert set(types[3:]) <= {"job_template"}
-    return [template["name"] for template in templates]
 
 
 def test_the_execution_environment_has_what_the_collection_asks_for() -> None:

@@ -16,9 +16,9 @@ from lab.modules import COLLECTIONS
 from lab.web import Answer, Asked, WebServer
 
 TOKEN = "the-token-of-a-test"
-_PREFIX = "/api/v2/"
 # These paths below an object have answers of their own. Every other path below an object is a list of related objects.
 _SPEC, _APPROVAL = "survey_spec", "create_approval_template"
+LINKS = ("success_nodes", "failure_nodes", "always_nodes")
 _TEMPLATES = ("job_templates", "workflow_job_templates", "projects")
 
 Item = dict[str, Any]
@@ -32,23 +32,27 @@ class Awx(WebServer):
         items: The objects, by kind and by id.
         surveys: The survey of each object that has one, by the path of the object.
         belonging: The ids in each list of related objects, by the path of the object and the name of the list.
+        prefix: Where the API is. Automation Platform 2.5 has it below `/api/controller/`.
     """
 
-    def __init__(self, **names: list[str]) -> None:
+    def __init__(self, prefix: str = "/api/", **names: list[str]) -> None:
         """Create the objects that exist from the beginning: `names` has their names, by kind."""
         self.items: dict[str, dict[int, Item]] = {}
         self.surveys: dict[str, Any] = {}
         self.belonging: dict[tuple[str, str], list[int]] = {}
+        self.prefix = f"{prefix}v2/"
         self._next_id = 0
         for kind, there in names.items():
             for name in there:
-                self._make(kind, {"name": name})
+                self.make(kind, {"name": name})
         super().__init__(self._answer)
 
     @property
     def environment(self) -> dict[str, str]:
         """The environment variables with which the modules find this server and log in."""
-        return {"CONTROLLER_HOST": self.url, "CONTROLLER_OAUTH_TOKEN": TOKEN}
+        prefix = self.prefix.removesuffix("v2/")
+        other = {} if prefix == "/api/" else {"CONTROLLER_OPTIONAL_API_URLPATTERN_PREFIX": prefix}
+        return {"CONTROLLER_HOST": self.url, "CONTROLLER_OAUTH_TOKEN": TOKEN, **other}
 
     def named(self, kind: str) -> dict[str, Item]:
         """The objects of a kind, by name. The nodes of workflows are listed by their identifier."""
@@ -65,7 +69,9 @@ class Awx(WebServer):
 
     def _do(self, method: str, path: str, query: dict[str, str], sent: Item) -> Reply:
         """Carry out a request, and return the status and the content of the answer."""
-        kind, *rest = path.removeprefix(_PREFIX).strip("/").split("/")
+        if not path.startswith(self.prefix):
+            return HTTPStatus.NOT_FOUND, {"detail": "Not found."}
+        kind, *rest = path.removeprefix(self.prefix).strip("/").split("/")
         if not rest:
             return self._create(kind, sent) if method == "POST" else (HTTPStatus.OK, _listed(self._found(kind, query)))
         item = self.items.get(kind, {}).get(int(rest[0]))
@@ -79,25 +85,28 @@ class Awx(WebServer):
         item.update(sent)
         return HTTPStatus.OK, item
 
-    def _make(self, kind: str, fields: Item) -> Item:
+    def make(self, kind: str, fields: Item) -> Item:
+        """Create an object, as a user of AWX would."""
         self._next_id += 1
-        url = f"{_PREFIX}{kind}/{self._next_id}/"
+        url = f"{self.prefix}{kind}/{self._next_id}/"
         made = {
             "scm_revision": "",
             **fields,
             "id": self._next_id,
             "type": kind.removesuffix("s"),
             "url": url,
-            "related": {_SPEC: f"{url}{_SPEC}/"},
+            "related": {name: f"{url}{name}/" for name in (_SPEC, "update")},
             "summary_fields": {},
         }
+        if kind == "workflow_job_template_nodes":
+            made |= {link: self.belonging.setdefault((url, link), []) for link in LINKS}
         self.items.setdefault(kind, {})[self._next_id] = made
         return made
 
     def _create(self, kind: str, sent: Item) -> Reply:
         if kind == "credential_types" and (faults := credential_type_faults(sent)):
             return HTTPStatus.BAD_REQUEST, {"error": faults}
-        return HTTPStatus.CREATED, self._make(kind, sent)
+        return HTTPStatus.CREATED, self.make(kind, sent)
 
     def _survey(self, method: str, url: str, sent: Item) -> Reply:
         if method == "POST":
@@ -109,21 +118,46 @@ class Awx(WebServer):
     def _found(self, kind: str, query: dict[str, str]) -> list[Item]:
         kinds = _TEMPLATES if kind == "unified_job_templates" else (kind,)
         there = [it for each in kinds for it in self.items.get(each, {}).values()]
-        return [it for it in there if all(str(it.get(field)) == value for field, value in query.items())]
+        either = {field.removeprefix("or__"): value for field, value in query.items() if field.startswith("or__")}
+        every = {field: value for field, value in query.items() if not field.startswith("or__")}
+        return [
+            it
+            for it in there
+            if all(self._field(it, field) == value for field, value in every.items())
+            and (not either or any(self._field(it, field) == value for field, value in either.items()))
+        ]
+
+    def _field(self, item: Item, field: str) -> str:
+        """The value by which AWX filters. `a__b` is the field b of the object that a refers to."""
+        first, _, rest = field.partition("__")
+        return self._field(self.items[f"{first}s"][item[first]], rest) if rest else str(item.get(first))
 
     def _below(self, method: str, item: Item, name: str, sent: Item) -> Reply:
         url = item["url"]
         if name == _SPEC:
             return self._survey(method, url, sent)
         if name == _APPROVAL:
-            made = self._make("workflow_approval_templates", sent)
-            item["unified_job_template"] = made["id"]
+            made = self.make("workflow_approval_templates", sent)
+            item["unified_job_template"], item["related"]["unified_job_template"] = made["id"], made["url"]
             return HTTPStatus.CREATED, made
-        ids = self.belonging.setdefault((url, name), [])
-        if method == "POST":
+        if name == "update":
+            done = {"status": "successful", "finished": True, "failed": False, "started": "", "elapsed": 0}
+            return HTTPStatus.ACCEPTED, self.make("project_updates", done)
+        return self._related(method, self.belonging.setdefault((url, name), []), name, sent)
+
+    def _related(self, method: str, ids: list[int], name: str, sent: Item) -> Reply:
+        every = {number: it for items in self.items.values() for number, it in items.items()}
+        if method != "POST":
+            return HTTPStatus.OK, _listed([every[each] for each in ids])
+        if sent.get("disassociate"):
+            ids.remove(sent["id"])
+        elif name == "credentials" and every[sent["id"]]["credential_type"] in (
+            every[it]["credential_type"] for it in ids
+        ):
+            return HTTPStatus.BAD_REQUEST, {"error": "Cannot assign multiple credentials of one type."}
+        else:
             ids.append(sent["id"])
-            return HTTPStatus.NO_CONTENT, None
-        return HTTPStatus.OK, _listed([{"id": each} for each in ids])
+        return HTTPStatus.NO_CONTENT, None
 
 
 def _listed(found: list[Item]) -> Item:

@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Any
 
 import ansible_runner
+import yaml
 
 from lab.background import Background
 from lab.errors import LabError
@@ -26,6 +27,18 @@ from lab.modules import CHECKOUT, COLLECTIONS, PYTHON
 
 AWX = CHECKOUT / "awx"
 _YOUNG_S = 1.0
+
+
+class _UnsafeDumper(yaml.SafeDumper):
+    """Tags every string, also the keys."""
+
+
+_UnsafeDumper.add_representer(str, lambda dumper, text: dumper.represent_scalar("!unsafe", text, style="'"))
+
+
+def as_awx_writes(variables: Mapping[str, Any]) -> str:
+    """The file of a job's extra variables: `!unsafe 'name': !unsafe 'text'`. ansible-core 2.19 reads such a text as if it had no quotes."""
+    return yaml.dump(json.loads(json.dumps(dict(variables))), Dumper=_UnsafeDumper, default_flow_style=False)
 
 
 @dataclass(frozen=True)
@@ -156,7 +169,7 @@ class Workspace:
 
         Args:
             playbook: Its file in the project, or its name as `namespace.collection.playbook`.
-            variables: Extra variables; flat, as a survey gives them.
+            variables: Extra variables. With `awx_job_id` among them, they are written as AWX writes them.
             project: The folder of the project. By default it is the one that AWX uses.
             environment: What a credential type injects.
             inventory: Text of the inventory.
@@ -174,7 +187,9 @@ class Workspace:
         (folder / "inventory" / "group_vars" / "all.json").write_text(
             json.dumps({"report_directory": str(self.reports)})
         )
-        (folder / "env" / "extravars").write_text(json.dumps(dict(variables)))
+        (folder / "env" / "extravars").write_text(
+            as_awx_writes(variables) if "awx_job_id" in variables else json.dumps(dict(variables))
+        )
 
         def keep(event: dict[str, Any]) -> bool:
             if on_event is not None:

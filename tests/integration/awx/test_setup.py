@@ -5,12 +5,15 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 from collections.abc import Iterator
+from typing import Any
 
 import pytest
 
-from lab.awx import Awx, need_modules
+from lab.awx import LINKS, Awx, need_modules
+from lab.jobs import TEMPLATES
 from lab.modules import CHECKOUT
 from lab.pages import command_of_a_page
 from lab.playbooks import PlaybookRun, Workspace
@@ -18,28 +21,35 @@ from lab.playbooks import PlaybookRun, Workspace
 # The playbook has many tasks, and each of them starts a module.
 pytestmark = pytest.mark.timeout(1200)
 NAME = "Redis and Valkey under Sentinel"
-ON_HOSTS = {"Sentinel rolling maintenance", "Sentinel drill"}
+WINDOW, ROLLING = "Sentinel maintenance window", "Sentinel rolling maintenance"
+ON_HOSTS = {ROLLING, "Sentinel drill"}
 ON_DEPLOYMENTS = {"Sentinel deployments", "Sentinel deployments report"}
 
 
 @pytest.fixture
-def awx() -> Iterator[Awx]:
+def awx(request: pytest.FixtureRequest) -> Iterator[Awx]:
     need_modules()
-    there = {"organizations": ["Default"], "inventories": ["Hosts", "Deployments"], "credentials": ["Sentinel", "Root"]}
-    with Awx(**there, job_templates=["Sentinel status"]) as it:
-        it.named("job_templates")["Sentinel status"]["organization"] = it.named("organizations")["Default"]["id"]
+    prefix = getattr(request, "param", "/api/")
+    with Awx(prefix, organizations=["Default"], inventories=["Hosts", "Deployments"]) as it:
+        it.make(
+            "job_templates", {"name": "Sentinel status", "organization": it.named("organizations")["Default"]["id"]}
+        )
+        for name, kind in {"Root": "Machine", "Admin": "Machine", "Git": "SCM", "Registry": "Registry"}.items():
+            it.make("credentials", {"name": name, "credential_type": kind})
         yield it
 
 
-def set_up(workspace: Workspace, awx: Awx, ending: str = "") -> PlaybookRun:
-    """Run the command of docs/awx.md, with `ending` added to it."""
-    command = command_of_a_page("ansible-playbook awx/setup.yml")
-    run = workspace.run_typed(f"{command}{ending}", inventory="", folder=CHECKOUT, environment=awx.environment)
+def set_up(workspace: Workspace, awx: Awx, **more: Any) -> PlaybookRun:
+    """Run the command of docs/awx.md, with further variables, which get the prefix `awx_setup_`."""
+    given = json.dumps({f"awx_setup_{name}": value for name, value in more.items()})
+    command = f"{command_of_a_page('ansible-playbook awx/setup.yml')} -e '{given}'"
+    run = workspace.run_typed(command, inventory="", folder=CHECKOUT, environment=awx.environment)
     assert run.succeeded, run.stdout
     return run
 
 
 @pytest.mark.exhaustive
+@pytest.mark.parametrize("awx", ["/api/", "/api/controller/"], indirect=True)
 def test_the_command_of_the_page_makes_what_one_deployment_needs(awx: Awx, workspace: Workspace) -> None:
     status, by_hand = awx.named("job_templates")["Sentinel status"], [awx.named("credentials")["Root"]["id"]]
     awx.belonging[status["url"], "credentials"] = list(by_hand)
@@ -51,7 +61,8 @@ def test_the_command_of_the_page_makes_what_one_deployment_needs(awx: Awx, works
         "https://git.example/redis-window.git",
         "images.example/redis-ha-ee",
     )
-    assert len(awx.named("credential_types")) == 3
+    assert project["scm_update_on_launch"] is False, "a job must start while Git is down"
+    assert len(awx.named("credential_types")) == 4
     (host,) = awx.named("hosts").values()
     assert (host["name"], host["inventory"]) == ("localhost", inventory["id"])
 
@@ -62,60 +73,135 @@ def test_the_command_of_the_page_makes_what_one_deployment_needs(awx: Awx, works
         assert made_of == (project["id"], inventory["id"], image["id"])
         survey = CHECKOUT / "awx" / "surveys" / f"{template['playbook'].removesuffix('.yml')}.json"
         assert awx.surveys[template["url"]] == json.loads(survey.read_text())
-    assert run_by(awx, "Sentinel maintenance window") == ["Sentinel precheck", "Move the master", "Sentinel failover"]
+    assert run_by(awx, "Sentinel maintenance window") == [
+        "Sentinel failover --check",
+        "Move the master",
+        "Sentinel failover",
+    ]
     assert awx.belonging[status["url"], "credentials"] == by_hand, "setup.yml was given no credentials"
 
 
 @pytest.mark.exhaustive
 def test_all_of_it_and_a_second_time(awx: Awx, workspace: Workspace) -> None:
-    more = {
-        "awx_setup_hosts_inventory": "Hosts",
-        "awx_setup_deployments_inventory": "Deployments",
-        "awx_setup_credentials": ["Sentinel"],
-        "awx_setup_hosts_credentials": ["Root"],
+    awx.make("credentials", {"name": "Sentinel", "credential_type": "Other"})
+    more: dict[str, Any] = {
+        "hosts_inventory": "Hosts",
+        "deployments_inventory": "Deployments",
+        "credentials": ["Sentinel"],
+        "hosts_credentials": ["Root"],
+        "project_credential": "Git",
+        "image_credential": "Registry",
     }
-    ending = f" -e '{json.dumps(more)}'"
-    set_up(workspace, awx, ending)
-    templates, inventories = awx.named("job_templates"), awx.named("inventories")
-    sentinel, root = (awx.named("credentials")[name]["id"] for name in ("Sentinel", "Root"))
-    for name, template in templates.items():
+    set_up(workspace, awx, **more)
+    for name, template in awx.named("job_templates").items():
         inventory = "Hosts" if name in ON_HOSTS else "Deployments" if name in ON_DEPLOYMENTS else NAME
-        assert template["inventory"] == inventories[inventory]["id"]
-        wanted = {sentinel, root} if name in ON_HOSTS else {sentinel}
-        assert set(awx.belonging[template["url"], "credentials"]) == wanted
-    rolling = "Sentinel rolling maintenance"
-    assert run_by(awx, "Sentinel rolling maintenance window") == [rolling, "Maintain the hosts", rolling]
+        assert template["inventory"] == awx.named("inventories")[inventory]["id"]
+        assert attached(awx, name) == ({"Sentinel", "Root"} if name in ON_HOSTS else {"Sentinel"})
+    for kind, credential in (("projects", "Git"), ("execution_environments", "Registry")):
+        assert awx.named(kind)[NAME]["credential"] == awx.named("credentials")[credential]["id"]
+    assert run_by(awx, f"{ROLLING} window") == [f"{ROLLING} --check", "Maintain the hosts", ROLLING]
     deployments = "Sentinel deployments"
-    ways = [deployments, "Act on every deployment", deployments, f"{deployments} report"]
-    assert run_by(awx, "Sentinel deployments") == ways
+    ways = [f"{deployments} --check", "Act on every deployment", deployments, f"{deployments} report"]
+    assert run_by(awx, deployments) == ways
 
-    before = {kind: set(awx.named(kind)) for kind in awx.items}
-    again = set_up(workspace, awx, ending)
-    assert {kind: set(awx.named(kind)) for kind in awx.items} == before
+    updates = len(awx.items["project_updates"])
+    again = set_up(workspace, awx, **more)
     told = [event["event_data"] for event in again.events if event["event"] == "runner_on_ok"]
-    changed = {it["task"] for it in told if it["res"].get("changed")}
-    assert all(task.startswith("Workflow with ") for task in changed), "their nodes are made anew"
+    assert [it["task"] for it in told if it["res"].get("changed")] == []
+    assert len(awx.items["project_updates"]) == updates + 1, "nothing else fetches a new version"
+
+
+def test_a_rerun_keeps_approvals_and_the_nodes_and_credentials_of_users(awx: Awx, workspace: Workspace) -> None:
+    """AWX holds the workflow of an earlier release, to which a user has added two nodes. Only the templates of the workflows are set up."""
+    organization = awx.named("organizations")["Default"]["id"]
+    jobs = {
+        name: awx.make("job_templates", {"name": name, "organization": organization})
+        for name in ("Sentinel precheck", "Sentinel failover", ROLLING, "Silence alerts", "Page somebody")
+    }
+    approval = awx.make("workflow_approval_templates", {"name": "Move the master"})
+    workflow = awx.make("workflow_job_templates", {"name": WINDOW, "organization": organization})
+    chain = {"precheck": "Sentinel precheck", "approval": "", "own": "Silence alerts", "failover": "Sentinel failover"}
+    nodes = {
+        identifier: awx.make(
+            "workflow_job_template_nodes",
+            {
+                "identifier": identifier,
+                "workflow_job_template": workflow["id"],
+                "unified_job_template": jobs.get(name, approval)["id"],
+            },
+        )
+        for identifier, name in {**chain, "page": "Page somebody"}.items()
+    }
+    nodes["approval"]["related"]["unified_job_template"] = approval["url"]
+    for parent, child in itertools.pairwise(chain):
+        nodes[parent]["success_nodes"].append(nodes[child]["id"])
+    nodes["failover"]["success_nodes"].append(nodes["page"]["id"])
+    awx.make("credentials", {"name": "Sentinel", "credential_type": "Other"})
+    awx.belonging[jobs[ROLLING]["url"], "credentials"] = [
+        awx.named("credentials")[it]["id"] for it in ("Sentinel", "Root")
+    ]
+
+    few = {"job_templates": [TEMPLATES["Sentinel failover"]], "hosts_job_templates": [TEMPLATES[ROLLING]]}
+    set_up(workspace, awx, **few, hosts_inventory="Hosts", hosts_credentials=["Admin"])
+
+    kept = ["Sentinel failover --check", "Move the master", "Silence alerts", "Sentinel failover", "Page somebody"]
+    assert run_by(awx, WINDOW) == kept
+    # AWX denies a waiting approval when its node or its template is deleted.
+    assert awx.items["workflow_job_template_nodes"][nodes["approval"]["id"]]["unified_job_template"] == approval["id"]
+    assert awx.items["workflow_approval_templates"][approval["id"]]["timeout"] in (14400, "14400")
+    assert run_by(awx, f"{ROLLING} window") == [f"{ROLLING} --check", "Maintain the hosts", ROLLING]
+    assert attached(awx, ROLLING) == {"Sentinel", "Admin"}
+    assert awx.named("projects")[NAME]["scm_update_on_launch"] is False
+
+
+@pytest.mark.exhaustive
+def test_a_rerun_restores_a_lost_link_and_keeps_the_machine_credential(awx: Awx, workspace: Workspace) -> None:
+    few = {"job_templates": [TEMPLATES["Sentinel failover"]], "hosts_job_templates": [TEMPLATES[ROLLING]]}
+    set_up(workspace, awx, **few, hosts_inventory="Hosts", hosts_credentials=["Root"])
+    passwords, authorities, *_ = (it["id"] for it in awx.named("credential_types").values())
+    awx.make("credentials", {"name": "Sentinel", "credential_type": passwords})
+    old = awx.make("credentials", {"name": "Old CA", "credential_type": authorities})
+    awx.belonging[awx.named("job_templates")[ROLLING]["url"], "credentials"].append(old["id"])
+    nodes = {it["identifier"]: it for it in nodes_of(awx, WINDOW).values()}
+    own = awx.make(
+        "workflow_job_template_nodes",
+        {"identifier": "own", "workflow_job_template": nodes["approval"]["workflow_job_template"]},
+    )
+    nodes["approval"]["success_nodes"][:] = [own["id"]]
+
+    set_up(workspace, awx, **few, hosts_inventory="Hosts", credentials=["Sentinel"])
+    assert set(nodes["approval"]["success_nodes"]) == {own["id"], nodes["failover"]["id"]}
+    assert attached(awx, ROLLING) == {"Sentinel", "Root"}
+
+
+def attached(awx: Awx, template: str) -> set[str]:
+    """The names of the credentials of a job template."""
+    ids = awx.belonging[awx.named("job_templates")[template]["url"], "credentials"]
+    return {awx.items["credentials"][it]["name"] for it in ids}
+
+
+def nodes_of(awx: Awx, workflow: str) -> dict[int, dict[str, Any]]:
+    there = awx.named("workflow_job_templates")[workflow]["id"]
+    return {
+        it["id"]: it for it in awx.items["workflow_job_template_nodes"].values() if it["workflow_job_template"] == there
+    }
 
 
 def run_by(awx: Awx, workflow: str) -> list[str]:
-    """The names of what a workflow runs, from its first node to its last."""
-    there = awx.named("workflow_job_templates")[workflow]["id"]
-    nodes = {
-        it["id"]: it for it in awx.items["workflow_job_template_nodes"].values() if it["workflow_job_template"] == there
-    }
-    after = {
-        node["id"]: following
-        for node in nodes.values()
-        for kind in ("success_nodes", "always_nodes")
-        for following in awx.belonging.get((node["url"], kind), [])
-    }
-    (first,) = set(nodes) - set(after.values())
+    """The names of what a workflow runs, from its only first node to its last. No node has two children."""
+    nodes = nodes_of(awx, workflow)
+    children = {number: [child for link in LINKS for child in node[link]] for number, node in nodes.items()}
+    (first,) = nodes.keys() - {child for listed in children.values() for child in listed}
     order = [first]
-    while following := after.get(order[-1]):
-        order.append(following)
+    while children[order[-1]]:
+        (child,) = children[order[-1]]
+        order.append(child)
     names = {
         it["id"]: it["name"]
         for kind in ("job_templates", "workflow_approval_templates")
         for it in awx.items[kind].values()
     }
-    return [names[nodes[node]["unified_job_template"]] for node in order]
+    return [
+        names[nodes[it]["unified_job_template"]] + (" --check" if nodes[it].get("job_type") == "check" else "")
+        for it in order
+    ]

@@ -1,0 +1,69 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+__awx_setup_organization: &organization
+  name: "{{ awx_setup_organization }}"
+
+# Each workflow runs a job in check mode, waits for approval, and runs the same job. A workflow without an inventory is not created.
+# The nodes are given to awx.awx.workflow_job_template. "after" names a node's parent, and "link" the kind of link if it is not success_nodes.
+# Never rename an identifier: a rerun of setup.yml finds the nodes by it.
+awx_setup_workflows:
+  - name: Sentinel maintenance window
+    inventory: "{{ awx_setup_name }}"
+    survey: workflow
+    nodes:
+      - identifier: precheck
+        job_type: check
+        unified_job_template: {name: Sentinel failover, type: job_template, organization: *organization}
+      - identifier: approval
+        after: precheck
+        unified_job_template:
+          name: Move the master
+          description: The previous job shows the plan. Approve to make exactly that switchover. It is refused if the master has changed.
+          timeout: "{{ awx_setup_approval_timeout_s }}"
+          type: workflow_approval
+      - identifier: failover
+        after: approval
+        unified_job_template: {name: Sentinel failover, type: job_template, organization: *organization}
+
+  - name: Sentinel rolling maintenance window
+    inventory: "{{ awx_setup_hosts_inventory }}"
+    survey: rolling_maintenance
+    nodes:
+      - identifier: plan
+        job_type: check
+        unified_job_template: {name: Sentinel rolling maintenance, type: job_template, organization: *organization}
+      - identifier: approval
+        after: plan
+        unified_job_template:
+          name: Maintain the hosts
+          description: The previous job shows the hosts. Approve to drain and maintain each of them in turn.
+          timeout: "{{ awx_setup_approval_timeout_s }}"
+          type: workflow_approval
+      - identifier: maintenance
+        after: approval
+        unified_job_template: {name: Sentinel rolling maintenance, type: job_template, organization: *organization}
+
+  - name: Sentinel deployments
+    inventory: "{{ awx_setup_deployments_inventory }}"
+    survey: fleet
+    nodes:
+      - identifier: plan
+        job_type: check
+        unified_job_template: {name: Sentinel deployments, type: job_template, organization: *organization}
+      - identifier: approval
+        after: plan
+        unified_job_template:
+          name: Act on every deployment
+          description: The previous job shows the plan. Approve to run it. A deployment whose master has changed is refused.
+          timeout: "{{ awx_setup_approval_timeout_s }}"
+          type: workflow_approval
+      - identifier: act
+        after: approval
+        unified_job_template: {name: Sentinel deployments, type: job_template, organization: *organization}
+      # The report is written however the moves ended. It fails if something is left to do.
+      - identifier: report
+        after: act
+        link: always_nodes
+        unified_job_template: {name: Sentinel deployments report, type: job_template, organization: *organization}
