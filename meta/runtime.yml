@@ -6,7 +6,7 @@ requires_ansible: ">=2.16.0"
 
 plugin_routing:
   modules:
-    # The first release had no action plugin for it, so this name also works with async.
+    # This alias has no action plugin, so it also works with async.
     health_info:
       redirect: redis_ha.sentinel.health_check
 

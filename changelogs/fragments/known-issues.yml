@@ -7,4 +7,6 @@ known_issues:
     failover - the write pause is longer where Sentinel has to promote, for example with a single Sentinel, without the permission ``PUBLISH``, or
     with a ``client-reconfig-script``.
   - failover - Sentinel's log and the event ``+config-update-from`` show another Sentinel as the source of the module's hello.
-  - failover - on Redis 6.0 to 6.2.5, a run that is killed during the write pause leaves writes refused until the next run.
+  - >-
+    failover - on Redis 6.0 to 6.2.5, and on a master with vector sets, a run that is killed during the write pause leaves writes refused until
+    the next run.

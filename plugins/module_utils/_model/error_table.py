@@ -467,7 +467,7 @@ SECTIONS = (
                 "Run again: that finishes the move.",
                 "Run again: the run finishes the move. Otherwise {if_left_alone}.",
             ),
-            "give_back_failed": Row("The first release's name for `roll_back_failed`.", "The same."),
+            "give_back_failed": Row("Another name for `roll_back_failed`. No module returns it.", "The same."),
             "promotion_timeout": Row(
                 "No Sentinel reports a new master within `timeout`.",
                 "Run again: that joins or finishes the failover.",
