@@ -544,6 +544,13 @@ def test_a_node_that_sentinels_spell_in_two_ways_is_one() -> None:
     assert (result["outcome"], masters(world)) == ("switched", [S])
 
 
+def assert_the_winner_decides_the_result(world: World, result: dict[str, Any]) -> None:
+    """The seed decides whether the run's replica R or the operator's S is the master in the end. Each has one right result."""
+    (winner,) = masters(world)
+    assert (result["outcome"], result["error"]) == {R: ("switched", None), S: ("incomplete", "moved_on")}[winner]
+    assert (result["new_master"], result["lossless"]) == (winner.as_result(), False)
+
+
 @pytest.mark.parametrize("late_s", [0.15, 0.3, 0.4])
 @pytest.mark.parametrize("seed", range(1, 9))
 def test_a_concurrent_failover_of_a_later_epoch_that_leads_each_to_the_other_leaves_a_master(
@@ -553,10 +560,8 @@ def test_a_concurrent_failover_of_a_later_epoch_that_leads_each_to_the_other_lea
     world.sentinels[L1].current_epoch += 3
     world.faults.append(Fault("stall", TRIGGER, L0, delay_s=late_s))
     result = run(world)
-    assert result["outcome"] in ("switched", "incomplete"), result
     assert result["timeline"][-1]["at_ms"] < 10_000
-    assert len(masters(world)) == 1
-    assert result["new_master"] == masters(world)[0].as_result()
+    assert_the_winner_decides_the_result(world, result)
 
 
 def test_a_lost_order_to_be_a_master_again_is_repeated() -> None:
@@ -594,7 +599,7 @@ def test_two_leaders_behind_a_host_that_stalls_end_with_one_master(late_s: float
     world.sentinels[L0].current_epoch += 1
     world.faults.append(Fault("stall", TRIGGER, L0, delay_s=late_s))
     result = run(world)
-    assert (result["outcome"], result["error"]) in (("switched", None), ("incomplete", "moved_on"))
+    assert_the_winner_decides_the_result(world, result)
     assert_truthful(world, result)
     assert named(world) == set(masters(world)) == {Address(**result["new_master"])}
 

@@ -42,6 +42,19 @@ def test_a_rollback_loses_nothing_and_the_fence_is_gone_from_the_file_too(promot
     assert rollbacks
 
 
+@pytest.mark.parametrize("command", ["CONFIG GET", "CONFIG SET"])
+def test_without_the_permission_there_is_no_fence_and_the_lost_writes_are_reported(command):
+    world = restarting(replicas=(R,))
+    denied = Fault("refuse", f"{command} min-replicas", R, error="NOPERM no permission", times=9)
+    world.faults.append(denied)
+    result = run(world)
+    assert (result["outcome"], masters(world)) == ("aborted", [OM])
+    assert (world.lost() > 0, result["lossless"]) == (True, False)
+    assert any(note.startswith(f"{R} has restarted") and "no permission" in note for note in result["notes"])
+    assert fence_of(world.nodes[R].settings) == ("1", "7")
+    assert "min-replicas-to-write" not in result["msg"], "nothing is left to restore"
+
+
 def test_a_fence_that_cannot_be_lifted_is_named():
     world = restarting(replicas=(R,))
     world.faults.append(Fault("refuse", LIFT, R, error="ERR no", times=9))
