@@ -9,10 +9,11 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.address import Address
-from .._model.identity import holds_data, own_nodes, written_apart
+from .._model.identity import NO_REPLID, holds_data, own_nodes, written_apart
 from .._model.snapshot import NodeView, Snapshot
 from .access import CONNECTIONS_TO_A_NODE, access_check, node_check
 from .context import CheckContext
+from .node_state import node_state
 from .result import CRITICAL, Check, counted, finding, joined, ok, refusal
 from .spec import CheckSpec
 
@@ -134,6 +135,19 @@ def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
             )
         checks.append(refusal("two_masters", text, remedy))
     return checks
+
+
+def check_promoted_replicas(snapshot: Snapshot) -> list[Check]:
+    """The failed check for each replica that somebody has promoted, and that has data. A move would discard the writes that it has taken since."""
+    others = [it for it in own_nodes(snapshot) if not snapshot.same(it.address, snapshot.master_address)]
+    named = snapshot.node(snapshot.master_address)
+    continued = {it.replication.replid2 for it in (*others, named) if it is not None and it.replication is not None}
+    return [
+        refusal("two_masters", f"{it.address} {node_state(snapshot, it.address).cause}")
+        for it in others
+        if it.replication and it.is_master and holds_data(it)
+        if it.replication.replid2 != NO_REPLID and it.replication.replid not in continued
+    ]
 
 
 def last_copies(snapshot: Snapshot) -> list[Address]:

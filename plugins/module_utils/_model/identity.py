@@ -86,7 +86,7 @@ def foreign_nodes(snapshot: Snapshot) -> tuple[NodeView, ...]:
 def _known_by_following(snapshot: Snapshot) -> tuple[set[Address], set[str], set[str]]:
     """Return the masters that the Sentinels report with all direct and indirect followers, their present replids, and the earlier ones."""
     roots = {snapshot.identity(address) for view in snapshot.monitoring_sentinels for address in _named(view)}
-    ours = set(roots)
+    ours = roots | _split_off(snapshot, roots)
     followers = {
         snapshot.identity(node.address): snapshot.identity(node.replication.master)
         for node in snapshot.nodes
@@ -104,6 +104,28 @@ def _known_by_following(snapshot: Snapshot) -> tuple[set[Address], set[str], set
     live = {members[identity].replid for identity in named}
     past = {replid for it in members.values() for replid in (it.replid, it.replid2)}
     return ours, live, past - live - {NO_REPLID, ""}
+
+
+def _split_off(snapshot: Snapshot, roots: set[Address]) -> set[Address]:
+    """Listed nodes that have stopped following: those that follow themselves, and masters that go on from the history of a reported master.
+
+    A master with replicas that no Sentinel of ours lists was split off to be another deployment.
+    """
+    links = {snapshot.identity(node.address): node.replication for node in snapshot.nodes if node.replication}
+    family = [
+        it for node, it in links.items() if node in roots or (it.master and snapshot.identity(it.master) in roots)
+    ]
+    history = {replid for it in family for replid in (it.replid, it.replid2)} - {NO_REPLID, ""}
+    return {
+        node
+        for node, it in links.items()
+        if snapshot.same(it.master, node)
+        or (
+            it.is_master
+            and it.replid2 in history
+            and all(snapshot.node(one.address) for one in it.attached if one.address.port)
+        )
+    }
 
 
 def _named(view: SentinelView) -> list[Address]:

@@ -11,7 +11,13 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from .._checks.master import check_last_copies, check_master_node, check_second_masters, expected_mismatch
+from .._checks.master import (
+    check_last_copies,
+    check_master_node,
+    check_promoted_replicas,
+    check_second_masters,
+    expected_mismatch,
+)
 from .._checks.registry import unmet
 from .._checks.replicas import check_replicas_exist
 from .._checks.result import Check, critical, refusal, refuse
@@ -70,6 +76,8 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
         # The further checks judge what a move would lead to. They would only hide these reasons.
         _require_master_role(snapshot, old_master)
         _require(check_last_copies(snapshot))
+    elif not request.accept_loss:
+        _require(check_promoted_replicas(snapshot))
     hard = [Required.TO_MOVE] if lossy else [Required.TO_MOVE, Required.FOR_NO_LOSS]
     _require(unmet(snapshot, *hard))
     plan = plan_move(choose_move(snapshot, request, old_master, unsubscribed), repairs)

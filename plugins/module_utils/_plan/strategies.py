@@ -22,6 +22,7 @@ from .._checks.commands import (
 )
 from .._checks.master import MINIMUM_SERVER, check_connections, check_master_node
 from .._checks.min_replicas import check_writes_after
+from .._checks.node_state import DEAD_AFTER_MS
 from .._checks.replicas import check_hidden_replicas
 from .._checks.replication_login import by_certificate
 from .._checks.result import Check, critical, refusal, refuse
@@ -48,8 +49,6 @@ COORDINATED_WRITE_PAUSE_MS = 2_000
 PLAIN_WRITE_PAUSE_MS = 11_000
 NO_GOOD_REPLICA_YET_MS = 1_200
 """Before 6.2 a replica may need a second to connect to its new master. Until then a master with ``min-replicas-to-write`` refuses writes."""
-DEAD_AFTER_MS = 3_000
-"""A master counts as dead if no Sentinel has heard it for this time (three pings), and it cannot be reached from here either."""
 
 
 def is_down(snapshot: Snapshot) -> bool:

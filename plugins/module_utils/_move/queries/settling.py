@@ -10,12 +10,12 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from ..._checks.node_state import DEAD_AFTER_MS
 from ..._checks.sentinels import unresolved
 from ..._model.address import Address
 from ..._model.errors import ServerError
 from ..._model.identity import is_name
 from ..._model.replies import MasterEntry, Replication, parse_info
-from ..._plan.strategies import DEAD_AFTER_MS
 from ..context import Run
 from ..record import why_two_masters
 from ..values import SentinelPoll

@@ -99,6 +99,7 @@ AFTER_ONE_FAILOVER = master_node(link={"replid": B, "replid2": A, "second_offset
         pytest.param([replica({"replid": F, "link_up": False, "master": ELSEWHERE}, EMPTY)], id="empty and cut off"),
         pytest.param([replica({"replid": F, "master": ELSEWHERE}, {"loading": "1"})], id="it loads its data"),
         pytest.param([unreachable(S2)], id="it cannot be asked"),
+        pytest.param([master({"replid": F, "replid2": A})], id="a replica that somebody has promoted"),
         pytest.param([unreachable(OM), replica({"replid": F})], id="the master cannot be asked, it follows it"),
         pytest.param(
             [unreachable(OM), replica({"master": ELSEWHERE})], id="the master cannot be asked, it has the history"
@@ -120,7 +121,9 @@ def test_what_is_ours(nodes: list[NodeView]) -> None:
         pytest.param([replica({"replid": F, "master": ELSEWHERE, "link_up": False})], id="whose link is down"),
         pytest.param([master({"replid": F})], id="a master"),
         pytest.param([master({"replid": F, "attached": ATTACHED}, EMPTY)], id="a master without data, with a replica"),
-        pytest.param([master({"replid": F, "replid2": A})], id="a copy of ours that went its own way"),
+        pytest.param(
+            [master({"replid": F, "replid2": A, "attached": ATTACHED})], id="a copy of ours with replicas of its own"
+        ),
         pytest.param([replica({"replid": F, "replid2": A, "master": ELSEWHERE})], id="a replica of such a copy"),
         pytest.param(
             [AFTER_ONE_FAILOVER, replica({"replid": A, "master": ELSEWHERE})],
@@ -136,6 +139,17 @@ def test_what_is_foreign(nodes: list[NodeView]) -> None:
         with pytest.raises(RefusedError) as refused:
             decide(seen, Request(NAME, strategy=strategy))
         assert refused.value.code == "foreign_node"
+
+
+@pytest.mark.parametrize("strategy", ["auto", "plain", "coordinated"])
+@pytest.mark.parametrize("flags", [(), ("s_down", "o_down")], ids=["the master is up", "the master is down"])
+def test_no_strategy_discards_a_replica_that_somebody_has_promoted(strategy: str, flags: tuple[str, ...]) -> None:
+    seen = table(master({"replid": F, "replid2": A}), *([unreachable(OM)] if flags else []))
+    entry = master_entry(flags=frozenset({"master", *flags}))
+    seen = replace(seen, sentinels=tuple(replace(it, master=entry) for it in seen.sentinels))
+    with pytest.raises(RefusedError) as refused:
+        decide(seen, Request(NAME, strategy=strategy))
+    assert refused.value.code == "two_masters"
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,157 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The state of a deployment: who takes writes, and whether the Sentinels know it.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from .._model.address import Address
+from .._model.identity import foreign_nodes, own_nodes
+from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
+from .._model.text_enum import TextEnum
+from .markers import FENCE_MIN_REPLICAS
+from .node_state import Condition, is_loading, node_state, why_cannot_save
+from .result import joined
+from .stuck_leader import stuck_leader_in
+
+
+class Situation(TextEnum):
+    """What applications find."""
+
+    WORKING = "working"
+    """One master takes writes, and every Sentinel that answers reports it."""
+    REFUSING_WRITES = "refusing_writes"
+    """The same, but the master refuses every write."""
+    FAILING_OVER = "failing_over"
+    """A Sentinel leads a failover, and nothing shows that it cannot end."""
+    FAILOVER_STUCK = "failover_stuck"
+    """The new master of a failover has died, and too few Sentinels are free to replace it."""
+    MASTER_UNREACHABLE = "master_unreachable"
+    """The master cannot be asked from here, but it is alive."""
+    MASTER_DEAD = "master_dead"
+    MASTER_LOADING = "master_loading"
+    """The master has restarted. When it has loaded its files, the replicas copy them."""
+    NO_MASTER = "no_master"
+    """The Sentinels report a replica, and no node is a master."""
+    SENTINELS_WRONG = "sentinels_wrong"
+    """One node takes writes, and some or all Sentinels report another."""
+    TWO_MASTERS = "two_masters"
+    """Two nodes or more take writes."""
+    UNKNOWN = "unknown"
+    """No Sentinel that answers knows this master."""
+
+
+@dataclass(frozen=True)
+class DeploymentState:
+    """The state of one deployment.
+
+    Attributes:
+        situation: What applications find.
+        headline: The same as a sentence without a full stop.
+        masters: The nodes that are masters and have loaded their data. One that no Sentinel lists is known from the replicas that are linked to it.
+        reported: The masters that the Sentinels report, each once.
+    """
+
+    situation: Situation
+    headline: str
+    masters: tuple[Address, ...] = ()
+    reported: tuple[Address, ...] = ()
+
+
+@once_per_snapshot
+def deployment_state(snapshot: Snapshot) -> DeploymentState:
+    """Return the state of the deployment in a snapshot."""
+    named = {snapshot.identity(it.current): it.current for it in snapshot.monitoring_sentinels if it.current}
+    reported, masters = tuple(named.values()), _masters(snapshot)
+    situation, headline = _in_failover(snapshot) or _situation(snapshot, masters, reported)
+    return DeploymentState(situation, headline, masters, reported)
+
+
+def _masters(snapshot: Snapshot) -> tuple[Address, ...]:
+    nodes = [*own_nodes(snapshot), *_restarted_together(snapshot)]
+    listed = [node.address for node in nodes if node.is_master and not is_loading(node)]
+    named = snapshot.node(snapshot.master_address)
+    link = named.replication if named is not None else None
+    if listed or link is None or not link.link_up or link.master is None or snapshot.node(link.master) is not None:
+        return tuple(listed)
+    return (link.master,)
+
+
+def _restarted_together(snapshot: Snapshot) -> list[NodeView]:
+    """Listed masters with another history, if the reported master has restarted, too. After a power cut no history shows who belongs together."""
+    named = snapshot.node(snapshot.master_address)
+    if named is None or not named.is_master or not named.was_never_followed:
+        return []
+    return [node for node in foreign_nodes(snapshot) if node.is_master and node.was_never_followed]
+
+
+def _in_failover(snapshot: Snapshot) -> tuple[Situation, str] | None:
+    for view in snapshot.monitoring_sentinels:
+        if view.master is not None and view.master.failover_in_progress:
+            if stuck := stuck_leader_in(snapshot):
+                return Situation.FAILOVER_STUCK, stuck.detail
+            return Situation.FAILING_OVER, f"Sentinel {view.address} leads a failover"
+    return None
+
+
+def _situation(
+    snapshot: Snapshot, masters: tuple[Address, ...], reported: tuple[Address, ...]
+) -> tuple[Situation, str]:
+    if not reported:
+        return Situation.UNKNOWN, f"No Sentinel that answers knows {snapshot.master_name}"
+    states = [node_state(snapshot, address) for address in reported]
+    unseen = [it.address for it in states if it.condition in (Condition.UNREACHABLE, Condition.NO_ACCESS)]
+    if len(masters) > 1:
+        count = "Two" if len(masters) == 2 else str(len(masters))
+        return (
+            Situation.TWO_MASTERS,
+            f"{count} nodes take writes: {joined(masters)}. The Sentinels report {joined(reported)}",
+        )
+    if masters and len(reported) == 1 and snapshot.same(masters[0], reported[0]):
+        why = why_writes_fail(snapshot.node(masters[0]))
+        if why:
+            return Situation.REFUSING_WRITES, f"The master {masters[0]} refuses every write: {why}"
+        return Situation.WORKING, f"{masters[0]} takes writes"
+    if unseen:
+        cause = next(it.cause for it in states if it.address == unseen[0])
+        also = f". {masters[0]} is a master, too" if masters else ""
+        return Situation.MASTER_UNREACHABLE, f"The master {unseen[0]} {cause}{also}"
+    if masters:
+        others = joined(it for it in reported if not snapshot.same(it, masters[0]))
+        who = "the" if len(reported) == 1 else "some"
+        return Situation.SENTINELS_WRONG, f"{masters[0]} takes writes, but {who} Sentinels report {others}"
+    return _without_master(snapshot, states[0].address)
+
+
+def _without_master(snapshot: Snapshot, named: Address) -> tuple[Situation, str]:
+    node, state = snapshot.node(named), node_state(snapshot, named)
+    if state.condition == Condition.DEAD:
+        return Situation.MASTER_DEAD, f"No node takes writes: the master {named} {state.cause}"
+    if node is not None and node.is_master:
+        return Situation.MASTER_LOADING, f"No node takes writes: the master {named} has restarted and {state.cause}"
+    followed = node.replication.master if node is not None and node.replication is not None else None
+    if followed is not None and node_state(snapshot, followed).condition in (
+        Condition.UNREACHABLE,
+        Condition.NO_ACCESS,
+    ):
+        return (
+            Situation.MASTER_UNREACHABLE,
+            f"The Sentinels report {named}, a replica of {followed}, which cannot be asked from here",
+        )
+    return Situation.NO_MASTER, f"No node takes writes: the Sentinels report {named}, which is a replica of {followed}"
+
+
+def why_writes_fail(master: NodeView | None) -> str:
+    """Why a master refuses every write; empty if nothing shows that it does. A pause only delays writes."""
+    if master is None or master.replication is None:
+        return ""
+    wanted, good = master.number("min-replicas-to-write") or 0, master.replication.good_replicas
+    if good is not None and good < wanted:
+        too_few = f"{good} of the {wanted} replicas that min-replicas-to-write demands are in sync"
+        return "a run has left its fence, or is at work" if wanted >= FENCE_MIN_REPLICAS else too_few
+    return why_cannot_save(master)

@@ -1,0 +1,344 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The state of one node: what it does, why, and how far it has come. Checks, plans and waits present this state, and judge no node themselves.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from .._model.address import Address
+from .._model.identity import is_foreign, written_apart
+from .._model.replies import AttachedReplica, Replication
+from .._model.snapshot import NodeView, Snapshot, lag_bytes
+from .._model.text_enum import TextEnum
+
+DEFAULT_MAX_LAG_BYTES = 10 * 1024 * 1024
+DEAD_AFTER_MS = 3_000
+"""A Sentinel pings each second. After three pings without an answer it no longer counts as hearing a node."""
+REPLICATION_PING_S = 10
+"""An idle master sends its replicas a ping this often (``repl-ping-replica-period``)."""
+HELLO_PERIOD_MS = 2_000
+"""A master that Sentinels reach passes their hellos on to its replicas this often."""
+
+
+class Condition(TextEnum):
+    """What a node does. A node has one condition: the cause, if it has several symptoms."""
+
+    MASTER = "master"
+    """The Sentinels report it, and it is a master."""
+    IN_SYNC = "in_sync"
+    CANNOT_SAVE = "cannot_save"
+    """It would be ``master`` or ``in_sync``, but its disk fails, so that it refuses writes as a master."""
+    BEHIND = "behind"
+    WAITING_FOR_SNAPSHOT = "waiting_for_snapshot"
+    SYNCING = "syncing"
+    LOADING = "loading"
+    """It answers INFO and little else, in whatever role."""
+    CONNECTING = "connecting"
+    LINK_DOWN = "link_down"
+    CANNOT_LOG_IN = "cannot_log_in"
+    CANNOT_READ_FORMAT = "cannot_read_format"
+    FOLLOWS_ANOTHER = "follows_another"
+    SECOND_MASTER = "second_master"
+    """It is a master, and the Sentinels do not all report it."""
+    DEMOTED = "demoted"
+    """The Sentinels report it, and it is a replica."""
+    NO_ACCESS = "no_access"
+    """It runs, and refuses the login, the TLS handshake or the questions of this collection."""
+    UNREACHABLE = "unreachable"
+    """It does not answer here, but a Sentinel or another node hears it."""
+    DEAD = "dead"
+    """Nobody hears it."""
+    FOREIGN = "foreign"
+    """It belongs to another deployment."""
+
+
+SILENT = frozenset({Condition.NO_ACCESS, Condition.UNREACHABLE, Condition.DEAD})
+"""The conditions of a node that could not be asked."""
+WITHOUT_LINK = frozenset(
+    {Condition.CONNECTING, Condition.LINK_DOWN, Condition.CANNOT_LOG_IN, Condition.CANNOT_READ_FORMAT}
+)
+
+
+@dataclass(frozen=True)
+class NodeState:
+    """The state of one node. A number is ``None`` if no server tells it.
+
+    Attributes:
+        address: The address of the node.
+        condition: What it does.
+        cause: The same in words that follow its address, for example ``is loading its data``.
+        in_sync: Whether it follows the master directly, with its link up and little lag.
+        lag_bytes: How far it is behind the master.
+        received_bytes: How much of a full synchronisation it has received or loaded.
+        total_bytes: How much that is in all.
+        activity: Changes with progress that no byte count shows.
+    """
+
+    address: Address
+    condition: Condition
+    cause: str
+    in_sync: bool = False
+    lag_bytes: int | None = None
+    received_bytes: int | None = None
+    total_bytes: int | None = None
+    activity: str = ""
+
+    @property
+    def progress(self) -> str:
+        """A text that changes when the node gets on, and not with time alone. Attempts to connect are no progress, nor is the lag of a node in sync."""
+        if self.in_sync or self.condition in WITHOUT_LINK:
+            return str(self.in_sync)
+        return f"{self.condition} {self.lag_bytes} {self.received_bytes} {self.activity}"
+
+
+def node_state(
+    snapshot: Snapshot, address: Address, max_lag_bytes: int = DEFAULT_MAX_LAG_BYTES, later: Replication | None = None
+) -> NodeState:
+    """Return the state of the node at an address.
+
+    Args:
+        snapshot: What all Sentinels and nodes say.
+        address: Any address of the node.
+        max_lag_bytes: How far behind the master a replica may be and still be in sync.
+        later: A later sample of its replication. It shows whether a replica stands still.
+    """
+    node = snapshot.node(address) or NodeView(address, error="nobody asked it", error_code="unreachable")
+    if is_foreign(snapshot, address):
+        return NodeState(node.address, Condition.FOREIGN, "belongs to another deployment")
+    if node.replication is None:
+        return _silent(snapshot, node, max_lag_bytes)
+    if is_loading(node) or node.info.get("async_loading") == "1":
+        return _loading(node)
+    if snapshot.same(address, snapshot.master_address):
+        return _reported(node, node.replication)
+    if node.replication.is_master:
+        return _second_master(snapshot, node, node.replication)
+    return _replica(snapshot, node, node.replication, max_lag_bytes, later)
+
+
+def is_loading(node: NodeView) -> bool:
+    """Whether a node loads its data, and refuses most commands meanwhile."""
+    return node.info.get("loading", "0") != "0"
+
+
+def why_cannot_save(node: NodeView) -> str:
+    """Why a node answers writes and PING with ``-MISCONF``, or would as a master. Empty if it does not."""
+    if node.info.get("aof_enabled") == "1" and node.info.get("aof_last_write_status", "ok") != "ok":
+        return "it cannot write its append-only file"
+    stops = node.config.get("save", "by default") != "" and node.config.get("stop-writes-on-bgsave-error") != "no"
+    failed = node.info.get("rdb_last_bgsave_status", "ok") != "ok"
+    return "its last BGSAVE has failed" if stops and failed else ""
+
+
+# ---- a node that does not answer ---------------------------------------------------------------------------------------
+
+
+def silence_ms(snapshot: Snapshot, address: Address) -> int | None:
+    """How long ago any Sentinel last had a valid answer of a node; ``None`` if no Sentinel lists it."""
+    return min((age_ms for _sentinel, age_ms, _flags in _pings(snapshot, address)), default=None)
+
+
+def heard_by(snapshot: Snapshot, address: Address) -> str:
+    """A Sentinel or a node that still hears the node at an address, in words. Empty if there is none."""
+    for sentinel, age_ms, flags in _pings(snapshot, address):
+        if age_ms < DEAD_AFTER_MS and not flags & {"s_down", "o_down", "disconnected"}:
+            return f"Sentinel {sentinel}"
+    since_ms = silence_ms(snapshot, address)
+    for node in snapshot.nodes:
+        attached = _attached(snapshot, node, address)
+        if attached is not None and 1000 * attached.lag_s < DEAD_AFTER_MS:
+            return f"node {node.address}"
+        if _hears_its_master(node, since_ms) and node.replication and snapshot.same(node.replication.master, address):
+            return f"replica {node.address}"
+    return ""
+
+
+def _pings(snapshot: Snapshot, address: Address) -> list[tuple[Address, int, frozenset[str]]]:
+    """For each Sentinel that lists a node: the age of the last valid answer to its ping, and the flags."""
+    as_master = [
+        (view.address, view.master.last_ok_ping_ms, view.master.flags)
+        for view in snapshot.monitoring_sentinels
+        if view.master is not None and snapshot.same(view.master.address, address)
+    ]
+    return as_master + [(view.address, row.last_ok_ping_ms, row.flags) for view, row in snapshot.rows(address)]
+
+
+def _hears_its_master(node: NodeView, sentinels_silence_ms: int | None) -> bool:
+    """If packets are dropped, a link stays up until ``repl-timeout``. So only traffic counts that came after the Sentinels last heard the master."""
+    seconds = node.info.get("master_last_io_seconds_ago", "")
+    if node.replication is None or not node.replication.link_up or not seconds.isdecimal():
+        return False
+    is_later = sentinels_silence_ms is None or 1000 * int(seconds) + HELLO_PERIOD_MS < sentinels_silence_ms
+    return is_later and int(seconds) <= REPLICATION_PING_S
+
+
+def _attached(snapshot: Snapshot, master: NodeView | None, address: Address) -> AttachedReplica | None:
+    """The line of a replica in the INFO of another node, if that calls it online."""
+    lines = master.replication.attached if master is not None and master.replication is not None else ()
+    return next((it for it in lines if it.state == "online" and snapshot.same(it.address, address)), None)
+
+
+def _silent(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState:
+    if node.error_code != "unreachable" or "protected mode" in node.error:
+        return NodeState(node.address, Condition.NO_ACCESS, f"cannot be asked: {node.error}")
+    witness = heard_by(snapshot, node.address)
+    if not witness:
+        since_ms = silence_ms(snapshot, node.address) or 0
+        since = f", and no Sentinel has heard it for {since_ms // 1000} s" if since_ms >= 1000 else ""
+        return NodeState(node.address, Condition.DEAD, f"does not answer ({node.error}){since}")
+    state = NodeState(
+        node.address, Condition.UNREACHABLE, f"cannot be reached from here ({node.error}), but {witness} hears it"
+    )
+    master = snapshot.node(snapshot.master_address)
+    attached = _attached(snapshot, master, node.address)
+    if attached is None or master is None or master.replication is None:
+        return state
+    lag = max(0, master.replication.offset - attached.offset)
+    # A replica that froze a moment ago looks the same. So only one that is never promoted counts as in sync on the word of others.
+    rows = [row for _view, row in snapshot.rows(node.address)]
+    is_trusted = bool(rows) and all(row.priority == 0 and not row.down for row in rows)
+    return replace(state, lag_bytes=lag, in_sync=is_trusted and lag <= max_lag_bytes)
+
+
+# ---- a node that answers -----------------------------------------------------------------------------------------------
+
+
+def _loading(node: NodeView) -> NodeState:
+    loaded, total = (_number(node, name) for name in ("loading_loaded_bytes", "loading_total_bytes"))
+    cause = "is loading its data" + ("" if loaded is None else f": {_amount(loaded, total)}")
+    return NodeState(node.address, Condition.LOADING, cause, received_bytes=loaded, total_bytes=total)
+
+
+def _reported(node: NodeView, replication: Replication) -> NodeState:
+    if not replication.is_master:
+        return NodeState(
+            node.address, Condition.DEMOTED, f"is reported as master but is a replica of {replication.master}"
+        )
+    if why := why_cannot_save(node):
+        return NodeState(node.address, Condition.CANNOT_SAVE, f"cannot save: {why}")
+    return NodeState(node.address, Condition.MASTER, "is the master")
+
+
+def _second_master(snapshot: Snapshot, node: NodeView, replication: Replication) -> NodeState:
+    master = snapshot.node(snapshot.master_address)
+    if master is None or not master.is_master:
+        return NodeState(node.address, Condition.SECOND_MASTER, "is a master that not every Sentinel reports")
+    apart = written_apart(master.replication, replication)
+    since = f", and has written {apart:,} bytes since {master.address} took over" if apart else ""
+    return NodeState(node.address, Condition.SECOND_MASTER, f"is a second master{since}")
+
+
+def _replica(
+    snapshot: Snapshot, node: NodeView, replication: Replication, max_lag_bytes: int, later: Replication | None
+) -> NodeState:
+    followed = snapshot.node(replication.master)
+    if not replication.link_up:
+        state = _unlinked(snapshot, node, replication, followed)
+    else:
+        state = _linked(snapshot, node, replication, followed, max_lag_bytes, later)
+    if not snapshot.same(replication.master, snapshot.master_address):
+        # What it copies from the other node is progress all the same.
+        whom = "itself" if snapshot.same(replication.master, node.address) else replication.master
+        cause = f"follows {whom}, not the master" + ("" if state.in_sync else f", and {state.cause}")
+        return replace(state, condition=Condition.FOLLOWS_ANOTHER, cause=cause, in_sync=False)
+    if state.in_sync and (why := why_cannot_save(node)):
+        return replace(state, condition=Condition.CANNOT_SAVE, cause=f"cannot save: {why}")
+    return state
+
+
+def _linked(
+    snapshot: Snapshot,
+    node: NodeView,
+    replication: Replication,
+    master: NodeView | None,
+    max_lag_bytes: int,
+    later: Replication | None,
+) -> NodeState:
+    address, calls_it_up = node.address, f"calls its link to {replication.master} up, but"
+    if master is None or master.replication is None:
+        if master is not None and master.error_code == "unreachable" and not heard_by(snapshot, master.address):
+            return NodeState(address, Condition.LINK_DOWN, f"{calls_it_up} that node is silent")
+        return NodeState(address, Condition.IN_SYNC, f"follows {replication.master}", in_sync=True)
+    if stale := replication.why_link_is_stale(master.replication):
+        return NodeState(address, Condition.LINK_DOWN, f"{calls_it_up} {stale}")
+    lag = lag_bytes(snapshot, replication)
+    if why := _why_behind(snapshot, node, replication, master.replication, later):
+        return NodeState(address, Condition.BEHIND, why, lag_bytes=lag)
+    if lag is not None and lag > max_lag_bytes:
+        cause = f"is {lag} bytes behind the master, {max_lag_bytes} are allowed"
+        return NodeState(address, Condition.BEHIND, cause, lag_bytes=lag)
+    behind = "" if lag is None else f", {lag} bytes behind"
+    return NodeState(address, Condition.IN_SYNC, f"follows {replication.master}{behind}", in_sync=True, lag_bytes=lag)
+
+
+def _why_behind(
+    snapshot: Snapshot, node: NodeView, replica: Replication, master: Replication, later: Replication | None
+) -> str:
+    """What shows, over time, that a replica does not keep up."""
+    if later is not None and later.applied_offset < master.offset and later.applied_offset <= replica.applied_offset:
+        return f"stands still at offset {later.applied_offset}, the master was at {master.offset}"
+    seen = (text for address, text in snapshot.stuck.items() if snapshot.same(address, node.address))
+    return next((f"does not keep up: {text}" for text in seen), "")
+
+
+def _unlinked(snapshot: Snapshot, node: NodeView, replication: Replication, master: NodeView | None) -> NodeState:
+    address, no_link = node.address, f"has no link to {replication.master}"
+    if replication.sync_in_progress:
+        return _syncing(snapshot, node, replication, master)
+    if master is not None and master.is_master and not is_loading(master):
+        if master.password_set and node.master_auth_set is False and node.setting("tls-replication") != "yes":
+            return NodeState(address, Condition.CANNOT_LOG_IN, f"{no_link}: it needs a password, and has no masterauth")
+        if node.older_than(master):
+            versions = (
+                f"{node.product} {node.dotted_version} cannot read the data of {master.product} {master.dotted_version}"
+            )
+            return NodeState(address, Condition.CANNOT_READ_FORMAT, f"{no_link}: {versions}")
+    if node.role is not None and node.role.link in ("connecting", "handshake", "sync"):
+        return NodeState(address, Condition.CONNECTING, f"{no_link}, and is connecting ({node.role.link})")
+    since = f" for {replication.link_down_s} s" if replication.link_down_s >= 0 else ""
+    return NodeState(address, Condition.LINK_DOWN, f"{no_link}{since}")
+
+
+def _syncing(snapshot: Snapshot, node: NodeView, replication: Replication, master: NodeView | None) -> NodeState:
+    lines = master.replication.attached if master is not None and master.replication is not None else ()
+    saving = any(it.state == "wait_bgsave" and snapshot.same(it.address, node.address) for it in lines)
+    keys = _saved_keys(master) if saving and master is not None else ""
+    # In a diskless synchronisation the master sends while it saves, and shows ``wait_bgsave`` until all is sent.
+    if saving and master is not None and replication.sync_read_bytes <= 0:
+        cause = "waits until the master has saved its data" + (keys and f": {keys}")
+        # If the server tells nothing of a save but its duration, the save counts as moving for as long as it lasts.
+        activity = f"{keys}/{master.info.get('rdb_current_bgsave_time_sec', '')}"
+        return NodeState(node.address, Condition.WAITING_FOR_SNAPSHOT, cause, activity=activity)
+    # In a diskless synchronisation nobody knows the size beforehand. The server then says 0.
+    total = replication.sync_total_bytes if replication.sync_total_bytes > 0 else None
+    received = replication.sync_read_bytes if total or replication.sync_read_bytes > 0 else None
+    if received is None and replication.sync_left_bytes > 0:
+        left = f"{replication.sync_left_bytes:,} bytes left"
+        return NodeState(node.address, Condition.SYNCING, f"is in a full synchronisation: {left}", activity=left)
+    cause = f"is in a full synchronisation: {_amount(received, total)} received" + (
+        f", {keys}" if keys and not total else ""
+    )
+    return NodeState(node.address, Condition.SYNCING, cause, received_bytes=received, total_bytes=total)
+
+
+def _saved_keys(master: NodeView) -> str:
+    done, total = (_number(master, f"current_save_keys_{name}") or 0 for name in ("processed", "total"))
+    return f"{done:,} of {total:,} keys ({100 * done // total} %)" if total else ""
+
+
+def _number(node: NodeView, name: str) -> int | None:
+    value = node.info.get(name, "")
+    return int(value) if value.isdecimal() else None
+
+
+def _amount(received: int | None, total: int | None) -> str:
+    if received is None:
+        return "no byte yet"
+    return (
+        f"{received:,} of {total:,} bytes ({min(100, 100 * received // total)} %)" if total else f"{received:,} bytes"
+    )
