@@ -17,6 +17,18 @@ from .result import CRITICAL, WARNING, Check, counted, finding, ok
 from .spec import CheckSpec
 
 IS_A_DATA_NODE = "this is a data node, not a Sentinel"
+BREAKS_RFC_5280 = "Python 3.13 and later reject its certificate chain, which does not follow RFC 5280"
+EXPIRED = "its certificate has expired"
+NOT_YET_VALID = "its certificate is not valid yet"
+
+_TLS_REMEDIES = {
+    BREAKS_RFC_5280: "Issue the certificate again with the extension that is named. A CA needs basicConstraints=critical,CA:TRUE and "
+    "keyUsage=critical,keyCertSign (openssl req -x509 -addext ...). If it keeps its key and subject, only the file in ca_certs has to change. "
+    "Or run the module with Python 3.12 or older.",
+    EXPIRED: "Renew the server's certificate, or that of its CA. If neither has expired, correct the clock of the host that runs the module.",
+    NOT_YET_VALID: "Correct the clock of the host that runs the module, or wait until the certificate is valid.",
+}
+"""The causes of a failed TLS handshake that no option of the collection cures."""
 
 _UNREACHABLE_REMEDIES = {
     "auth": "Set {user} and {password} to a user that this server accepts, or leave them out if it requires no login.",
@@ -62,6 +74,7 @@ def access_check(kind: str, address: Address, error: str, error_code: str) -> Ch
         error_code: ``auth``, ``tls``, ``not_permitted``, ``clients`` or ``unreachable``.
     """
     remedy = _UNREACHABLE_REMEDIES.get(error_code, _UNREACHABLE_REMEDIES["unreachable"])
+    remedy = next((text for cause, text in _TLS_REMEDIES.items() if cause in error), remedy)
     if IS_A_DATA_NODE in error:
         remedy = "Name a Sentinel in sentinels, not a data node. A Sentinel usually listens on port 26379."
     if "protected mode" in error:

@@ -40,6 +40,8 @@ _HEALTH_REMEDIES = {
     "full_resync": "Raise repl-backlog-size on every node; a full synchronisation loses nothing, but takes time and memory.",
 }
 
+_FAULTS_OF_ANY_REPLICA = ("older_version", "incomplete")
+
 
 @CheckSpec(
     "fit_replicas",
@@ -70,9 +72,9 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "replica",
-    "One for each replica. Not eligible: down, a master, priority 0, cordoned, link down, chained, loading, synchronising, paused, too small,"
+    "One for each replica. Not eligible: down, a master, cordoned, link down, chained, loading, synchronising, paused, too small,"
     " unable to take writes, or beyond `max_lag_bytes`, `max_info_age` or `max_link_silence`. Eligible with a warning: writable, skipped commands,"
-    " other version, less `maxmemory`, `noeviction`, hidden, backlog too small.",
+    " other version, less `maxmemory`, `noeviction`, hidden, backlog too small. Priority 0 is not eligible either, but no warning.",
     before=240,
     statuses=(WARNING,),
     may_recover=True,
@@ -108,6 +110,11 @@ class ReplicaHealth:
         return not self.reasons
 
     def as_check(self) -> Check:
+        if {code for code, _text in self.reasons} == {"target_never_promoted"}:
+            # The operator wants that. What would only matter after a promotion does not count.
+            faults = [it for it in self.reservations if it[0] in _FAULTS_OF_ANY_REPLICA]
+            text = f"replica {self.address} is in sync, and has replica-priority 0, so it is never promoted"
+            return self._check(WARNING, f"{text}; {_texts(faults)}", faults) if faults else ok(text)
         if self.reasons:
             reasons = self.reasons + self.reservations
             return self._check(WARNING, f"replica {self.address} is not eligible: {_texts(reasons)}", reasons)

@@ -10,14 +10,14 @@ from __future__ import annotations
 
 from .._model.snapshot import SentinelView, Snapshot
 from .access import FORGET_REPLACED
-from .result import Check, ok, refusal
+from .result import WARNING, Check, finding, ok, refusal
 from .sentinels import CALLED_DOWN
 from .spec import CheckSpec, Required
 
 
 @CheckSpec(
     "quorum",
-    "Each Sentinel sees quorum and majority (`CKQUORUM`).",
+    "Each Sentinel sees quorum and majority (`CKQUORUM`). A warning if there are several Sentinels, and a failover needs all of them.",
     before=50,
     after=50,
     codes=("no_quorum",),
@@ -28,12 +28,29 @@ from .spec import CheckSpec, Required
 def check_quorum(snapshot: Snapshot) -> list[Check]:
     bad = [view for view in snapshot.monitoring_sentinels if not view.quorum_ok]
     if not bad:
-        return [ok("every Sentinel sees quorum and majority")]
+        return _without_reserve(snapshot) or [ok("every Sentinel sees quorum and majority")]
     return [
         refusal(
             "no_quorum",
             "; ".join(f"Sentinel {view.address}: {view.quorum_detail}{_quorum_facts(snapshot, view)}" for view in bad),
             " ".join(dict.fromkeys(_why_no_quorum(snapshot, view) for view in bad)),
+        )
+    ]
+
+
+def _without_reserve(snapshot: Snapshot) -> list[Check]:
+    """A warning if several Sentinels only look redundant: quorum or majority need every one."""
+    entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
+    count = max((1 + entry.known_peers for entry in entries), default=0)
+    majority = count // 2 + 1
+    if count < 2 or max(majority, min(entry.quorum for entry in entries)) < count:
+        return []
+    lower = f"SENTINEL SET {snapshot.master_name} quorum {majority}"
+    return [
+        finding(
+            WARNING,
+            f"a failover needs all {count} Sentinels: if one of them fails, Sentinel cannot replace a dead master",
+            f"Run {lower} on every Sentinel." if majority < count else "Add a third Sentinel, on another host.",
         )
     ]
 

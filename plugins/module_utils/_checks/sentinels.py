@@ -14,7 +14,7 @@ from .._model.replies import PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
 from .access import DEAD_MASTER, FORGET, FORGET_REPLACED, access_check
 from .context import CheckContext
-from .result import WARNING, Check, counted, critical, finding, joined, ok, refusal
+from .result import OK, WARNING, Check, counted, critical, finding, joined, ok, refusal
 from .spec import CheckSpec, Required
 
 HELLO_MAX_AGE_MS = 10_000
@@ -29,7 +29,7 @@ CALLED_DOWN = frozenset({"s_down", "o_down"})
 @CheckSpec(
     "sentinels_reachable",
     "Every known Sentinel answers. Critical below `min_sentinels` (default: all). Before Redis 7.0, one that came back with"
-    " a new run id is missed under its old one.",
+    " a new run id is missed under its old one. A warning for an address in `sentinels` that does not answer and that no Sentinel lists.",
     before=10,
     after=10,
 )
@@ -39,6 +39,23 @@ def _check_reachable(context: CheckContext) -> list[Check]:
 
 def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]:
     """At least ``min_sentinels`` (all that are known, if it is ``None``) answer."""
+    found, unlisted = _enough_answer(snapshot, min_sentinels), check_unlisted_sentinels(snapshot)
+    return [*(it for it in found if it.status != OK), *unlisted] or found
+
+
+def check_unlisted_sentinels(snapshot: Snapshot) -> list[Check]:
+    """A warning for each address in the option ``sentinels`` that is out of date."""
+    return [
+        finding(
+            WARNING,
+            f"the option sentinels names {view.address}, which does not answer ({view.error}) and which no Sentinel lists for {snapshot.master_name}",
+            "If it is gone for good, remove it from sentinels.",
+        )
+        for view in snapshot.unlisted_sentinels
+    ]
+
+
+def _enough_answer(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]:
     missing = [view for view in snapshot.sentinels if not view.reachable]
     answering = len(snapshot.reachable_sentinels)
     wanted = sentinels_wanted(snapshot, min_sentinels)
@@ -66,7 +83,7 @@ def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> 
             f"{answering} of the {known} known Sentinels answer, {wanted} are wanted; "
             + "; ".join(reason.detail for reason in reasons),
             "Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let "
-            f"Sentinel forget it ({FORGET}), or set min_sentinels to accept that fewer answer.",
+            f"Sentinel forget it ({FORGET}) and remove it from sentinels, or set min_sentinels to accept that fewer answer.",
         )
     ]
 

@@ -244,7 +244,7 @@ def _with_nodes(
         answered = {endpoint: asked[endpoint] for endpoint in map(pool.endpoint, members[name])}
         sentinels = watched.of_these_servers(of_master, answered)
         snapshot = snapshot_of(pool, name, sentinels, list(answered.values()), also.get(name, ()), resolved)
-        snapshots[name] = replace(snapshot, master_hosts=watched.hosts)
+        snapshots[name] = _without_unlisted_sentinels(replace(snapshot, master_hosts=watched.hosts))
     return snapshots
 
 
@@ -379,6 +379,17 @@ def snapshot_of(
         identities={address: merged.get(endpoint, endpoint) for address, endpoint in endpoints.items()},
         hosts=hosts,
     )
+
+
+def _without_unlisted_sentinels(snapshot: Snapshot) -> Snapshot:
+    """Set apart the given addresses that do not answer and that no Sentinel lists, such as that of a replaced host."""
+    silent = [it for it in snapshot.sentinels if it.error_code == "unreachable" and it.error != IS_A_DATA_NODE]
+    unlisted = tuple(view for view in silent if snapshot.listed(view) is None)
+    # A Sentinel that was reset while it is cut off lists no other. So only a majority can tell.
+    if not unlisted or 2 * len(snapshot.monitoring_sentinels) <= len(snapshot.sentinels):
+        return snapshot
+    counted = tuple(view for view in snapshot.sentinels if view not in unlisted)
+    return replace(snapshot, sentinels=counted, unlisted_sentinels=unlisted)
 
 
 def _addresses(sentinels: Iterable[SentinelView], nodes: Iterable[NodeView]) -> set[Address]:

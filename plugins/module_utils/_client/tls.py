@@ -11,12 +11,17 @@ from __future__ import annotations
 import ssl
 from dataclasses import dataclass
 
+from .._checks.access import BREAKS_RFC_5280, EXPIRED, NOT_YET_VALID
+
 _EXPIRED = 10
 _NOT_YET_VALID = 9
 _WRONG_HOST = (62, 64)
 """X509_V_ERR_HOSTNAME_MISMATCH and X509_V_ERR_IP_ADDRESS_MISMATCH (``x509_vfy.h``)."""
 _UNKNOWN_CA = (2, 18, 19, 20, 21)
 """The issuer is missing, or the certificate is self-signed and not trusted."""
+_ONLY_IF_STRICT = range(78, 95)
+"""What OpenSSL checks only with ``VERIFY_X509_STRICT``, which Python sets from 3.13 on. 79 is not among them: the issuer is no CA."""
+_INVALID_CA = 79
 
 _NO_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE", "HTTP_REQUEST", "UNKNOWN_PROTOCOL")
 _CLIENT_REFUSED = "it refuses the client certificate, or wants one"
@@ -58,14 +63,16 @@ def _distrust(code: int, text: str) -> str:
         text: OpenSSL's message for it.
     """
     if code == _EXPIRED:
-        return "its certificate has expired"
+        return EXPIRED
     if code == _NOT_YET_VALID:
-        return "its certificate is not valid yet"
+        return NOT_YET_VALID
     if code in _WRONG_HOST:
         return f"its certificate is for another host ({text.rstrip('.')})"
     if code in _UNKNOWN_CA:
         return f"its certificate is signed by no CA that is trusted here ({text})"
-    return f"its certificate does not hold ({text})"
+    if code in _ONLY_IF_STRICT and code != _INVALID_CA:
+        return f"{BREAKS_RFC_5280} ({text})"
+    return f"its certificate cannot be verified ({text})"
 
 
 def unusable_file(ca_certs: str | None, client_cert_file: str | None, client_key_file: str | None) -> str:

@@ -501,7 +501,7 @@ SECTIONS = (
                 outcome="refused",
             ),
             "cordon_incomplete": Row(
-                "`cordon` has left some nodes.", "Remove the cause that is named for each, and run again."
+                "`cordon` could not change some nodes.", "Fix the error of each node, and run again."
             ),
         },
     ),
@@ -517,8 +517,8 @@ SECTIONS = (
                 "Move, remove or stop it first.",
             ),
             "server_away": Row(
-                "Another replica or Sentinel is away, and would be forgotten, too.",
-                "Start it. If it is gone for good, name it as well in `servers` of `forget`.",
+                "Another replica or Sentinel is down, and would be forgotten too.",
+                "Start it. If it is gone for good, add it to `servers` of `forget`.",
             ),
             "too_few_sentinels": Row("Quorum or majority would be out of reach.", "Start another Sentinel first."),
             "too_few_replicas": Row(
@@ -528,7 +528,11 @@ SECTIONS = (
                 "The server holds data, has replicas, or belongs elsewhere.",
                 "Check the address. Set `accept_loss` only if its data may be deleted.",
             ),
-            "replica_incompatible": Row("The server could not copy the master.", "Change what `msg` names."),
+            "replica_incompatible": Row("The server could not replicate the master.", "Change what `msg` names."),
+            "config_not_writable": Row(
+                "A node cannot write its configuration file. Nothing was changed.",
+                "Let it write the file and its directory. If the file is read-only on purpose, set `rewrite_config: false`.",
+            ),
             "reset_stopped": Row(
                 "The master or a replica failed between two resets.",
                 "If the master is dead and Sentinel does not move it, run `failover`. Then run again.",
@@ -537,7 +541,7 @@ SECTIONS = (
                 "A Sentinel does not learn of all living servers.", "See that it reaches them, and run again."
             ),
             "membership_unfinished": Row(
-                "A server failed after the first change, or keeps coming back.", "Look at it, and run again."
+                "A server failed after the first change, or keeps coming back.", "Check that server, and run again."
             ),
         },
     ),

@@ -16,6 +16,7 @@ from typing import Callable, TypeVar
 from .address import Address
 from .profile import Profile
 from .replies import Hello, MasterEntry, PeerEntry, ReplicaEntry, Replication, Role
+from .versions import is_older
 
 Found = TypeVar("Found")
 
@@ -140,14 +141,11 @@ class NodeView:
 
     def same_series(self, other: NodeView) -> bool:
         """Whether both run the same version, apart from the patch level. The patch level does not change what nodes send each other."""
-        return self._series(other) == other._series(self)
+        return not (is_older(self, other) or is_older(other, self))
 
     def older_than(self, other: NodeView) -> bool:
         """Whether ``other`` runs a newer version, and so may send what this node does not understand."""
-        return self._series(other) < other._series(self)
-
-    def _series(self, other: NodeView) -> tuple[int, ...]:
-        return (self.version if self.product == other.product else self.compatible_version)[:2]
+        return is_older(self, other)
 
     def number(self, name: str) -> int | None:
         """A setting as a number; ``None`` if it could not be read."""
@@ -170,7 +168,8 @@ class Snapshot:
     ``identities`` maps every address and name that was seen to the one resolved address of that server. ``hellos`` holds what Sentinels were
     heard to say on a node. The module listens only on nodes whose connections do not fit what the Sentinels tell. ``master_hosts`` maps
     the name of every master that the Sentinels monitor to its host. It is filled if the Sentinels were asked for their other masters. ``stuck`` has
-    the replicas that did not keep up while the module waited for them, each with what was seen.
+    the replicas that did not keep up while the module waited for them, each with what was seen. ``unlisted_sentinels`` has the addresses in the option
+    ``sentinels`` that do not answer and that no Sentinel lists. They count for nothing.
     """
 
     master_name: str
@@ -181,6 +180,7 @@ class Snapshot:
     hellos: Mapping[Address, tuple[Hello, ...]] = field(default_factory=dict)
     master_hosts: Mapping[str, Host] = field(default_factory=dict)
     stuck: Mapping[Address, str] = field(default_factory=dict)
+    unlisted_sentinels: tuple[SentinelView, ...] = ()
 
     def identity(self, address: Address) -> Address:
         return self.identities.get(address, address)

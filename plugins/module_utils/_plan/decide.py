@@ -21,10 +21,16 @@ from .._checks.master import (
 from .._checks.registry import unmet
 from .._checks.replicas import check_replicas_exist
 from .._checks.result import Check, critical, refusal, refuse
-from .._checks.sentinels import check_master_known, check_sentinel_ids, check_sentinels_reachable
+from .._checks.sentinels import (
+    check_master_known,
+    check_sentinel_ids,
+    check_sentinels_reachable,
+    check_unlisted_sentinels,
+)
 from .._checks.spec import Required
 from .._model.address import Address
 from .._model.errors import failure
+from .._model.notes import warning
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._model.strategy import Strategy
@@ -55,7 +61,12 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
     if critical(reachable):
         # A Sentinel that has taken the run id of another one is missed under its old run id.
         _require([*check_sentinel_ids(snapshot), *reachable])
-    notes = (*(check.detail for check in reachable if check.status != "ok"), *_unmatched_hosts(snapshot, request))
+    unlisted = check_unlisted_sentinels(snapshot)
+    notes = (
+        *(check.detail for check in reachable if check.status != "ok" and check not in unlisted),
+        *(warning(f"{check.detail}. {check.remedy}") for check in unlisted),
+        *_unmatched_hosts(snapshot, request),
+    )
     if not snapshot.monitoring_sentinels:
         _require(check_master_known(snapshot))
     joined = plan_to_join(snapshot, request) or plan_to_finish_announcing(snapshot, request)

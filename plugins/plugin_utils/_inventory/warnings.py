@@ -29,7 +29,11 @@ def warnings(snapshots: Mapping[str, Snapshot]) -> list[str]:
         for name, snapshot in snapshots.items()
         for node in foreign_nodes(snapshot)
     ]
-    sentinels = {view.address: view.error for snapshot in snapshots.values() for view in snapshot.present_sentinels}
+    sentinels = {
+        view.address: view.error
+        for snapshot in snapshots.values()
+        for view in (*snapshot.present_sentinels, *snapshot.unlisted_sentinels)
+    }
     nodes = {node.address: node.error for snapshot in snapshots.values() for node in snapshot.nodes}
     return found + [text for text in (_unasked("Sentinels", sentinels), _unasked("nodes", nodes)) if text]
 

@@ -100,12 +100,6 @@ def test_a_data_node_is_no_sentinel(deployment: Deployment) -> None:
     assert "this is a data node, not a Sentinel" in result["msg"]
 
 
-def test_a_given_sentinel_that_does_not_answer(deployment: Deployment) -> None:
-    result = refused(deployment, sentinels=[deployment.sentinel_addresses[0], NOBODY])
-    assert result["error"] == "sentinels_missing"
-    assert f"3 of the 4 known Sentinels answer, 4 are wanted; Sentinel {NOBODY}" in result["msg"]
-
-
 def test_a_sentinel_wants_no_password(deployment: Deployment) -> None:
     result = refused(deployment, sentinel_password="not-wanted-here")
     assert result["error"] == "sentinel_auth"

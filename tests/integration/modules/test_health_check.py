@@ -369,9 +369,10 @@ def test_a_replica_is_never_to_be_promoted(sick: Deployment) -> None:
     replica = sick.replicas()[0]
     with setting(replica, replica_priority=0):
         result = look_at(sick, min_fit_replicas=2)
-        assert wrong(result) == {"replica": "warning", "fit_replicas": "critical"}
-        assert f"replica {replica.address} is not eligible: its replica-priority is 0" in told(result, "replica")
-        assert "Set its replica-priority to more than 0" in told(result, "replica")
+        assert wrong(result) == {"fit_replicas": "critical"}
+        assert f"{replica.address}: its replica-priority is 0" in told(result, "fit_replicas")
+        assert "Set its replica-priority to more than 0" in told(result, "fit_replicas")
+        assert wrong(look_at(sick)) == {}
 
 
 def test_a_replica_cannot_log_in_to_the_master(sick: Deployment) -> None:

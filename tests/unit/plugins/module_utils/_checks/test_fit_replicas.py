@@ -56,11 +56,22 @@ CASES = [
         "Set redis_username and redis_password to a user that this server accepts, or leave them out if it requires no login.",
         nodes=nodes(unreachable(R, "auth", "it refuses the login")),
     ),
-    ineligible(
+    Case(
         "of priority 0",
-        "its replica-priority is 0: it is never to be promoted",
-        "Set its replica-priority to more than 0, or name another target.",
-        **seen_by_sentinel(priority=0),
+        "replica",
+        before(**seen_by_sentinel(priority=0), **own_reply(link={"backlog_active": False})),
+        "ok",
+        (f"{OF_R} is in sync, and has replica-priority 0, so it is never promoted", BOTH_ELIGIBLE[1]),
+        "",
+    ),
+    Case(
+        "of priority 0 and an older version",
+        "replica",
+        before(**seen_by_sentinel(priority=0), **own_reply(version=(6, 2, 5))),
+        "warning",
+        (
+            f"{OF_R} is in sync, and has replica-priority 0, so it is never promoted; it runs redis 6.2.5, the master redis 7.0.15",
+        ),
     ),
     ineligible(
         "without a link",

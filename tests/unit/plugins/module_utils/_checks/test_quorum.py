@@ -10,6 +10,7 @@ from unit.builders import master_entry
 from unit.situations import (
     Case,
     before,
+    views,
     with_view,
 )
 
@@ -18,6 +19,22 @@ DOWN = frozenset({"master", "s_down"})
 
 CASES = [
     Case("quorum", "quorum", before(), "ok", ("every Sentinel sees quorum and majority",), ""),
+    Case(
+        "two Sentinels",
+        "quorum",
+        before(views(master=master_entry(known_peers=1, quorum=1))[:2]),
+        "warning",
+        ("a failover needs all 2 Sentinels: if one of them fails, Sentinel cannot replace a dead master",),
+        "Add a third Sentinel, on another host.",
+    ),
+    Case(
+        "a quorum of all",
+        "quorum",
+        before(views(master=master_entry(quorum=3))),
+        "warning",
+        ("a failover needs all 3 Sentinels: if one of them fails, Sentinel cannot replace a dead master",),
+        "Run SENTINEL SET mymaster quorum 2 on every Sentinel.",
+    ),
     Case(
         "no quorum",
         "quorum",

@@ -73,7 +73,7 @@ CASES = [
         "critical",
         ("2 of the 3 known Sentinels answer, 3 are wanted; Sentinel 10.0.0.3:26379: Connection refused",),
         "Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let Sentinel "
-        "forget it (run redis_ha.sentinel.forget with its address in servers), or set min_sentinels to "
+        "forget it (run redis_ha.sentinel.forget with its address in servers) and remove it from sentinels, or set min_sentinels to "
         "accept that fewer answer.",
     ),
     Case(

@@ -10,8 +10,10 @@ from functools import partial
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.error_translation import ClosedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshots import (
     ask_sentinels,
+    take_snapshot,
     take_snapshots,
     watched_masters,
     with_settings,
@@ -186,6 +188,36 @@ def test_a_sentinel_with_two_addresses_is_one() -> None:
     sentinels = three(names(1))
     pool = ManyMastersPool([inner, S1], {**sentinels, inner: sentinels[S1]})
     assert [view.address for view in ask_sentinels(pool, names(1))["cache-0"]] == [inner, S2, S3]
+
+
+def test_a_silent_address_that_no_sentinel_lists_is_set_apart() -> None:
+    gone = Address("10.0.1.9", 26379)
+    pool = ManyMastersPool([gone, S1], {**three(names(1)), gone: None})
+    (found,) = take_snapshots(pool, names(1), settings=False).values()
+    assert [view.address for view in found.sentinels] == [S1, S2, S3]
+    assert [view.address for view in found.unlisted_sentinels] == [gone]
+
+
+def test_a_silent_sentinel_counts_if_it_is_listed_or_only_a_minority_answers() -> None:
+    was_reset = {S1: SentinelScript(S1, names(1), {}), S2: None, S3: None}
+    for sentinels in ({**three(names(1)), S3: None}, was_reset):
+        (found,) = take_snapshots(ManyMastersPool([S1, S2, S3], sentinels), names(1), settings=False).values()
+        assert (len(found.sentinels), found.unlisted_sentinels) == (3, ())
+
+
+def test_a_list_of_masters_that_is_too_long_is_refused_for_that_and_does_not_hinder_one_master() -> None:
+    script = SentinelScript(S1, names(1), {}, info="redis_version:7.0.15\r\nsentinel_masters:6000")
+
+    def answer(command: Sequence[object]) -> Any:
+        if command == ("SENTINEL", "MASTERS"):
+            raise ClosedError(str(S1), "its reply has more than 200,000 elements", sent=True)
+        return script(command)
+
+    pool = ManyMastersPool([S1], {S1: answer})
+    with pytest.raises(RefusedError, match="6000 masters") as refused:
+        watched_masters(pool)
+    assert refused.value.code == "too_many_servers"
+    assert take_snapshot(pool, "cache-0").master_address == node_of("cache-0")
 
 
 def test_two_names_of_one_address_are_asked_once() -> None:

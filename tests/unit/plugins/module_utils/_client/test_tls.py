@@ -37,7 +37,16 @@ def distrust(code: int, message: str) -> ssl.SSLCertVerificationError:
         (ConnectionResetError(104, "Connection reset by peer"), f"{CLIENT_CERTIFICATE} (it closed the connection)"),
         (error("NO_CIPHERS_AVAILABLE"), str(error("NO_CIPHERS_AVAILABLE"))),
     ],
-    ids=["no TLS", "no TLS, newer", "none shown", "another authority", "end", "orderly end", "reset", "anything else"],
+    ids=[
+        "no TLS",
+        "no TLS, newer",
+        "none shown",
+        "another authority",
+        "end",
+        "orderly end",
+        "reset",
+        "anything else",
+    ],
 )
 def test_why_a_handshake_failed(failure: BaseException, said: str) -> None:
     assert refusal(failure) == said
@@ -52,9 +61,23 @@ def test_why_a_handshake_failed(failure: BaseException, said: str) -> None:
         (64, "IP address mismatch, not valid for '10.0.0.1'.", "is for another host (IP address mismatch"),
         (20, "unable to get local issuer certificate", "signed by no CA that is trusted here"),
         (18, "self-signed certificate", "signed by no CA that is trusted here (self-signed certificate)"),
-        (66, "EE certificate key too weak", "its certificate does not hold (EE certificate key too weak)"),
+        (66, "EE certificate key too weak", "its certificate cannot be verified (EE certificate key too weak)"),
+        (79, "invalid CA certificate", "its certificate cannot be verified (invalid CA certificate)"),
+        (85, "Missing Authority Key Identifier", "does not follow RFC 5280 (Missing Authority Key Identifier)"),
+        (92, "CA cert does not include key usage extension", "Python 3.13 and later reject its certificate chain"),
     ],
-    ids=["expired", "too early", "name", "address", "no issuer", "self-signed", "anything else"],
+    ids=[
+        "expired",
+        "too early",
+        "name",
+        "address",
+        "no issuer",
+        "self-signed",
+        "anything else",
+        "no CA",
+        "strict: issuer",
+        "strict: CA",
+    ],
 )
 def test_what_is_wrong_with_the_certificate_of_a_server(code: int, message: str, said: str) -> None:
     assert said in refusal(distrust(code, message))

@@ -1,0 +1,49 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which version can replicate which. The table is what real servers did."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.versions import can_copy
+from unit.builders import R
+
+# A row is a master. A column is a replica, in the order of the rows.
+COPIED = {
+    "redis-6.0": "xxxxxxxxxxx",
+    "redis-6.2": "xxxxxxxxxxx",
+    "redis-7.0": "..xxxxxxxxx",
+    "redis-7.2": "...xxxxxxxx",
+    "redis-7.4": "....xxxx...",
+    "redis-8.0": "....xxxx...",
+    "redis-8.2": "....xxxx...",
+    "redis-8.8": ".......x...",
+    "valkey-8.1": "...xxxxxxxx",
+    "valkey-9.0": ".........xx",
+    "valkey-9.1": "...xxxxxxxx",
+}
+
+
+def node(spec: str) -> NodeView:
+    product, version = spec.split("-")
+    major, minor = map(int, version.split("."))
+    return NodeView(R, product=product, version=(major, minor, 3))
+
+
+@pytest.mark.parametrize("master", COPIED)
+def test_who_can_copy_a_master(master: str) -> None:
+    assert "".join("x" if can_copy(node(it), node(master)) else "." for it in COPIED) == COPIED[master]
+    assert all(node(it).older_than(node(master)) for it in COPIED if not can_copy(node(it), node(master)))
+    assert can_copy(NodeView(R, error="Connection refused"), node(master))
+
+
+@pytest.mark.parametrize("valkey", ["valkey-9.0", "valkey-9.1"])
+def test_valkey_9_is_newer_than_every_redis(valkey: str) -> None:
+    assert all(node(it).older_than(node(valkey)) for it in COPIED if it.startswith("redis"))
+    assert not node(valkey).older_than(node("redis-7.2"))
+
+
+def test_valkey_8_is_of_the_series_of_redis_7_2_alone() -> None:
+    assert [it for it in COPIED if node(it).same_series(node("valkey-8.1"))] == ["redis-7.2", "valkey-8.1"]
