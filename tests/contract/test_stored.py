@@ -21,7 +21,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.s
 )
 
 from lab.modules import CHECKOUT
-from lab.releases import HOSTS, RELEASES, kept
+from lab.releases import HOSTS, RELEASES, having, kept
 
 HISTORY = kept("1d81442", "history.jsonl")
 STOPPED = kept("1d81442", "state-stopped.json")
@@ -33,25 +33,34 @@ STORED: dict[str, tuple[Reader, dict[str, Any], int]] = {
 }
 
 
-def test_a_history_is_shown_and_today_s_records_have_its_keys() -> None:
-    moved = json.loads(HISTORY.splitlines()[0])
-    _header, refused, unchanged, switched = (line.split() for line in table(HISTORY))
+@pytest.mark.parametrize("release", having("history.jsonl"))
+def test_a_history_is_shown_and_today_s_records_have_its_keys(release: str) -> None:
+    history = kept(release, "history.jsonl")
+    moved = json.loads(history.splitlines()[0])
+    _header, refused, unchanged, switched = (line.split() for line in table(history))
     assert (refused[2], unchanged[2]) == ("refused", "unchanged")
     where = [moved[key] for key in ("ended_at", "master_name", "outcome", "old_master", "new_master")]
-    assert switched == [*where, f"{moved['write_gap_ms']:g}", "ms", "yes", "ann"]
+    role = [moved["role"]] if "role" in moved else []
+    assert switched == [*where, f"{moved['write_gap_ms']:g}", "ms", "yes", "ann", *role]
     assert record({}, "mymaster", {}).keys() >= moved.keys()
 
 
-def test_a_maintenance_that_has_stopped_goes_on() -> None:
-    written = json.loads(STOPPED)
-    found = resume_or_begin(read_record(STOPPED), written["maintenance"], HOSTS, (), "now", give_back=False)
+@pytest.mark.parametrize("release", having("state-stopped.json"))
+def test_a_maintenance_that_has_stopped_goes_on(release: str) -> None:
+    stopped = kept(release, "state-stopped.json")
+    written = json.loads(stopped)
+    found = resume_or_begin(read_record(stopped), written["maintenance"], HOSTS, (), "now", give_back=False)
     assert len(found.done) == 1
     assert found.as_result() == {**written, "format": formats.STATE_FORMAT}
 
 
-def test_after_a_maintenance_that_is_done_a_new_one_begins() -> None:
-    done = read_record(kept("1d81442", "state-done.json"))
-    assert (sorted(done.done), done.masters) == (list(HOSTS), json.loads(STOPPED)["masters"])
+@pytest.mark.parametrize("release", having("state-done.json"))
+def test_after_a_maintenance_that_is_done_a_new_one_begins(release: str) -> None:
+    done = read_record(kept(release, "state-done.json"))
+    assert (sorted(done.done), done.masters) == (
+        list(HOSTS),
+        json.loads(kept(release, "state-stopped.json"))["masters"],
+    )
     found = resume_or_begin(done, "restart", HOSTS, (), "now", give_back=True)
     assert (found.done, found.began_at) == ((), "now")
 

@@ -16,13 +16,32 @@ def today() -> set[str]:
     return surface(ROOT)
 
 
+@pytest.fixture(scope="module")
+def private() -> set[str]:
+    """The plugins, as `KIND NAME`, that every release which had them has marked as internal."""
+    marked, public = set(), set()
+    for release in RELEASES:
+        lines = kept(release, "surface.txt").splitlines()
+        internal = {line.removesuffix(" internal") for line in lines if line.endswith(" internal")}
+        marked |= internal
+        public |= {line.removesuffix(" exists") for line in lines if line.endswith(" exists")} - internal
+    return marked - public
+
+
 @pytest.mark.parametrize("release", RELEASES)
-def test_no_name_of_a_release_is_gone(release: str, today: set[str]) -> None:
-    assert sorted(set(kept(release, "surface.txt").splitlines()) - today) == []
+def test_no_name_of_a_release_is_gone(release: str, today: set[str], private: set[str]) -> None:
+    free = (*(f"{plugin} " for plugin in private), *(f"group all has {plugin.split()[1]} " for plugin in private))
+    gone = set(kept(release, "surface.txt").splitlines()) - today
+    assert sorted(line for line in gone if not f"{line} ".startswith(free) and not line.endswith(" internal")) == []
+
+
+def test_a_plugin_that_was_ever_public_is_not_private(private: set[str]) -> None:
+    assert {"module guard", "filter window_end"} <= private
+    assert not {"filter check_lines", "filter topology_lines", "filter report", "module failover"} & private
 
 
 def test_names_of_every_kind_are_kept() -> None:
-    assert {"46150c5", "1d81442"} <= set(RELEASES)
+    assert {"46150c5", "1d81442", "c226b7fd"} <= set(RELEASES)
     assert set(kept("46150c5", "surface.txt").splitlines()) >= {
         "module health_info option phase choice after",
         "module failover option redis_password environment REDIS_PASSWORD",

@@ -48,6 +48,11 @@ def kept(release: str, name: str) -> str:
     return (FOLDER / release / name).read_text()
 
 
+def having(name: str) -> list[str]:
+    """The releases of which a file of this name is kept."""
+    return [release for release in RELEASES if (FOLDER / release / name).exists()]
+
+
 def examples(release: str) -> dict[str, Any]:
     """The examples of a release: `modules`, `plays` and `commands`."""
     found: dict[str, Any] = json.loads(kept(release, "examples.json"))
@@ -72,7 +77,10 @@ def _prepared(task: Mapping[str, Any]) -> list[Mapping[str, Any]]:
 def _plays_of(release: str) -> Iterator[dict[str, Any]]:
     found = examples(release)
     for tasks in found["modules"].values():
-        yield _play([step for task in tasks for step in _prepared(task)], hosts="192.0.2.21")
+        steps = [step for task in tasks for step in _prepared(task)]
+        # No master can be led back to a host that the first example has cordoned.
+        first = [LEAD_BACK, SETTLE] if f"{COLLECTION}cordon" in tasks[0] else []
+        yield _play([*first, *steps], hosts="192.0.2.21")
     for play in found["plays"]:
         yield {**play, "pre_tasks": [LEAD_BACK, SETTLE], "post_tasks": [SETTLE]} if _moves(play) else play
     for name in ("status", "precheck"):

@@ -4,6 +4,7 @@
 """Run a release on real servers, and keep what it returned and wrote: `record.py COMMIT`, after `surface.py COMMIT`.
 
 results.txt has the keys of the results of its examples. baseline.json, history.jsonl and the state files are as the release wrote them.
+cordon.json has the `replica-priority` of a node before its cordon, and with it.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from tools.surface import as_text, unpacked
 from lab import Deployment
 from lab.errors import LabError
 from lab.playbooks import PlaybookRun, Workspace
+from lab.priorities import priority
 from lab.releases import FOLDER, HOSTS, inventory, result_keys, run_examples
 
 
@@ -55,6 +57,24 @@ def record_states(workspace: Workspace, environment: Mapping[str, str], folder: 
         shutil.copyfile(state, folder / f"state-{name}.json")
 
 
+def record_cordon(deployment: Deployment, workspace: Workspace, environment: Mapping[str, str], folder: Path) -> None:
+    """Keep what a cordon makes of a priority that the operator has set."""
+    node = deployment.replicas()[0]
+    node.command("CONFIG", "SET", "replica-priority", 42)
+    play = {
+        "hosts": "localhost",
+        "gather_facts": False,
+        "tasks": [{"redis_ha.sentinel.cordon": {"hosts": [node.host]}}],
+    }
+    (workspace.folder / "cordon.yml").write_text(json.dumps([play]))
+    _demand(
+        workspace.run(
+            "cordon.yml", {}, project=workspace.folder, environment=environment, inventory=inventory(workspace)
+        )
+    )
+    (folder / "cordon.json").write_text(json.dumps({"before": 42, "cordoned": priority(node)}) + "\n")
+
+
 def main(arguments: Sequence[str]) -> None:
     """Write the files of one release."""
     parser = argparse.ArgumentParser(prog="record.py", description="Keeps what a release returns and writes.")
@@ -82,6 +102,8 @@ def main(arguments: Sequence[str]) -> None:
             record_history(deployment, workspace, environment, folder)
         if (tree / "roles/rolling").exists():
             record_states(workspace, environment, folder)
+        if (tree / "plugins/modules/cordon.py").exists():
+            record_cordon(deployment, workspace, environment, folder)
 
 
 if __name__ == "__main__":

@@ -37,8 +37,10 @@ SHORT_NAME = re.compile(r"^\w+: (?:>-\s+)?\"?\{\{ (\w+) \| default\(", re.MULTIL
 STEP = re.compile(r"\b(?:_phase|Step)\(\s*\"(\w+)\"")
 INTERNAL = "[INTERNAL]"
 COMMAND = re.compile(r"ansible localhost |ansible-playbook redis_ha\.sentinel\.")
-NEEDS_MORE = re.compile(r" -i | -e @|127\.0\.0\.1|confirm=|async:|sentinel\.(drill|history|move_back)")
-"""What shows that an example needs more than one deployment: an inventory, a file, a person, fixed ports, further masters, or a master that dies."""
+NEEDS_MORE = re.compile(
+    r" -i | -e @|127\.0\.0\.1|192\.0\.2\.24|servers: \[|confirm=|async:|sentinel\.(drill|history|move_back)"
+)
+"""What shows that an example needs more than one deployment: an inventory, a file, a person, fixed ports, a spare host, or a server that is gone."""
 
 
 def _yaml(text: str) -> Any:
@@ -86,6 +88,8 @@ def _documented(folder: Path) -> dict[str, dict[str, Any]]:
 def _plugin(tree: Path, parts: Mapping[str, Any]) -> Iterator[str]:
     documentation = parts["DOCUMENTATION"]
     yield "exists"
+    if INTERNAL in str(documentation):
+        yield "internal"
     yield from _options(documentation.get("options"))
     for fragment in documentation.get("extends_documentation_fragment", ()):
         if fragment.startswith(COLLECTION):

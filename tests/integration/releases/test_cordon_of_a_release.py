@@ -1,0 +1,33 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A cordon that an earlier release has stored in `replica-priority` holds, and is lifted exactly."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from lab import Deployment
+from lab.modules import run_module
+from lab.priorities import priority
+from lab.releases import HOSTS, having, kept
+
+
+@pytest.mark.parametrize("release", having("cordon.json"))
+def test_it_holds_and_is_lifted(release: str) -> None:
+    stored = json.loads(kept(release, "cordon.json"))
+    with Deployment(host=HOSTS, replicas=2, sentinels=1, down_after_ms=10_000) as deployment:
+        deployment.ask_every_second()
+        node = deployment.replicas()[0]
+        node.command("CONFIG", "SET", "replica-priority", stored["cordoned"])
+        asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+
+        again = run_module("cordon", **asked, hosts=[node.host])
+        assert [(it["cordoned"], it["priority"], it["changed"]) for it in again["nodes"]] == [
+            (True, stored["before"], False)
+        ]
+        assert run_module("failover", **asked, target=node.address)["error"] == "target_cordoned"
+        assert run_module("cordon", **asked, hosts=[node.host], state="absent")["changed"]
+        assert priority(node) == stored["before"]
