@@ -12,10 +12,12 @@
 # Every batch uses these values, because one report and one deadline cover all deployments.
 - name: Name the report
   ansible.builtin.set_fact:
-    __fleet_name: >-
-      {{ hostvars[ansible_play_hosts_all[0]].__fleet_name
-         | default(__fleet_guard.report.name | default(report_name | default('', true)) or 'fleet-' ~ now(utc=true, fmt='%Y%m%dT%H%M%SZ')) }}
+    __fleet_name: "{{ hostvars[ansible_play_hosts_all[0]].__fleet_name | default(__fleet_wanted ~ __fleet_job) }}"
     __fleet_began_s: "{{ hostvars[ansible_play_hosts_all[0]].__fleet_began_s | default(__fleet_guard.began_s) }}"
+  vars:
+    __fleet_wanted: "{{ __fleet_guard.report.name | default(report_name | default('', true)) or 'fleet-' ~ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}"
+    # AWX runs job slices as the jobs of a workflow. They start in the same second, and only their job ids differ.
+    __fleet_job: "{{ '-job' ~ awx_job_id if awx_workflow_job_id is defined else '' }}"
   run_once: true
 
 - name: Clear the results of an earlier run of this role
