@@ -19,6 +19,7 @@ CHAOS_ARGS ?=
 CLIENTS_ARGS ?=
 DOCUMENTATION ?=
 ISSUES ?=
+KILLED_ARGS ?=
 REPOSITORY ?=
 ROLLING_ARGS ?=
 VERSION ?=
@@ -96,6 +97,10 @@ slow: setup  ## Run the commands of the pages that take minutes: build the image
 .PHONY: chaos
 chaos: setup  ## Fire the faults of 300 seeds into real switchovers; CHAOS_ARGS="--seeds 7" or CHAOS_ARGS=--help goes to the program
 	@python -m bench.chaos $(CHAOS_ARGS)
+
+.PHONY: killed
+killed: setup  ## The same as chaos with --kills: kill the module before and after each command; KILLED_ARGS goes to the program
+	@python -m bench.chaos --kills $(KILLED_ARGS)
 
 .PHONY: clients
 clients: setup  ## Measure what client libraries see of a move; CLIENTS_ARGS goes to the program

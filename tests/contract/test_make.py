@@ -129,6 +129,10 @@ def test_it_reaches_a_program_that_understands_it(command: str, typed: Mapping[s
         assert any((CHECKOUT / file).exists() for file in (program[-1], path, path.with_suffix(".py"))), call
 
 
+def test_killed_is_chaos_with_kills(typed: Mapping[str, list[list[str]]]) -> None:
+    assert typed["make killed"][1:] == [["python", "-m", "bench.chaos", "--kills"]]
+
+
 def test_the_demonstration_needs_no_more_than_what_runs_it(typed: Mapping[str, list[list[str]]]) -> None:
     for command in ("make demo", 'make lab ARGS="--base-port 7000"'):
         assert typed[command][0] == ["setup.sh", "run"]
