@@ -18,7 +18,7 @@ class ActionModule(ActionBase):
 
     TRANSFERS_FILES = False
     _requires_connection = False
-    _VALID_ARGS = frozenset({"lines", "failure"})
+    _VALID_ARGS = frozenset({"lines", "warning", "failure"})
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Show the lines, and end."""
@@ -31,6 +31,8 @@ class ActionModule(ActionBase):
             heading = [f"{variables['inventory_hostname']}:"] if is_one_of_many else []
             # In one piece, so that the lines of two hosts do not mix.
             show(self._display, "\n".join([*heading, *lines]))
+        if warning := printable(str(self._task.args.get("warning") or "")):
+            self._display.warning(warning)
         if failure := printable(str(self._task.args.get("failure") or "")):
             return {**result, "changed": False, "failed": True, "msg": failure}
         return quiet({**result, "changed": False, "msg": lines}, self._display.verbosity)

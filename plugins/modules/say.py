@@ -24,6 +24,10 @@ options:
       - The lines to show.
     type: list
     elements: str
+  warning:
+    description:
+      - A warning to show after the lines.
+    type: str
   failure:
     description:
       - The message with which the task fails, after the lines. If it is empty, the task does not fail.

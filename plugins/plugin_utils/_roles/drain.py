@@ -8,6 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from .._common.host_match import host_part
@@ -22,16 +23,28 @@ def flow(
     after: Result | None = None,
     stop_on_failure: bool = False,
     cause: str = "",
+    all_masters: Result | None = None,
 ) -> dict[str, Any]:
-    """Whether to stop, why the role has failed, and the summary for the next job."""
+    """Whether to stop, why the role has failed, and the summary for the next job.
+
+    ``all_masters`` is a plan without ``master_names``, if these limit the drain.
+    """
+    stay = not_asked_for(plan, all_masters or {})
     if cause and not moved and not must_stop(plan, stop_on_failure):
         # Between the plan and the move, only the question to a person can fail.
-        return {"stop": False, "failure": cause, "summary": drain_summary({"error": NOT_CONFIRMED})}
+        return {"stop": False, "failure": cause, "summary": drain_summary({"error": NOT_CONFIRMED}, stay)}
     return {
         "stop": must_stop(plan, stop_on_failure),
         "failure": drain_failure(plan, moved or {}, after or {}) or cause,
-        "summary": drain_summary(moved or plan),
+        "summary": drain_summary(moved or plan, stay),
     }
+
+
+def not_asked_for(plan: Result, all_masters: Result) -> list[str]:
+    """The masters that stay on the hosts because ``master_names`` leaves them out."""
+    asked_for = {row["name"] for row in plan.get("masters", [])}
+    on_the_hosts = (row for row in all_masters.get("masters", []) if row["outcome"] != "unchanged")
+    return [str(row["name"]) for row in on_the_hosts if row["name"] not in asked_for]
 
 
 def drain_failure(plan: Result, moved: Result, after: Result) -> str:
@@ -74,7 +87,7 @@ def _has_failed(result: Result) -> bool:
     return "masters" not in result or bool(result.get("error"))
 
 
-def drain_summary(result: Result) -> dict[str, Any]:
+def drain_summary(result: Result, stay: Sequence[str] = ()) -> dict[str, Any]:
     """The result that the next node of a workflow gets."""
     failed = [
         master for master in result.get("masters", []) if master["outcome"] not in ("switched", "unchanged", "planned")
@@ -83,6 +96,7 @@ def drain_summary(result: Result) -> dict[str, Any]:
         "changed": bool(result.get("changed")),
         "counts": dict(result.get("counts", {})),
         "left": [str(master["name"]) for master in failed],
+        "not_asked_for": list(stay),
         "error": result.get("error"),
         "moved": {
             str(master["name"]): {"old_master": master["old_master"], "new_master": master["new_master"]}

@@ -9,7 +9,7 @@
 
 - name: Keep the result
   redis_ha.sentinel.keep:
-    value: "{{ __drain_module }}"
+    value: "{{ __drain_module | combine({'not_asked_for': __drain_flow.summary.not_asked_for}) }}"
   register: drain_result
 
 - name: Check again

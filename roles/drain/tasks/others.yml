@@ -13,3 +13,10 @@
     value: "{{ __drain_module }}"
   register: __drain_others
   changed_when: false
+
+- name: Warn of the masters that stay
+  redis_ha.sentinel.say:
+    warning: >-
+      Only {{ __drain_options.master_names | join(', ') }} is drained. These masters stay on the hosts: {{ __drain_flow.summary.not_asked_for | join(', ') }}.
+      To move every master, leave out master_name and drain_master_names.
+  when: __drain_flow.summary.not_asked_for | length > 0

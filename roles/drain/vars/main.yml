@@ -6,7 +6,8 @@
 __drain_options: "{{ __drain_guard.options }}"
 # The filter decides what follows from the results of the module.
 __drain_flow: >-
-  {{ drain_plan | redis_ha.sentinel.drain_course(drain_result, __drain_after, __drain_options.stop_on_failure, __drain_failure.msg | default('')) }}
+  {{ drain_plan | redis_ha.sentinel.drain_course(drain_result, __drain_after, __drain_options.stop_on_failure, __drain_failure.msg | default(''),
+                                                 __drain_others) }}
 
 # What the tasks of the role window need.
 __drain_window:

@@ -46,6 +46,7 @@ def test_check_mode_shows_who_would_go_where_and_then_they_go(two_hosts: Deploym
         "changed": True,
         "counts": {"switched": 2},
         "left": [],
+        "not_asked_for": [],
         "error": None,
         "moved": {name: {"old_master": old[name], "new_master": new[name]} for name in NAMES},
     }

@@ -169,9 +169,15 @@ def test_the_next_node_of_a_workflow_gets_who_was_moved_and_who_was_not() -> Non
         "changed": True,
         "counts": {"switched": 1, "refused": 1},
         "left": ["b"],
+        "not_asked_for": [],
         "error": "masters_left",
         "moved": {"a": {"old_master": f"{A}:6379", "new_master": f"{B}:6379"}},
     }
+
+
+def test_the_masters_that_a_limited_drain_leaves_on_the_hosts_are_named() -> None:
+    everything = result(master("a", "planned"), master("b", "refused"), master("c", "unchanged"))
+    assert flow(result(master("a", "planned")), all_masters=everything)["summary"]["not_asked_for"] == ["b"]
 
 
 def test_each_move_has_its_line_as_soon_as_it_has_ended() -> None:
