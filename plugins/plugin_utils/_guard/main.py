@@ -24,6 +24,7 @@ from .variables import Variables
 
 ON_THE_CONTROLLER = "__redis_ha_on_the_controller"
 """The variable of a play that is meant for localhost, and falls back to other hosts only to say that ``--limit`` has left localhost out."""
+MASTER_NAME = ("master_name", "redis_ha_master_name")
 
 
 class GuardError(Exception):
@@ -98,7 +99,7 @@ def _admit(variables: Variables, asked: Asked) -> Admitted:
         roles["options"] = _narrowed(variables, given, roles["options"])
     waivers = dict.fromkeys([*asked.waivers, *(name for role in roles.values() for name in role.get("waivers", ()))])
     _refuse_names((*findings.refused, *unknown_waivers(waivers, WAIVABLE)), _ignored(variables, known, playbook))
-    warnings = findings.warnings
+    warnings = findings.warnings + _unused_master_name(variables, playbook)
     if asked.connection or (asked.role and has_connection(asked.role)):
         check_connection(given, roles.get("options", {}).get("master_name", ""))
         warnings += _unchecked_certificates(variables, given)
@@ -158,13 +159,23 @@ def _ignored(variables: Variables, known: Known, playbook: str) -> tuple[str, ..
     followed = catalog.followed(playbook, fleet_role)
     if followed is None:
         return ()
-    watched = (known.roles | known.words | set(DRY_RUN)) - followed - known.others
+    watched = (known.roles | known.words | set(DRY_RUN)) - followed - known.others - set(MASTER_NAME)
     said = [name for name in variables.extra & watched if _asks_for_something(variables.value(name))]
     sentences = [
         f"{name} does not keep this playbook from changing anything; use --check" for name in DRY_RUN if name in said
     ]
     title = f"the playbook {playbook}" + (f" with fleet_role={fleet_role}" if fleet_role else "")
     return (*sentences, *not_followed(said, followed, known, title))
+
+
+def _unused_master_name(variables: Variables, playbook: str) -> tuple[str, ...]:
+    """A warning if a playbook that acts on all masters is given the name of one. A file that describes a site has it for other playbooks."""
+    followed = catalog.followed(playbook) or MASTER_NAME
+    return tuple(
+        f"The playbook {playbook} ignores {name}: it is not limited to one master."
+        for name in MASTER_NAME
+        if name in variables.extra and name not in followed
+    )
 
 
 def _unchecked_certificates(variables: Variables, given: Given) -> tuple[str, ...]:

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.main import MASTER_NAME
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import DRY_RUN, RESERVED_BY_ANSIBLE
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.options import READ_LATE
 
@@ -242,7 +243,7 @@ def needed(playbook, fleet_role):
 @pytest.mark.parametrize(("playbook", "fleet_role"), ACTING)
 def test_each_option_that_a_playbook_does_not_follow_is_refused(workspace, playbook, fleet_role):
     everything = catalog.role_variables() | catalog.MODULE_OPTIONS | {*catalog.short_names().values(), *DRY_RUN}
-    foreign = everything - catalog.followed(playbook, fleet_role) - RESERVED_BY_ANSIBLE.keys()
+    foreign = everything - catalog.followed(playbook, fleet_role) - RESERVED_BY_ANSIBLE.keys() - set(MASTER_NAME)
     rules = {name: rules for role in catalog.ROLES for name, rules in catalog.specs(role).items()}
     # Ansible validates the variables of the playbook's own role first. These are the short names of other playbooks' variables.
     rules |= {short: rules[name] for name, short in catalog.short_names().items() if name in rules}

@@ -164,6 +164,14 @@ def test_a_playbook_that_only_looks_accepts_the_options_of_the_others():
     assert "with fleet_role=failover" in refusal("fleet", fleet_role="failover", drain_hosts="a")
 
 
+@pytest.mark.parametrize("playbook", ["rolling_maintenance", "move_back"])
+@pytest.mark.parametrize("name", ["master_name", "redis_ha_master_name"])
+def test_a_playbook_for_all_masters_warns_of_the_name_of_one(playbook, name):
+    (warning,) = admitted(playbook, **{name: "m"}).warnings
+    assert warning == f"The playbook {playbook} ignores {name}: it is not limited to one master."
+    assert admitted(playbook, {name: "m"}).warnings == ()
+
+
 def test_unchecked_certificates_of_the_inventory_get_a_warning():
     (warning,) = admitted(inventory={"validate_certs": False}).warnings
     assert warning.startswith("Certificates are not checked")
