@@ -239,8 +239,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
 
     def _option(self, name: str) -> Any:
         """An option beside the deployments. Only the source may hold templates: a password from the environment may have braces of its own."""
-        written = self._written.get(name)
-        return self.get_option(name) if written is None else self._evaluated(name, written)
+        # Not get_option: Ansible would read an empty environment variable as the path of the current directory.
+        return self._evaluated(name, self._written.get(name))
 
     def _evaluated(self, name: str, value: Any, deployment: str = "") -> Any:
         """A value of the source, with its templates evaluated.

@@ -86,7 +86,8 @@ class LookupModule(LookupBase):
         names = [str(term) for term in terms]
         if not names or not all(name.strip() for name in names):
             raise AnsibleError("Name a master, as Sentinel does.")
-        with opened_fleet({name: self.get_option(name) for name in CONNECTION}) as pool:
+        # Ansible would read an empty environment variable as the path of the current directory.
+        with opened_fleet({name: self.get_option(name) for name in CONNECTION if name in options}) as pool:
             views = ask_sentinels(pool, names)
             found = [agreement(name, views[name], pool.endpoint) for name in names]
         missing = [voted.reason for voted in found if voted.master is None]

@@ -1,0 +1,49 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""An inventory source takes one credential. That is enough for servers with a password and TLS."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from lab import Deployment
+from lab.certificates import make_certificates
+from lab.inventories import list_inventory, write_source
+from lab.jobs import injected
+from lab.playbooks import Workspace
+
+PASSWORD = "of-the-nodes"
+
+
+@pytest.mark.parametrize("auth_clients", [False, pytest.param(True, marks=pytest.mark.exhaustive)])
+def test_one_credential_has_password_and_certificates(auth_clients: bool, workspace: Workspace, tmp_path: Path) -> None:
+    made = make_certificates(tmp_path, auth_clients=auth_clients)
+    own = {"client_cert": made.client.cert.read_text(), "client_key": made.client.key.read_text()}
+    environment = injected(
+        "Inventory source for Redis and Valkey",
+        tmp_path,
+        redis_password=PASSWORD,
+        tls=True,
+        ca_certs=made.ca.read_text(),
+        **(own if auth_clients else {}),
+    )
+    with Deployment(
+        replicas=1,
+        sentinels=1,
+        tls=made,
+        node_config=[f"requirepass {PASSWORD}", f"masterauth {PASSWORD}"],
+        sentinel_master_config=[f"sentinel auth-pass {{name}} {PASSWORD}"],
+        node_auth=(None, PASSWORD),
+    ) as deployment:
+        found = list_inventory(
+            workspace, write_source(tmp_path, {"sentinels": deployment.sentinel_addresses}), environment
+        )
+    (host,) = found.variables.values()
+    assert sorted((server["role"], server["error"]) for server in host["redis_ha_servers"]) == [
+        ("master", None),
+        ("replica", None),
+        ("sentinel", None),
+    ]
