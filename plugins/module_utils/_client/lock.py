@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from .._model.replies import ClientRow, parse_client_list
+from .._model.replies import OWN_NAME_PREFIX, ClientRow, parse_client_list
 from .connection import Client
 
-LOCK_NAME = "redis_ha.sentinel:failover"
+LOCK_NAME = f"{OWN_NAME_PREFIX}failover"
 
 
 def take_lock(client: Client) -> ClientRow | None:

@@ -15,6 +15,7 @@ from .._model.address import Address
 from .._model.errors import LinkError, ServerError
 from .._model.profile import parse_commands
 from .connection import KILL_CLIENTS, Client
+from .demotion import demote_node
 
 
 def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewrite: bool) -> bool:
@@ -29,7 +30,7 @@ def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewr
     try:
         if parse_commands(str(client.query("INFO", "commandstats"))).intersection(unless_it_ran):
             return False
-        client.execute_once("REPLICAOF", master.host, master.port)
+        demote_node(client, master)
     except ServerError:
         return False
     with suppress(LinkError):

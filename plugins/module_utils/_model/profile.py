@@ -15,14 +15,13 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Callable, NamedTuple
 
+from .replies import ClientRow, parse_client_list
+
 Fingerprint = Callable[[str], str]
 
 _WORD = re.compile(r"\(.*?\)(?= |$)|\S+")
 """One rule of ``ACL LIST``. A selector has blanks within its brackets."""
 _NO_RULES = frozenset({"on", "off", "nopass", "resetchannels", "sanitize-payload", "skip-sanitize-payload", "alldbs"})
-_CLIENT_FIELD = re.compile(r"(?:^| )(id|name|flags|db|user)=(\S*)")
-_SENTINEL = re.compile(r"sentinel-[0-9a-f]{8}-(cmd|pubsub)")
-_OUR_NAME = "redis_ha.sentinel:"
 
 
 class User(NamedTuple):
@@ -48,13 +47,14 @@ class User(NamedTuple):
 class Clients(NamedTuple):
     """The connections of applications: how many each user has, which users subscribe, and the highest database that is selected.
 
-    ``of_sentinels`` has the users as which Sentinels are logged in.
+    ``of_sentinels`` has the users as which Sentinels are logged in, and ``rows`` the applications' connections themselves.
     """
 
     by_user: Mapping[str, int]
     subscribers: frozenset[str]
     highest_database: int
     of_sentinels: frozenset[str] = frozenset()
+    rows: tuple[ClientRow, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -99,21 +99,15 @@ def _user(rules: list[str], fingerprint: Fingerprint) -> User:
 
 def parse_clients(text: str, own_id: object) -> Clients:
     """Read the reply of ``CLIENT LIST``. Replicas, Sentinels and the connections of this collection do not count."""
-    rows = [dict(_CLIENT_FIELD.findall(line)) for line in text.splitlines()]
-    users = [(row["user"], row) for row in rows if "user" in row and row.get("id") != str(own_id)]
-    applications = [(user, row) for user, row in users if _is_application(row)]
-    databases = (row.get("db", "") for _user, row in applications)
+    others = [row for row in parse_client_list(text) if row.user and row.id != own_id]
+    applications = tuple(row for row in others if row.is_application)
     return Clients(
-        by_user=Counter(user for user, _row in applications),
-        subscribers=frozenset(user for user, row in applications if "P" in row.get("flags", "")),
-        highest_database=max((int(it) for it in databases if it.isdecimal()), default=0),
-        of_sentinels=frozenset(user for user, row in users if _SENTINEL.fullmatch(row.get("name", ""))),
+        by_user=Counter(row.user for row in applications),
+        subscribers=frozenset(row.user for row in applications if row.is_subscriber),
+        highest_database=max((row.database for row in applications), default=0),
+        of_sentinels=frozenset(row.user for row in others if row.is_sentinel),
+        rows=applications,
     )
-
-
-def _is_application(row: Mapping[str, str]) -> bool:
-    name = row.get("name", "")
-    return not ({"S", "M"} & set(row.get("flags", "")) or _SENTINEL.fullmatch(name) or name.startswith(_OUR_NAME))
 
 
 def parse_commands(text: str) -> frozenset[str]:

@@ -76,18 +76,18 @@ def _count(value: str, name: str) -> int:
     return int(found[1]) if found else 0
 
 
-def is_application(row: ClientRow) -> bool:
-    """Whether a connection is not that of a replica, a master, a subscriber, a monitor, a Sentinel or this collection."""
-    return set(row.flags).isdisjoint("SMPO") and not row.is_sentinel and not row.name.startswith("redis_ha.sentinel")
+def may_write(row: ClientRow) -> bool:
+    """Whether a connection is an application's, and not a subscriber."""
+    return row.is_application and not row.is_subscriber
 
 
 def writers(rows: Iterable[ClientRow], refused: Collection[str] = ()) -> list[ClientRow]:
     """The connections of applications whose last command writes, or is one of the ``refused`` commands."""
-    return [row for row in rows if is_application(row) and (row.command in refused or _WRITES.fullmatch(row.command))]
+    return [row for row in rows if may_write(row) and (row.command in refused or _WRITES.fullmatch(row.command))]
 
 
 def clients_in_words(rows: Collection[ClientRow]) -> str:
     """Name clients by their hosts, for example ``2 connections from 192.0.2.5 (shop)``. Behind a proxy the host is that of the proxy."""
-    places = Counter(row.address.rpartition(":")[0] + (f" ({row.name[:60]})" if row.name else "") for row in rows)
+    places = Counter(row.host + (f" ({row.name[:60]})" if row.name else "") for row in rows)
     named = [f"{count} connection{'s' * (count > 1)} from {place}" for place, count in places.most_common(5)]
     return ", ".join(named) + (f" and from {len(places) - 5} more" if len(places) > 5 else "")

@@ -13,7 +13,7 @@ import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NamedTuple
 
 from .address import Address
 from .reply_forms import is_port
@@ -387,9 +387,26 @@ def parse_role(reply: Sequence[Any]) -> Role:
     return Role(str(reply[0]), int(reply[1]) if reply[0] == "master" else 0)
 
 
-@dataclass(frozen=True)
-class ClientRow:
-    """One line of ``CLIENT LIST``. In ``flags``, ``b`` marks a connection whose command waits, and ``M`` the link to the master."""
+BLOCKING_READS = frozenset(
+    {"blpop", "brpop", "brpoplpush", "blmove", "blmpop", "bzpopmin", "bzpopmax", "bzmpop", "xread", "xreadgroup"}
+)
+"""The commands in which workers wait for a job. ``WAIT`` blocks too, but follows a write that a library may resend with it."""
+OWN_NAME_PREFIX = "redis_ha.sentinel:"
+"""How the names of this collection's connections begin."""
+_SENTINEL_NAME = re.compile(r"sentinel-[0-9a-f]{8}-(cmd|pubsub)")
+_CLIENT_FIELD = re.compile(r" (id|addr|name|age|idle|flags|db|qbuf|obl|oll|cmd|user|lib-name|lib-ver)=(\S*)")
+
+
+class ClientRow(NamedTuple):
+    """One line of ``CLIENT LIST``.
+
+    Attributes:
+        flags: ``b`` marks a connection whose command waits, ``x`` one inside ``MULTI``, and ``M`` the link to the master.
+        command: The command that waits, or else the last one.
+        library: What the client calls its library, from Redis 7.2 on.
+        has_input: Whether it has sent more than the server has run.
+        has_output: Whether the server has replies for it that are not sent yet. Closing the connection discards them.
+    """
 
     id: int
     name: str
@@ -399,6 +416,16 @@ class ClientRow:
     command: str = ""
     age_s: int = 10**9
     idle_s: int = 10**9
+    database: int = 0
+    library: str = ""
+    library_version: str = ""
+    has_input: bool = False
+    has_output: bool = False
+
+    @property
+    def host(self) -> str:
+        """Where the connection comes from. Behind a proxy that is the proxy."""
+        return self.address.rpartition(":")[0].strip("[]")
 
     @property
     def is_ordinary(self) -> bool:
@@ -408,27 +435,53 @@ class ClientRow:
     @property
     def is_sentinel(self) -> bool:
         """Whether the connection has a name that Sentinel gives. Each Sentinel reconnects to an old master once it hears that it is a replica."""
-        return re.fullmatch(r"sentinel-[0-9a-f]{8}-(cmd|pubsub)", self.name) is not None
+        return _SENTINEL_NAME.fullmatch(self.name) is not None
+
+    @property
+    def is_application(self) -> bool:
+        """Whether the connection is not that of a replica, a master, a monitor, a Sentinel or this collection."""
+        return set(self.flags).isdisjoint("SMO") and not self.is_sentinel and not self.name.startswith(OWN_NAME_PREFIX)
+
+    @property
+    def is_subscriber(self) -> bool:
+        return "P" in self.flags
+
+    @property
+    def is_waiting(self) -> bool:
+        """Whether its command waits: in a blocking command, or for the end of a pause."""
+        return "b" in self.flags
+
+    @property
+    def is_in_transaction(self) -> bool:
+        return "x" in self.flags
+
+    @property
+    def is_blocked(self) -> bool:
+        """Whether it waits in a blocking read. Inside ``MULTI`` no command blocks."""
+        return self.is_waiting and self.command in BLOCKING_READS and not self.is_in_transaction
 
 
 def parse_client_list(text: str) -> tuple[ClientRow, ...]:
     """Read the reply of ``CLIENT LIST``."""
-    rows = []
-    for line in text.splitlines():
-        fields = dict(part.split("=", 1) for part in line.split() if "=" in part)
-        rows.append(
-            ClientRow(
-                _number(fields, "id"),
-                fields.get("name", ""),
-                fields.get("addr", ""),
-                fields.get("user", ""),
-                fields.get("flags", ""),
-                fields.get("cmd", ""),
-                _number(fields, "age", 10**9),
-                _number(fields, "idle", 10**9),
-            )
-        )
-    return tuple(rows)
+    return tuple(_client_row(dict(_CLIENT_FIELD.findall(f" {line}"))) for line in text.splitlines())
+
+
+def _client_row(fields: Mapping[str, str]) -> ClientRow:
+    return ClientRow(
+        _number(fields, "id"),
+        fields.get("name", ""),
+        fields.get("addr", ""),
+        fields.get("user", ""),
+        fields.get("flags", ""),
+        fields.get("cmd", ""),
+        _number(fields, "age", 10**9),
+        _number(fields, "idle", 10**9),
+        _number(fields, "db"),
+        fields.get("lib-name", ""),
+        fields.get("lib-ver", ""),
+        fields.get("qbuf", "0") != "0",
+        fields.get("obl", "0") != "0" or fields.get("oll", "0") != "0",
+    )
 
 
 SENTINEL_SUBSCRIBER = re.compile(r"sentinel-([0-9a-f]{8})-pubsub")

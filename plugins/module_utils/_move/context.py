@@ -9,7 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field
 from typing import Callable
@@ -21,7 +21,7 @@ from .._client.timeline import Timeline
 from .._model.address import Address
 from .._model.entry_kinds import EntryKind
 from .._model.errors import failure
-from .._model.replies import Event
+from .._model.replies import ClientRow, Event
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._model.steps import Step
@@ -73,6 +73,7 @@ class Run:
         record: What the result is made from.
         shared: What this run shares with runs that move other masters.
         unsubscribed: The Sentinels that send no events. ``None`` before the run has subscribed.
+        clients: The connections of the old master right before the fence.
         stranded: The clients that may come back to the old master. ``None`` before its connections are closed.
         run_ids: The run id of each candidate when it was seen to have caught up. A restart before that has cost it nothing.
         announced_in_vain: A replica that a hello of this move named, and that was not promoted. Sentinel's ``+switch-master`` to it shows no master.
@@ -88,6 +89,7 @@ class Run:
     record: Record = field(default_factory=Record)
     shared: Shared = field(default_factory=Shared)
     unsubscribed: tuple[Address, ...] | None = None
+    clients: Sequence[ClientRow] = ()
     stranded: Stranded | None = None
     run_ids: dict[Address, str] = field(default_factory=dict)
     announced_in_vain: Address | None = None

@@ -22,7 +22,7 @@ from .._model.refusals import (
     REFUSAL_QUESTIONS,
     Refusals,
     clients_in_words,
-    is_application,
+    may_write,
     parse_refusals,
     writers,
 )
@@ -66,7 +66,7 @@ def time_to_wait_s(rows: Sequence[ClientRow], now: Refusals, before: Refusals) -
         before: What it had refused when the run began.
     """
     refused = [name for name, count in now.commands.items() if count and name in MAY_WRITE]
-    active = [row for row in rows if is_application(row) and row.idle_s <= ACTIVE_S]
+    active = [row for row in rows if may_write(row) and row.idle_s <= ACTIVE_S]
     count = now.since(before).writes
     # Each client that leaves by itself was refused once, and has opened a connection to be refused again.
     has_stayed = bool(active) and (count or 0) > max(0, now.connections - before.connections)
@@ -161,7 +161,7 @@ class Stranded:
         if self._unexplained < MOST_UNEXPLAINED:
             return found
         self._unexplained = 0
-        return [row for row in rows if is_application(row) and row.idle_s <= ACTIVE_S]
+        return [row for row in rows if may_write(row) and row.idle_s <= ACTIVE_S]
 
     def _note(self) -> str:
         if self._is_master:

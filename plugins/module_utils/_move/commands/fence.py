@@ -10,16 +10,18 @@ from __future__ import annotations
 
 import contextlib
 from abc import ABC, abstractmethod
+from collections.abc import Sequence
 from typing import Callable
 
 from ..._checks.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from ..._client.clock import Clock
 from ..._client.connection import Client, Reply, raise_first_error
+from ..._client.demotion import closing
 from ..._client.polling import polling_loop
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import LinkError, ReplyError, ServerError, failure
-from ..._model.replies import Position, Replication, parse_info, parse_replication
+from ..._model.replies import ClientRow, Position, Replication, parse_info, parse_replication
 from ..._plan.fence import SURE_PART_OF_LEASE, FenceKind, longest_pause_ms
 from ..._plan.plan import Plan
 from ..context import Run
@@ -27,6 +29,7 @@ from ..values import FenceSettings
 
 FENCE_SETTINGS = ("min-replicas-to-write", "min-replicas-max-lag")
 CHANGES = ("rdb_changes_since_last_save", "rdb_last_save_time")
+STATE_QUESTIONS: list[tuple[object, ...]] = [("INFO", "replication"), ("INFO", "clients")]
 PING_BYTES = 14
 """What the ping of a master adds to its offset. Every write is longer."""
 LIFT_AGAIN_FOR_S = 3.0
@@ -52,6 +55,7 @@ class Fence(ABC):
         address: The node.
         position: The position of the node when writes stopped.
         raised_at_s: When writes stopped, in monotonic seconds.
+        blocked_clients: How many of its connections waited in a blocking command then.
         demoted: Whether this fence has told the node to become a replica.
         held: Whether it is known that no client wrote between the fence and the demotion. For a pause this is never known: only the offset counts.
     """
@@ -66,6 +70,7 @@ class Fence(ABC):
         self._up = False
         self.address = client.address
         self.position = Position("", -1)
+        self.blocked_clients = 0
         self.demoted = False
         self.held = False
         self.raised_at_s = 0.0
@@ -83,8 +88,16 @@ class Fence(ABC):
         info = self._stop_writes()
         self.raised_at_s = self._clock.now_s()
         self.position = _master_position(self.address, info)
+        blocked = parse_info(info).get("blocked_clients", "")
+        self.blocked_clients = int(blocked) if blocked.isdecimal() else 0
 
-    def demote(self, new_master: Address, save_role: bool, meanwhile: Callable[[], None] = lambda: None) -> Position:
+    def demote(
+        self,
+        new_master: Address,
+        save_role: bool,
+        meanwhile: Callable[[], None] = lambda: None,
+        to_close: Sequence[ClientRow] = (),
+    ) -> Position:
         """Make this node a replica of ``new_master`` and lift the fence, in one transaction.
 
         Args:
@@ -92,6 +105,7 @@ class Fence(ABC):
             save_role: Whether the transaction also rewrites the configuration file, so that a restart does not make the node a master again.
                 If only that fails, the demotion holds; a later step tries again, and reports it.
             meanwhile: Called while the transaction is on its way.
+            to_close: The connections that it closes first.
 
         Returns:
             The last position that this node reached as a master.
@@ -110,7 +124,8 @@ class Fence(ABC):
             raise
         commands = self._demotion(("REPLICAOF", new_master.host, new_master.port))
         saving = [("CONFIG", "REWRITE")] if save_role else []
-        results = self._commit(client, connection_id, [*commands, *saving], timeout_s, meanwhile)
+        results = self._commit(client, connection_id, [*closing(to_close), *commands, *saving], timeout_s, meanwhile)
+        results = results[len(to_close) :]
         raise_first_error(results[: len(commands)])
         self._up, self.demoted = False, True
         return self._last_position(results)
@@ -190,7 +205,7 @@ class Fence(ABC):
 
     @abstractmethod
     def _stop_writes(self) -> str:
-        """Stop writes, and return ``INFO replication`` of that instant."""
+        """Stop writes, and return ``INFO replication`` and ``INFO clients`` of that instant."""
 
     @abstractmethod
     def _time_for_demotion_s(self) -> float | None:
@@ -245,11 +260,11 @@ class PauseFence(Fence):
     def _stop_writes(self) -> str:
         connection_id = self._client.open_transaction()
         self._stands_until_s = self._clock.now_s() + SURE_PART_OF_LEASE * self._plan.lease_ms / 1000
-        results = self._commit(self._client, connection_id, [_pause(self._plan.lease_ms), ("INFO", "replication")])
+        results = self._commit(self._client, connection_id, [_pause(self._plan.lease_ms), *STATE_QUESTIONS])
         raise_first_error(results)
         self._renewed_at_s = self._clock.now_s()
         self._ends_at_s = self._renewed_at_s + self._plan.lease_ms / 1000
-        return str(results[1])
+        return "\n".join(results[1:])
 
     def _time_for_demotion_s(self) -> float:
         """The rest of the lease. So a demotion that is held up can be revoked before the node takes writes again."""
@@ -314,10 +329,10 @@ class SettingsFence(Fence):
         return _replication(info).position
 
     def _changes_and_info(self) -> tuple[tuple[str, ...], str]:
-        """The count of changes, with the time of the save since which it counts, and ``INFO replication``, which is read after the count."""
-        persistence, info = self._client.query_many([("INFO", "persistence"), ("INFO", "replication")])
+        """The count of changes, with the time of the save since which it counts, and the node's state, which is read after the count."""
+        persistence, *state = self._client.query_many([("INFO", "persistence"), *STATE_QUESTIONS])
         fields = parse_info(persistence)
-        return tuple(fields.get(name, "") for name in CHANGES), str(info)
+        return tuple(fields.get(name, "") for name in CHANGES), "\n".join(state)
 
     def _let_writes_go(self) -> None:
         if self._settings:

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ..._checks.commands import is_asked
+from ..._client.demotion import closing_blocked_workers
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ServerError
@@ -66,8 +67,10 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
     """Make a second master, which no Sentinel reports, a replica. A proxy that looks at roles may have sent writes to it: then they are lost."""
     node = run.snapshot.node(address)
     old = node is not None and node.compatible_version < (6, 2, 0)
+    client = run.pool.node(address)
+    closing = closing_blocked_workers(client)
     before = replication(run, address) if old else None
-    info, _ok = run.pool.node(address).transact(("INFO", "replication"), ("REPLICAOF", master.host, master.port))
+    *_closed, info, _ok = client.transact(*closing, ("INFO", "replication"), ("REPLICAOF", master.host, master.port))
     own = parse_replication(parse_info(info))
     if before is not None and own.offset - before.offset in OWN_TRANSACTION_BYTES:
         own = before

@@ -11,6 +11,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from ..._checks.commands import is_asked
+from ..._client.demotion import demote_node
 from ..._model.address import Address
 from ..._model.errors import FailoverError, ReplyError, ServerError, failure
 from ..commands.config_files import rewrite
@@ -73,7 +74,7 @@ def demote_if_replaced(run: Run, master: Address, poll: SentinelPoll) -> bool:
         )
         return True
     try:
-        run.pool.node(master).execute_once("REPLICAOF", other.host, other.port)
+        demote_node(run.pool.node(master), other)
     except ServerError as error:
         # Perhaps only the answer is lost.
         if role(run, master) != "replica":

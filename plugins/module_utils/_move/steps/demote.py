@@ -14,6 +14,7 @@ from typing import Union
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import LinkError, ReplyError, ServerError, failure
+from ..._model.libraries import blocked_workers
 from ..._model.replies import Position, Replication
 from ..._model.steps import DEMOTE
 from ..._plan.fence import FenceKind
@@ -22,21 +23,22 @@ from ..commands.fence import Fence, LeaseExpiredError, lift_fence
 from ..context import Run, each
 from ..faults.demotion_in_doubt import demotion_in_doubt, position_after_doubt
 from ..faults.rollback import roll_back
+from ..queries.clients import Rows
 from ..queries.nodes import FAST_ANSWER_S, LATE_BYTES_WAIT_S, replication, replications, wait_applied, why_behind
 from ..values import Demotion, SentinelPoll
 
 Answers = Mapping[Address, Union[Replication, ServerError]]
 
 
-def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> Demotion | None:
-    """Make the old master a replica.
+def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, clients: Rows) -> Demotion | None:
+    """Make the old master a replica. ``clients`` are those of its connections that were listed under the fence.
 
     Returns:
         ``None`` if the old master may have acknowledged more than a candidate has. Then it is still the master, or the master again.
     """
     with run.step(DEMOTE):
         try:
-            final, answers = _demote_once(run, plan, fence, poll)
+            final, answers = _demote_once(run, plan, fence, poll, clients)
         except LeaseExpiredError:
             # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite the late writes.
             _record_pause(run, lift_fence(run, fence), "the pause ran out before the demotion")
@@ -105,7 +107,7 @@ def _behind(run: Run, plan: Plan, fence: Fence, final: Position, answers: Answer
     return wait_applied(run, tuple(late), final, run.clock.now_s() + LATE_BYTES_WAIT_S)
 
 
-def _demote_once(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> tuple[Position, Answers]:
+def _demote_once(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, clients: Rows) -> tuple[Position, Answers]:
     """Demote. Return the last position of the old master, and what the replica to promote said in the same round trip."""
     answers: dict[Address, Replication | ServerError] = {}
 
@@ -119,7 +121,9 @@ def _demote_once(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> tupl
             wait_applied(
                 run, (plan.replica_to_promote, *plan.other_candidates), reached, run.clock.now_s() + LATE_BYTES_WAIT_S
             )
-        return fence.demote(plan.replica_to_promote, run.request.rewrite_config, ask_replica), answers
+        return fence.demote(
+            plan.replica_to_promote, run.request.rewrite_config, ask_replica, blocked_workers(clients)
+        ), answers
     except ReplyError as error:
         if fence.demoted:
             raise demotion_in_doubt(

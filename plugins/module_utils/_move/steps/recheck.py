@@ -36,7 +36,7 @@ def recheck(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
     with run.step(RECHECK):
         client = run.pool.node(plan.old_master)
         try:
-            check_lock(run, run.pool.lock(plan.old_master))
+            run.clients = check_lock(run, run.pool.lock(plan.old_master))
             role = parse_role(client.query("ROLE"))
             _ask_candidates(run, plan)
         except ServerError as error:

@@ -46,7 +46,7 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
     began_s = run.clock.now_s()
     try:
         raise_fence(run, plan, fence)
-        demotion = demote(run, plan, fence, catch_up(run, plan, fence))
+        demotion = demote(run, plan, fence, *catch_up(run, plan, fence))
     except FailoverError as error:
         fence.lift_if_up()
         if plan.fence == FenceKind.MIN_REPLICAS and error.code != "fence_left":

@@ -60,8 +60,8 @@ class Node:
             raise LinkError(str(R), "it does not answer in time")
         return self._statistics
 
-    def execute_once(self, *command: object) -> None:
-        self.told.append(command[0])
+    def execute_many_once(self, commands: list[tuple[object, ...]]) -> None:
+        self.told += [command[0] for command in commands]
 
     def query_many(self, commands: list[tuple[object, ...]], keep_errors: bool) -> None:
         self.told += [command[1] for command in commands]

@@ -1,0 +1,51 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Makes a master a replica without ending the workers that wait on it in a blocking read.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from .._model.address import Address
+from .._model.errors import ReplyError
+from .._model.libraries import blocked_workers
+from .._model.replies import ClientRow, parse_client_list
+from .connection import Client
+
+NOBODY = 2**63 - 1
+"""The id of no connection. To close it shows whether the node permits closing."""
+
+
+def closing(rows: Iterable[ClientRow]) -> list[tuple[object, ...]]:
+    """The commands that close these connections. One that is gone by then is no error."""
+    return [("CLIENT", "KILL", "ID", row.id) for row in rows]
+
+
+def closing_blocked_workers(client: Client) -> list[tuple[object, ...]]:
+    """The commands to send right before ``REPLICAOF``. None if the node would refuse them, so they cannot abort a transaction.
+
+    Raises:
+        LinkError: The node cannot be asked.
+    """
+    try:
+        workers = blocked_workers(parse_client_list(client.query("CLIENT", "LIST")))
+        if workers:
+            client.query("CLIENT", "KILL", "ID", NOBODY)
+    except ReplyError:
+        return []
+    return closing(workers)
+
+
+def demote_node(client: Client, master: Address) -> None:
+    """Make a master follow another one, and close its blocked workers in the same write. ``REPLICAOF`` is sent once.
+
+    This needs no fence: a job that the node hands out meanwhile is still on the master that it is about to copy.
+
+    Raises:
+        ServerError: The demotion has failed, or is in doubt.
+    """
+    client.execute_many_once([*closing_blocked_workers(client), ("REPLICAOF", master.host, master.port)])

@@ -1,0 +1,80 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a connection gets from a master that is demoted. Real servers, and plain sockets, which hide nothing."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from typing import Any
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.demotion import demote_node
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access, ConnectionOptions
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+
+from lab import Deployment
+from lab.disturbed_run import run_with
+from lab.process import Process
+from lab.servers import specs_to_test
+
+POPS = ("BRPOP jobs 0", "BRPOPLPUSH jobs taken 0", "BZPOPMIN marker 0", "XREAD BLOCK 0 STREAMS events $")
+
+
+@contextmanager
+def connection(node: Process, *setup: str) -> Iterator[socket.socket]:
+    with socket.create_connection((node.host, node.port), timeout=60) as opened:
+        for command in setup:
+            opened.sendall(f"{command}\r\n".encode())
+            assert opened.recv(100) == b"+OK\r\n"
+        yield opened
+
+
+def block(deployment: Deployment, node: Process, opened: socket.socket, command: str) -> None:
+    def blocked() -> int:
+        with node.client() as client:
+            return sum("b" in row["flags"] for row in client.client_list())
+
+    before = blocked()
+    opened.sendall(f"{command}\r\n".encode())
+    deployment.wait_for(lambda: blocked() > before, 30, f"{command} to wait")
+
+
+def rest(opened: socket.socket) -> bytes:
+    """Everything that the server sends until it closes the connection."""
+    return b"".join(iter(lambda: opened.recv(1000), b""))
+
+
+def move(deployment: Deployment, actions: dict[str, Any] | None = None, **options: Any) -> dict[str, Any]:
+    given = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options}
+    result = run_with(actions or {}, given)
+    assert (result["outcome"], result["lossless"]) == ("switched", True), result
+    return result
+
+
+@pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1"))
+def test_a_blocked_worker_is_closed_and_never_told_unblocked(server: str) -> None:
+    with Deployment(server) as deployment, ExitStack() as stack:
+        old = deployment.master()
+        *workers, latecomer = (stack.enter_context(connection(old)) for _each in range(len(POPS) + 1))
+        for worker, command in zip(workers, POPS, strict=True):
+            block(deployment, old, worker, command)
+        # This one blocks after the listing that precedes the fence.
+        move(deployment, {"fence": lambda _run: block(deployment, old, latecomer, "BLPOP other 0")})
+        assert [rest(worker) for worker in (*workers, latecomer)] == [b""] * (len(POPS) + 1)
+
+
+@pytest.mark.parametrize(("rules", "told"), [("+@all", b""), ("+@all -client", b"-UNBLOCKED")])
+def test_a_second_master_is_demoted_with_or_without_the_permission_to_close(rules: str, told: bytes) -> None:
+    with Deployment("redis-7.0", replicas=0, sentinels=0, node_config=[f"user mover on >secret {rules}"]) as deployment:
+        node = deployment.master()
+        pool = ConnectionPool(ConnectionOptions((), node_access=Access(username="mover", password="secret")))
+        with connection(node) as worker:
+            block(deployment, node, worker, POPS[0])
+            demote_node(pool.node(Address(node.host, node.port)), Address(node.host, 1))
+            pool.close()
+            assert rest(worker).partition(b" ")[0] == told
+        assert node.command("ROLE")[0] == "slave"
