@@ -68,8 +68,8 @@ class Given:
     def of(self, variable: str) -> Any:
         """The value of a variable. The files of the playbooks would take an undefined one for one that is not set, so their sources are read first."""
         name = self.spelled(variable)
-        if name == variable and variable in self.short_names:
-            self.in_inventory(variable)
+        if name == variable and variable in self.short_names and (found := self.in_inventory(variable)) is not None:
+            return found
         return self.value(name)
 
 

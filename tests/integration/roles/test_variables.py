@@ -1,0 +1,140 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The playbooks with the inventory and the files of variables that people have: through real Ansible, on real servers."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from lab import Deployment
+
+pytestmark = pytest.mark.timeout(600)
+HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
+ALIASES = dict(zip(HOSTS, ("redis-a", "redis-b", "redis-c"), strict=True))
+NAMES = ("shop", "search")
+QUICK = {f"failover_{part}": False for part in ("precheck", "postcheck", "report")}
+
+
+@pytest.fixture(scope="module")
+def site():
+    with Deployment("redis-7.0", masters=NAMES, host=HOSTS) as running:
+        running.ask_every_second()
+        yield running
+
+
+def host(process):
+    return process.address.rpartition(":")[0]
+
+
+def inventory(workspace, folder, **group_vars):
+    """Write an inventory with an alias for each host, and return the words that name it."""
+    (folder / "group_vars").mkdir()
+    hosts = "".join(f"{alias} ansible_host={address}\n" for address, alias in ALIASES.items())
+    (folder / "hosts.ini").write_text(f"[redis]\n{hosts}")
+    (folder / "group_vars/all.json").write_text(json.dumps({"report_directory": str(workspace.reports), **group_vars}))
+    return f"-i {folder}/hosts.ini"
+
+
+def extra(folder, **variables):
+    (folder / "site.json").write_text(json.dumps(variables))
+    return f"-e @{folder}/site.json"
+
+
+def play(workspace, name, *words, **environment):
+    status, output = workspace.type(f"ansible-playbook redis_ha.sentinel.{name} {' '.join(words)}", **environment)
+    return status, " ".join(output.split())
+
+
+def test_guards_that_are_made_of_hostvars_hold(site, workspace, tmp_path):
+    old, (avoided, wanted) = site.master("shop"), site.replicas("shop")
+    address = "{{{{ hostvars['{}'].ansible_host }}}}".format
+    guards = {
+        "failover_expected_master": f"{address(ALIASES[host(wanted)])}:{wanted.port}",
+        "failover_avoid": address(ALIASES[host(avoided)]),
+        "failover_target": address(ALIASES[host(wanted)]),
+    }
+    given = extra(tmp_path, sentinels=site.sentinel_addresses, master_name="shop", **QUICK)
+    status, output = play(workspace, "failover", inventory(workspace, tmp_path, **guards), given)
+    assert f"shop: target {host(wanted)}; away from {host(avoided)}; expected {wanted.address}" in output
+    assert status == 2, output
+    assert site.master("shop") is old
+
+
+HOOK = """
+- name: Write down what a hook sees
+  ansible.builtin.copy:
+    dest: "{{{{ seen_file }}}}"
+    content: "{{{{ dict(names | zip(query('ansible.builtin.vars', *names))) | to_json }}}}"
+    mode: "0600"
+  vars:
+    names: {names}
+- name: Keep the master where it is
+  ansible.builtin.fail:
+"""
+
+
+def test_hooks_read_the_options_by_the_names_of_the_roles(site, workspace, tmp_path):
+    master = site.master("shop")
+    of_the_inventory = {
+        "redis_ha_master_name": "search",
+        "redis_ha_sentinels": [site.master("search").address],
+        "redis_ha_max_lag_bytes": 20_000_000,
+        "failover_avoid": ["redis-x"],
+        "failover_not_after": "2h",
+        "prefer": [host(site.replicas("shop")[0])],
+        "failover_prefer": ["127.0.0.8"],
+        "seen_file": str(tmp_path / "seen.json"),
+    }
+    given = {"sentinels": site.sentinel_addresses, "master_name": "shop", "avoid": host(master), "not_after": ""}
+    wanted = {
+        **dict.fromkeys(("master_name", "redis_ha_master_name", "failover_master_name"), "shop"),
+        "redis_ha_sentinels": site.sentinel_addresses,
+        "failover_avoid": host(master),
+        "failover_not_after": "2h",
+        "failover_prefer": of_the_inventory["prefer"],
+        "failover_target": "",
+        "failover_confirm": False,
+        "failover_promotion": "auto",
+        "failover_strategy": "auto",
+        "failover_delegate_to": "localhost",
+        "redis_ha_redis_password": "",
+        "redis_ha_waivers": [],
+        "redis_ha_address_map": {},
+        "redis_ha_rewrite_config": True,
+    }
+    as_text = {"failover_max_lag_bytes": "20000000", "redis_ha_tls": "false", "redis_ha_validate_certs": "true"}
+    (tmp_path / "before.yml").write_text(HOOK.format(names=[*wanted, *as_text]))
+    given = extra(tmp_path, **given, failover_before_tasks=str(tmp_path / "before.yml"), **QUICK)
+    _status, output = play(workspace, "failover", inventory(workspace, tmp_path, **of_the_inventory), given)
+    assert (tmp_path / "seen.json").exists(), output
+    seen = json.loads((tmp_path / "seen.json").read_text())
+    # Up to ansible-core 2.18 a template makes text of a number.
+    assert {name: str(seen.pop(name)).lower() for name in as_text} == as_text
+    assert seen == wanted
+    assert site.master("shop") is master
+
+
+@pytest.mark.parametrize("playbook", ["move_back", pytest.param("rolling_maintenance", marks=pytest.mark.exhaustive)])
+def test_a_file_that_names_a_master_serves_the_playbooks_for_all_masters(site, workspace, tmp_path, playbook):
+    needed = {
+        "move_back": {"move_back_targets": {"shop": site.master("shop").address}, "move_back_report": False},
+        "rolling_maintenance": {"rolling_maintenance_tasks": "restart", "rolling_report": False},
+    }
+    given = extra(tmp_path, sentinels=site.sentinel_addresses, master_name="shop", **needed[playbook])
+    status, output = play(workspace, playbook, inventory(workspace, tmp_path), given, "--check")
+    assert status == 0, output
+    assert f"[WARNING]: The playbook {playbook} ignores master_name" in output
+
+
+def test_a_drain_that_is_limited_to_one_master_names_those_that_stay(workspace):
+    with Deployment("redis-7.0", masters=NAMES, replicas=1, sentinels=1, host=HOSTS[:2]) as two:
+        given = {"sentinels": two.sentinel_addresses, "master_name": "shop", "drain_hosts": HOSTS[0]}
+        run = workspace.run("drain.yml", {**given, "drain_report": False})
+        assert run.succeeded, run.stdout
+        assert [host(two.master(name)) for name in NAMES] == [HOSTS[1], HOSTS[0]]
+    assert "[WARNING]: Only shop is drained. These masters stay on the hosts: search." in " ".join(run.stdout.split())
+    assert run.artifacts["redis_ha_drain"]["not_asked_for"] == ["search"]
+    assert run.result("Keep the result")["not_asked_for"] == ["search"]
