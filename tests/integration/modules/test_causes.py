@@ -148,8 +148,10 @@ def test_a_sentinel_that_does_not_get_into_the_master(server: str) -> None:
         wrong.config_path.write_text(changed + "\n")
         wrong.start()
         deployment.wait_for(lambda: "s_down" in rows_of_master(wrong)["flags"], 20, "it to see the master down")
+        # The others send their hellos straight to it. Until they have, the cause would be no_quorum.
+        deployment.wait_for(lambda: rows_of_master(wrong)["num-other-sentinels"] == "2", 20, "it to meet the others")
         result = refused(deployment, redis_password="of-the-nodes")
-        assert result["error"] in ("no_quorum", "master_seen")
+        assert result["error"] == "master_seen"
         assert wrong.address in result["msg"]
         assert "auth-pass" in result["remedy"]
 

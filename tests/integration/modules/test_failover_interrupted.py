@@ -21,7 +21,7 @@ import pytest
 import redis
 
 from lab import Deployment, Process
-from lab.disturbed_run import Disturbance, run_with
+from lab.disturbed_run import Disturbance, fail_over_by_hand, run_with
 from lab.machine import times_slower
 from lab.modules import CHECKOUT, COLLECTIONS, RunningModule, run_module
 from lab.recorder import Recorder, Recording
@@ -482,7 +482,27 @@ def test_a_leader_that_would_crash_gives_in_before_it_comes_to_that() -> None:
     assert (recording.writes_lost, recording.unknown) == (0, 0)
 
 
-@pytest.mark.parametrize("step", ["probe", "demote", "trigger"])
+def test_an_operators_failover_before_the_fence_wins_and_the_run_changes_nothing(deployment: Deployment) -> None:
+    old, rival = deployment.master(), deployment.sentinels[2]
+    struck = []
+
+    def has_promoted() -> bool:
+        if not _names(rival, old):
+            return True
+        if not _is_leading(rival):
+            fail_over_by_hand(rival.address, "mymaster")
+        return False
+
+    def fail_over(_run: object) -> None:
+        struck.append(deployment.wait_for(has_promoted, 60, "the operator's failover"))
+
+    result = run_with({"probe": fail_over}, options(deployment))
+    assert struck, str(result)
+    assert (result["outcome"], result["changed"], result["lossless"]) == ("refused", False, None), str(result)
+    assert "fence_raised" not in {entry["kind"] for entry in result["timeline"]}
+
+
+@pytest.mark.parametrize("step", ["demote", "trigger"])
 def test_an_operator_fails_over_at_the_same_time(deployment: Deployment, step: str) -> None:
     """Whichever failover wins, all Sentinels agree in the end, nothing is lost, and the result is true."""
     fails_over_beside_an_operator(deployment, step)
@@ -524,6 +544,7 @@ def row_of(sentinel: Process) -> dict[str, str]:
 
 
 def fails_over_beside_an_operator(deployment: Deployment, step: str) -> None:
+    """The Sentinels' timers decide this race. Each way in which it can end has one right result."""
     rival = deployment.sentinels[2]
     with writers(deployment) as recorder:
         with disturbed_run(deployment, {"step": step, "rival": rival.address}) as process:
@@ -532,26 +553,33 @@ def fails_over_beside_an_operator(deployment: Deployment, step: str) -> None:
         print(result)
         if result["error"] in ("sentinels_split", "left_to_do") and (named := named_for_ever(deployment)):
             assert_split_is_told(named, result)
-            return
-        recording = recording_after(deployment, recorder)
+        else:
+            assert_one_master_is_told(deployment, result, recording_after(deployment, recorder))
+
+
+def assert_one_master_is_told(deployment: Deployment, result: dict[str, Any], recording: Recording) -> None:
+    """Check that the Sentinels agree, and that the result says who has moved the master, and whether writes may be lost."""
     master = deployment.master()
     assert all(_names(sentinel, master) for sentinel in deployment.sentinels)
-    if result["outcome"] in ("refused", "aborted"):
-        # The run has moved nothing. The operator's failover has no fence, and may lose writes.
-        assert (result["changed"], result["lossless"]) == (False, None), str(result)
-        return
+    assert not (result["lossless"] and recording.writes_lost), str(result)
+    if not result["changed"]:
+        # The operator's failover has no fence, and may lose writes.
+        assert result["lossless"] is None, str(result)
+        is_fenced = "fence_raised" in {entry["kind"] for entry in result["timeline"]}
+        assert result["outcome"] == "aborted" or (result["outcome"], is_fenced) == ("refused", False), str(result)
+    elif result["error"] == "moved_on":
+        # The operator's failover came second. It may have led back to the old master.
+        assert (result["outcome"], result["lossless"]) == ("incomplete", False), str(result)
+    else:
+        assert result["outcome"] == ("incomplete" if result["error"] else "switched"), str(result)
+        assert result["new_master"]["port"] == master.port, str(result)
+        assert master.address != old_master_of(result)
     if result["error"] == "rival_won":
         # The operator's failover came first. The run has not left the old master writable beside the new one.
         assert result["lossless"] is False, str(result)
         assert (
             f"{old_master_of(result)} was a second master; this run made it follow {master.address}" in result["notes"]
         )
-    assert result["outcome"] in ("switched", "incomplete"), str(result)
-    assert result["new_master"]["port"] == master.port or result["error"] == "moved_on", str(result)
-    if result["lossless"]:
-        assert recording.writes_lost == 0
-    # The operator's failover may lead back to the old master.
-    assert master.address != old_master_of(result) or result["error"] == "moved_on"
 
 
 @pytest.mark.parametrize("led_away", [False, True], ids=["", "no node is a master"])
