@@ -17,6 +17,7 @@ action_groups:
     - failover
     - forget
     - health_check
+    - recover
     - replace_host_info
     - replica
     - replication_marker

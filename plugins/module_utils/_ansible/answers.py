@@ -98,6 +98,12 @@ def _brief_drain(result: Result) -> dict[str, Any]:
     return {**_only(result, "counts", "unknown_hosts", "longest_write_gap_ms", "way_back"), "masters": concerned}
 
 
+def _brief_recovery(result: Result) -> dict[str, Any]:
+    """The table of nodes stays wherever somebody has to decide on it."""
+    table = ["nodes"] if result["outcome"] in ("planned", "refused", "aborted") else []
+    return _brief_move(result, "discarded", "silent", *table)
+
+
 def _health(result: Result, params: Result) -> str:
     names = {
         status: list(dict.fromkeys(check["name"] for check in result["checks"] if check["status"] == status))
@@ -154,6 +160,7 @@ def _watched(result: Result, params: Result) -> str:
 
 OF_FAILOVER = Answer(_moved, _brief_move)
 OF_DRAIN = Answer(None, _brief_drain)
+OF_RECOVER = Answer(None, _brief_recovery)
 OF_HEALTH = Answer(_health, _brief_health)
 OF_STATUS = Answer(None, _brief_status)
 OF_TOPOLOGY = Answer(_topology)

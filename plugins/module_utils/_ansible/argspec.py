@@ -83,6 +83,17 @@ REPLICA: dict[str, dict[str, Any]] = {
 }
 """The options of ``replica`` alone."""
 
+RECOVER: dict[str, dict[str, Any]] = {
+    "master_name": {"type": "str", "required": True},
+    "nodes": {"type": "list", "elements": "str", "default": []},
+    "target": {"type": "str"},
+    "accept_loss": {"type": "bool", "default": False},
+    "min_sentinels": {"type": "int"},
+    "rewrite_config": {"type": "bool", "default": True},
+    "timeout": {"type": "float", "default": 120.0},
+}
+"""The options of ``recover`` alone."""
+
 REPLACE_HOST: dict[str, dict[str, Any]] = {
     "old_host": {"type": "str", "required": True},
     "new_host": {"type": "str", "required": True},
@@ -159,6 +170,7 @@ ADDRESS_OPTIONS = (
     "target",
     "address",
     "servers",
+    "nodes",
     "old_host",
     "new_host",
     "avoid",

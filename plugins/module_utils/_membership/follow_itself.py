@@ -11,14 +11,10 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from .._model.address import Address
+from .._model.address import CLOSED_PORT, Address
 from .._model.errors import LinkError
 from .._model.replies import parse_role
 from .job import Job
-
-CLOSED_PORT = 1
-"""With TLS a node follows this port of its own host. At its own port it would block on its own answer, for 5 s at each attempt
-(``syncWithMaster``; seen on Redis 7.0 and Valkey 9.1)."""
 
 
 def follow_itself(job: Job, address: Address, again: bool = False) -> None:

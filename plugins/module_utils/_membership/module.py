@@ -10,6 +10,8 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any, Callable
 
 from ansible.module_utils.basic import AnsibleModule
@@ -24,11 +26,17 @@ from .job import Job
 from .stale_entries import Selection
 
 
-def run_job(module: AnsibleModule, pool: ConnectionPool, work: Callable[[Job], str]) -> dict[str, Any]:
-    """Do the work, pass its progress to the controller, and return the result."""
+@contextmanager
+def job_of(module: AnsibleModule, pool: ConnectionPool) -> Iterator[Job]:
+    """A job with the module's options that passes its progress to the controller."""
     params = module.params
     with EntriesFile(os.environ.get(ENTRIES_FILE), mask_of(params)) as entries:
-        job = Job(pool, Clock(), module.check_mode, params["timeout"], params.get("rewrite_config", True), entries.put)
+        yield Job(pool, Clock(), module.check_mode, params["timeout"], params.get("rewrite_config", True), entries.put)
+
+
+def run_job(module: AnsibleModule, pool: ConnectionPool, work: Callable[[Job], str]) -> dict[str, Any]:
+    """Do the work, and return the result."""
+    with job_of(module, pool) as job:
         return job.result_of(lambda: work(job))
 
 

@@ -14,6 +14,10 @@ from typing import Any
 
 DEFAULT_SENTINEL_PORT = 26379
 
+CLOSED_PORT = 1
+"""With TLS a node that follows itself is given this port of its own host. At its own port it would block on its own answer, for 5 s at each attempt
+(``syncWithMaster``; seen on Redis 7.0 and Valkey 9.1)."""
+
 
 @dataclass(frozen=True, order=True)
 class Address:

@@ -272,7 +272,7 @@ SECTIONS = (
             "takeover_modules": Row("The replica lacks a module in use.", _EQUALISE),
             "takeover_settings": Row("A limit of the replica is below the master's load.", _EQUALISE),
             "loss_not_accepted": Row(
-                "`strategy: plain` would lose writes: the master is up.",
+                "`strategy: plain` or `recover` would lose writes.",
                 "Use `strategy: fenced`, or set `accept_loss`.",
             ),
             "master_not_down": Row(
@@ -408,12 +408,12 @@ SECTIONS = (
             ),
             "rival_won": Row(
                 "A concurrent failover promoted a replica. The old master's last writes may be lost.",
-                "Find out who began that failover. Run again if the master is not where it should be.",
+                "Find out who began it. Rerun if the master is misplaced.",
             ),
             "writes_lost": Row(
                 "The master is back in its role, but [has copied a replica that was behind](protocol.md#if-the-pause-ends-too-early), has restarted,"
                 " or does not say what it has.",
-                "Check its data: the last writes may be missing, or all after a restart.",
+                "Check its data: writes may be missing.",
                 "The master was not moved, and writes go on. Check its data: the last writes before the demotion may be missing, or all data if a node has"
                 " restarted. Look for long pauses of this host or of the network before you run again.",
             ),
@@ -476,7 +476,7 @@ SECTIONS = (
             "promotion_in_doubt": Row(
                 "A Sentinel may still promote the replica, or [failed over while the run stalled](protocol.md#if-the-run-stalls);"
                 " the old master is a master again or unreachable; or a joined failover left no master.",
-                "Run again: the run joins the failover, finishes it, or begins a new one.",
+                "Rerun: that joins, finishes or repeats the failover.",
             ),
             "sentinels_split": Row(
                 "Sentinels of one epoch report two masters, and will never agree.",
@@ -543,6 +543,20 @@ SECTIONS = (
             "membership_unfinished": Row(
                 "A server failed after the first change, or keeps coming back.", "Check that server, and run again."
             ),
+        },
+    ),
+    Section(
+        "recover",
+        "",
+        {
+            "target_needed": Row("No node that may be promoted provably has every write.", "Choose a `target`."),
+            "target_unfit": Row(
+                "`target` is silent, loading, or in use.",
+                "Name another. `failover` moves a working master.",
+            ),
+            "master_heard": Row("Others still hear the silent master.", "Fix the network, or run elsewhere."),
+            "no_node": Row("No node is ready.", "Start one, or set `nodes`."),
+            "recovery_unfinished": Row("Something is left after the promotion.", "Fix it, and rerun."),
         },
     ),
     Section(

@@ -139,6 +139,7 @@ class ReplicaEntry:
     info_age_ms: int
     last_ok_ping_ms: int
     announced: bool
+    role_reported: str = "slave"
 
     @property
     def down(self) -> bool:
@@ -166,6 +167,7 @@ def parse_replica_entries(reply: Sequence[Sequence[Any]]) -> tuple[ReplicaEntry,
                 info_age_ms=_info_age_ms(fields),
                 last_ok_ping_ms=_number(fields, "last-ok-ping-reply"),
                 announced=fields.get("replica-announced", "1") != "0",
+                role_reported=fields.get("role-reported", "slave"),
             )
         )
     return tuple(sorted(entries, key=lambda entry: entry.address))

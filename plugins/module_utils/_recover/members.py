@@ -1,0 +1,141 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which of the nodes that were found belong to a broken deployment.
+
+Here an unrelated replication id does not make a stranger: after a power cut every node may have one. Nodes that share a history or a live link form
+a group, and a group is left alone only if something shows that it belongs to somebody else.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from .._checks.deployment_state import Situation, deployment_state
+from .._checks.markers import FENCE_MIN_REPLICAS, own_priority, without_override
+from .._model.address import CLOSED_PORT, Address
+from .._model.identity import ID_DIGITS, foreign_nodes
+from .._model.snapshot import NodeView, Snapshot
+from .history import Histories, replication_of
+
+
+@dataclass(frozen=True)
+class Members:
+    """The nodes of a snapshot, sorted.
+
+    Attributes:
+        answering: The nodes of this deployment that answer.
+        silent: Those that do not.
+        strangers: The nodes that are left alone, each with the reason.
+    """
+
+    answering: tuple[NodeView, ...]
+    silent: tuple[NodeView, ...]
+    strangers: dict[Address, str]
+
+
+def followed(node: NodeView) -> Address | None:
+    """The address that a node follows; ``None`` for a master, and for a node that does not answer."""
+    return node.replication.master if node.replication else None
+
+
+def is_linked(node: NodeView) -> bool:
+    return node.replication is not None and node.replication.link_up
+
+
+def follows_itself(snapshot: Snapshot, node: NodeView) -> bool:
+    """Whether a node is a replica that copies nobody."""
+    master = followed(node)
+    return master is not None and (snapshot.same(master, node.address) or master.port == CLOSED_PORT)
+
+
+def is_marked(node: NodeView) -> bool:
+    """Whether a recovery has given a node up: it is fenced and has a raised priority, which no switchover does to one node."""
+    priority = own_priority(node) or 0
+    return (node.number("min-replicas-to-write") or 0) >= FENCE_MIN_REPLICAS and priority != without_override(priority)
+
+
+def is_reported(snapshot: Snapshot, node: NodeView) -> bool:
+    """Whether some Sentinel reports this node as the master."""
+    return any(snapshot.same(view.current, node.address) for view in snapshot.monitoring_sentinels)
+
+
+def members_of(snapshot: Snapshot, named: Collection[Address]) -> Members:
+    """Sort the nodes of a snapshot. ``named`` are the addresses that the caller has given."""
+    given = {snapshot.identity(address) for address in named}
+    listed = {node.address for node in snapshot.nodes if is_reported(snapshot, node) or snapshot.rows(node.address)}
+    known = listed | {node.address for node in snapshot.nodes if snapshot.identity(node.address) in given}
+    strangers: dict[Address, str] = {}
+    for group in _groups(snapshot):
+        if why := _why_foreign(snapshot, group, known):
+            strangers.update({node.address: why for node in group})
+    for node in _foreign_beside_a_working_master(snapshot):
+        if node.address in listed and snapshot.identity(node.address) not in given:
+            strangers.setdefault(
+                node.address, "it has another history than the working master; if it belongs here, name it in nodes"
+            )
+    for node in snapshot.nodes:
+        if node.address not in listed and follows_itself(snapshot, node) and own_priority(node) == 0:
+            strangers[node.address] = "it was removed: it follows itself with priority 0, and no Sentinel lists it"
+    ours = [node for node in snapshot.nodes if node.address not in strangers]
+    answering = tuple(node for node in ours if node.reachable)
+    silent = tuple(
+        node
+        for node in ours
+        if not node.reachable
+        and (node.address in known or any(snapshot.same(followed(it), node.address) for it in answering))
+    )
+    return Members(answering, silent, strangers)
+
+
+def _foreign_beside_a_working_master(snapshot: Snapshot) -> tuple[NodeView, ...]:
+    """Where a master that has had replicas still takes writes, histories tell strangers apart as they do before a switchover."""
+    master = snapshot.node(snapshot.master_address)
+    is_working = deployment_state(snapshot).situation == Situation.WORKING
+    foreign = foreign_nodes(snapshot) if is_working and master and not master.was_never_followed else ()
+    return tuple(node for node in foreign if not follows_itself(snapshot, node) and not is_marked(node))
+
+
+def _groups(snapshot: Snapshot) -> list[list[NodeView]]:
+    histories = Histories(node for node in snapshot.nodes if node.reachable)
+
+    def belong_together(one: NodeView, other: NodeView) -> bool:
+        pairs = ((one, other), (other, one))
+        if any(is_linked(node) and snapshot.same(followed(node), master.address) for node, master in pairs):
+            return True
+        return one.reachable and other.reachable and histories.are_related(one, other)
+
+    groups: list[list[NodeView]] = []
+    for node in snapshot.nodes:
+        joined = [group for group in groups if any(belong_together(node, it) for it in group)]
+        groups = [group for group in groups if group not in joined] + [[*(it for old in joined for it in old), node]]
+    return groups
+
+
+def _why_foreign(snapshot: Snapshot, group: list[NodeView], known: Collection[Address]) -> str:
+    if why := next(filter(None, (_why_monitored_elsewhere(snapshot, node) for node in group)), ""):
+        return why
+    if len(group) == 1 or any(is_reported(snapshot, node) for node in group):
+        return ""
+    heads = [node.address for node in group if not node.reachable or replication_of(node).is_master]
+    if heads and not any(address in known for address in heads):
+        return f"its master is {heads[0]}, which neither the Sentinels nor the option nodes name"
+    return ""
+
+
+def _why_monitored_elsewhere(snapshot: Snapshot, node: NodeView) -> str:
+    for view in snapshot.reachable_sentinels:
+        for entry in view.masters:
+            is_there = snapshot.same(entry.address, node.address) or snapshot.same(entry.address, followed(node))
+            if entry.name != snapshot.master_name and is_there:
+                return f"{entry.address} is monitored under the name {entry.name}"
+    run_ids = {view.run_id for view in snapshot.reachable_sentinels}
+    run_ids |= {peer.run_id for view in snapshot.sentinels for peer in view.peers}
+    unknown = (node.watchers or {}).keys() - {run_id[:ID_DIGITS] for run_id in run_ids}
+    # A Sentinel of Redis 6.0 does not tell its run id, and may have no peer that does.
+    if len(unknown) > sum(not view.run_id and not snapshot.listed(view) for view in snapshot.reachable_sentinels):
+        return f"{node.address} is monitored by Sentinels that the option sentinels does not lead to"
+    return ""

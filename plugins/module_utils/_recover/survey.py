@@ -1,0 +1,127 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Finds and asks the nodes of a broken deployment: those that the Sentinels list, those that the caller names, and those that these lead to.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from .._checks.commands import PROBED_COMMANDS
+from .._checks.limits import require_few_servers
+from .._checks.node_state import is_loading
+from .._client.pool import ConnectionPool
+from .._client.snapshots import snapshot_of, take_snapshot
+from .._client.views import ask_node, ask_sentinel, ask_settings, master_count, text_and_code
+from .._model.address import CLOSED_PORT, Address
+from .._model.errors import ServerError
+from .._model.identity import is_name
+from .._model.replies import parse_info, parse_master_entry
+from .._model.snapshot import NodeView, SentinelView, Snapshot
+from .choice import RecoverRequest
+from .members import followed
+from .plan import MARKED_SETTINGS, require_a_sentinel
+
+
+def survey(pool: ConnectionPool, request: RecoverRequest) -> tuple[Snapshot, list[Address]]:
+    """Return a snapshot with every node that can be found, and the addresses that the caller has named.
+
+    Raises:
+        RefusedError: No Sentinel knows the master.
+    """
+    given = [*request.nodes, *([request.target] if request.target else [])]
+    listed = take_snapshot(pool, request.master_name, PROBED_COMMANDS, hosts=[it.host for it in given], listen=False)
+    require_a_sentinel(listed)
+    reported = next(view.master.address for view in listed.monitoring_sentinels if view.master)
+    # A host on which the Sentinels list a node needs no guess at its port.
+    given = [
+        it for it in given if it.port or not any(listed.on_host(node.address, (it.host,)) for node in listed.nodes)
+    ]
+    named = [_as_sentinel_would(pool, reported, it) for it in given]
+    nodes, asked = (
+        list(listed.nodes),
+        {pool.endpoint(it) for node in listed.nodes for it in listed.aliases(node.address)},
+    )
+    while True:
+        leads = (_as_sentinel_would(pool, reported, it) for it in _leads(nodes))
+        further = {pool.endpoint(it): it for it in (*leads, *named) if pool.endpoint(it) not in asked}
+        if not further:
+            break
+        asked |= further.keys()
+        require_few_servers(request.master_name, replicas=len(asked) - 1)
+        answers = pool.gather(further.values(), lambda address: ask_node(pool.node(address)))
+        nodes += [_view(address, answer) for address, answer in answers.items()]
+    unread = {node.address: node for node in nodes if node.reachable and not node.config}
+    read = pool.gather(unread, lambda address: _with_settings(pool, unread[address]))
+    nodes = [_view(node.address, read.get(node.address, node)) for node in nodes]
+    also = [*named, *([request.target] if request.target else [])]
+    sentinels = listed.sentinels if len(nodes) == len(listed.nodes) else _with_all_masters(pool, listed)
+    whole = snapshot_of(pool, request.master_name, sentinels, nodes, also, listed.hosts)
+    return replace(whole, identities={**whole.identities, **listed.identities}), named
+
+
+def _with_all_masters(pool: ConnectionPool, listed: Snapshot) -> tuple[SentinelView, ...]:
+    """The Sentinels with every master that they monitor. A snapshot keeps only those on its own nodes, and a further node may be another's.
+
+    Raises:
+        ServerError: A Sentinel does not list its masters.
+    """
+    views = []
+    for view in listed.sentinels:
+        is_shared = view.reachable and master_count(parse_info(pool.sentinel(view.address).query("INFO"))) > 1
+        rows = pool.sentinel(view.address).query("SENTINEL", "MASTERS") if is_shared else ()
+        views.append(replace(view, masters=tuple(map(parse_master_entry, rows))))
+    return tuple(views)
+
+
+def _as_sentinel_would(pool: ConnectionPool, reported: Address, address: Address) -> Address:
+    """An address with the master's port if it has none. A Sentinel that monitors an IP address may not resolve host names."""
+    return Address(address.host if is_name(reported) else pool.resolve(address.host), address.port or reported.port)
+
+
+def _leads(nodes: Iterable[NodeView]) -> list[Address]:
+    """The masters and replicas that these nodes name."""
+    found = [followed(node) for node in nodes]
+    found += [it.address for node in nodes if node.replication for it in node.replication.attached]
+    return [address for address in found if address is not None and address.port > CLOSED_PORT]
+
+
+def _view(address: Address, answer: NodeView | ServerError) -> NodeView:
+    return NodeView(address, *text_and_code(answer)) if isinstance(answer, ServerError) else answer
+
+
+def _with_settings(pool: ConnectionPool, node: NodeView) -> NodeView:
+    client = pool.node(node.address)
+    if not is_loading(node):
+        return ask_settings(client, node, PROBED_COMMANDS)
+    with suppress(ServerError):
+        replies = client.query_many([("CONFIG", "GET", name) for name in MARKED_SETTINGS])
+        return replace(node, config=dict(replies))
+    return node
+
+
+def ask_again(pool: ConnectionPool, snapshot: Snapshot, nodes: Sequence[NodeView]) -> tuple[Snapshot, list[NodeView]]:
+    """What these nodes and the Sentinels say now. Servers that were silent are not asked, and the nodes' settings are those of before."""
+    before = {node.address: node for node in nodes}
+
+    def ask(address: Address) -> NodeView | SentinelView:
+        if address not in before:
+            return ask_sentinel(pool.sentinel(address), [snapshot.master_name])[snapshot.master_name]
+        now = ask_node(pool.node(address))
+        return replace(before[address], run_id=now.run_id, role=now.role, replication=now.replication, info=now.info)
+
+    answers = pool.gather([*before, *(view.address for view in snapshot.monitoring_sentinels)], ask)
+    sentinels = tuple(
+        SentinelView(view.address, *text_and_code(answer)) if isinstance(answer, ServerError) else answer
+        for view in snapshot.sentinels
+        if not isinstance(answer := answers.get(view.address, view), NodeView)
+    )
+    fresh = [_view(address, answer) for address in before if not isinstance(answer := answers[address], SentinelView)]
+    others = [node for node in snapshot.nodes if node.address not in before]
+    now = snapshot_of(pool, snapshot.master_name, sentinels, [*fresh, *others], (), snapshot.hosts)
+    return replace(now, identities={**now.identities, **snapshot.identities}), fresh

@@ -1,0 +1,271 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Ansible module: make the node with the newest data the only master, when Sentinel cannot."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: recover
+short_description: Make the node with the newest data the only master when Sentinel cannot
+version_added: 0.1.0
+description:
+  - Use it when no node takes writes, several do, or the Sentinels report the wrong one. It changes nothing on a healthy deployment.
+  - It chooses by replication history and offset, never by the number of keys. It then demotes the other masters, promotes that node, and leads the
+    Sentinels and the replicas to it. It edits no file and starts no server.
+  - If no node is known to have every write of the others, it refuses, and asks for O(target) and O(accept_loss).
+  - It refuses while a replica or a Sentinel still hears a master that does not answer the module. It waits for a failover that is making progress.
+    It leaves nodes of other deployments alone.
+  - A master that has restarted and is still loading its data counts as lost if one of its replicas has kept running.
+author:
+  - The redis_ha.sentinel authors (@redis-ha)
+extends_documentation_fragment:
+  - redis_ha.sentinel.connection
+  - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.brief
+  - redis_ha.sentinel.attributes
+  - redis_ha.sentinel.attributes.idempotent
+  - redis_ha.sentinel.attributes.no_async
+attributes:
+  action:
+    description: Shows the table of nodes and each step while the module runs on the controller.
+    support: full
+  check_mode:
+    details: Returns the table of nodes and the choice, tries the permissions, and refuses what a real run would refuse.
+  diff_mode:
+    details: Shows the roles that change, and the master that each Sentinel reports.
+    support: full
+options:
+  master_name:
+    description:
+      - Name of the master, as Sentinel knows it.
+    type: str
+    required: true
+  nodes:
+    description:
+      - Further nodes of this master, beyond those that the Sentinels list, each as C(host:port). A host without a port gets the port of the master.
+      - Use the addresses at which the Sentinels and the other nodes reach them.
+    type: list
+    elements: str
+    default: []
+  target:
+    description:
+      - The node to make the master, as C(host:port), or a host that has one node. By default it is the node with the newest data.
+    type: str
+  accept_loss:
+    description:
+      - Whether to overwrite nodes that may have writes which O(target) lacks.
+      - It is also required if fewer than a majority of the Sentinels answer, or if the chosen node is empty and another node does not answer.
+    type: bool
+    default: false
+  min_sentinels:
+    description:
+      - How many Sentinels must answer. From 1 to 1000. By default a majority.
+      - Fewer than a majority also need O(accept_loss), because the others may have a master.
+    type: int
+  rewrite_config:
+    description:
+      - Whether the nodes save their roles with C(CONFIG REWRITE).
+    type: bool
+    default: true
+  timeout:
+    description:
+      - How many seconds to wait for a failover in progress, and for the other nodes to follow. From 5 to 86400.
+    type: float
+    default: 120.0
+notes:
+  - If a run is killed, nodes may refuse writes until the next run, which finishes the recovery.
+seealso:
+  - module: redis_ha.sentinel.failover
+  - module: redis_ha.sentinel.status_info
+"""
+
+EXAMPLES = r"""
+- name: Recover a master whose Sentinels know no replica
+  redis_ha.sentinel.recover:
+    sentinels: ["192.0.2.11:26379", "192.0.2.12:26379", "192.0.2.13:26379"]
+    master_name: mymaster
+    nodes: ["192.0.2.21:6379", "192.0.2.22:6379", "192.0.2.23:6379"]
+  delegate_to: localhost
+
+- name: Keep the data of one of two masters
+  redis_ha.sentinel.recover:
+    sentinels: ["192.0.2.11:26379", "192.0.2.12:26379", "192.0.2.13:26379"]
+    master_name: mymaster
+    target: 192.0.2.22:6379
+    accept_loss: true
+  delegate_to: localhost
+"""
+
+RETURN = r"""
+outcome:
+  description:
+    - V(switched) after a recovery, V(unchanged) if none is needed, and V(planned) in check mode.
+    - After a failure it is V(refused), V(aborted) if the masters got their roles back, or V(incomplete) if a node was promoted.
+  returned: always
+  type: str
+  sample: switched
+old_master:
+  description: The master that the Sentinels reported. Null if they disagreed or did not answer.
+  returned: always
+  type: dict
+  contains:
+    host:
+      description: Host, as Sentinel shows it.
+      type: str
+    port:
+      description: Port.
+      type: int
+  sample: {host: 192.0.2.21, port: 6379}
+new_master:
+  description: The master after the run, or the planned one. Null after V(refused) and V(aborted).
+  returned: always
+  type: dict
+  contains:
+    host:
+      description: Host, as Sentinel shows it.
+      type: str
+    port:
+      description: Port.
+      type: int
+  sample: {host: 192.0.2.22, port: 6379}
+lossless:
+  description:
+    - True only if it is proved that no acknowledged write was lost. That cannot be proved after a master has died or restarted.
+    - Null if nothing was recovered.
+  returned: always
+  type: bool
+  sample: false
+lossless_reason:
+  description: Why RV(lossless) is what it is. Null if nothing was recovered.
+  returned: always
+  type: str
+  sample: 192.0.2.21:6379 does not answer, and writes that only it has are lost
+nodes:
+  description: The nodes as they were when the choice was made. Values that a silent node does not report are null.
+  returned: always
+  type: list
+  elements: dict
+  contains:
+    address:
+      description: The node, as C(host:port).
+      type: str
+    role:
+      description: V(master), V(replica), V(loading) or V(silent).
+      type: str
+    follows:
+      description: The master that a replica follows.
+      type: str
+    replid:
+      description: Its replication id.
+      type: str
+    replid2:
+      description: Its previous replication id, if it has one.
+      type: str
+    offset:
+      description: Its replication offset.
+      type: int
+    second_offset:
+      description: The first offset that does not belong to the previous id.
+      type: int
+    keys:
+      description: The number of its keys.
+      type: int
+    uptime_s:
+      description: Its uptime in seconds.
+      type: int
+    covered:
+      description: Whether the chosen node is known to have all its writes.
+      type: bool
+    detail:
+      description: The reason for RV(nodes[].covered).
+      type: str
+  sample: [{address: "192.0.2.22:6379", role: replica, offset: 51234, keys: 500, covered: true}]
+discarded:
+  description: The nodes whose own data are overwritten because of O(accept_loss).
+  returned: always
+  type: list
+  elements: str
+  sample: []
+silent:
+  description: The nodes that do not answer, and could return as masters.
+  returned: always
+  type: list
+  elements: dict
+  contains:
+    address:
+      description: The node, as C(host:port).
+      type: str
+    advice:
+      description: What to do before it starts.
+      type: str
+  sample: []
+notes:
+  description: What you should know, although nothing has failed.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+progress:
+  description: The lines that were shown during the run.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+error:
+  description: A code from the list of errors in the documentation of the collection. Null on success.
+  returned: always
+  type: str
+  sample: target_needed
+remedy:
+  description: What to do now. Null on success.
+  returned: always
+  type: str
+  sample: Fix it, and rerun.
+"""
+
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils._ansible.answers import OF_RECOVER
+from ..module_utils._ansible.argspec import RECOVER
+from ..module_utils._ansible.module import run_module
+from ..module_utils._ansible.ranges import check_ranges
+from ..module_utils._ansible.read_options import master_name, read
+from ..module_utils._client.pool import ConnectionPool
+from ..module_utils._input import addresses
+from ..module_utils._input.lists import is_blank
+from ..module_utils._membership.module import job_of
+from ..module_utils._model.address import Address
+from ..module_utils._recover.choice import RecoverRequest
+from ..module_utils._recover.main import recover
+from ..module_utils._recover.result import nothing_found
+
+
+def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
+    """Read the options, and recover."""
+    params = module.params
+    check_ranges(params)
+    nodes = read("nodes", addresses.servers_or_hosts, [it for it in params["nodes"] if not is_blank(it)])
+    target = read("target", addresses.one, params["target"])
+    request = RecoverRequest(
+        master_name(params),
+        tuple(Address(it.host, it.port or 0) for it in nodes),
+        Address(target.host, target.port or 0) if target else None,
+        params["accept_loss"],
+        params["min_sentinels"],
+    )
+    with job_of(module, pool) as job:
+        return recover(job, request)
+
+
+def main() -> None:
+    """Entry point."""
+    run_module(RECOVER, run, {**nothing_found(), "notes": [], "progress": []}, OF_RECOVER)
+
+
+if __name__ == "__main__":
+    main()

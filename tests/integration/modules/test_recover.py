@@ -1,0 +1,299 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module recover on real servers: each broken state ends with the right master and all its keys, and stays so."""
+
+from __future__ import annotations
+
+import re
+import time
+from contextlib import ExitStack
+from typing import Any
+
+import pytest
+import yaml
+from ansible_collections.redis_ha.sentinel.plugins.modules.recover import RETURN
+
+from lab import Deployment, Process, broken
+from lab.broken import NAME, STATES, Broken, entry, info, keys_of, patient_deployment, reported, write
+from lab.documented import mismatches
+from lab.modules import CHECKOUT, RunningModule, run_module
+from lab.tripwire import Tripwire
+
+MAIN_STATES = (
+    "master_loads_an_older_snapshot",
+    "all_follow_a_dead_address",
+    "two_masters_were_written_to",
+    "power_cut_with_snapshots",
+)
+VERSIONS = ("redis-6.0", "redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")
+ORDERS = re.compile(r"cmdstat_(replicaof|config\|set|config\|rewrite|client\|kill)")
+
+
+def arguments(deployment: Deployment, **options: Any) -> dict[str, Any]:
+    return {"sentinels": deployment.sentinel_addresses, "master_name": NAME, **options}
+
+
+def recover(deployment: Deployment, **options: Any) -> dict[str, Any]:
+    return run_module("recover", **arguments(deployment, **options))
+
+
+def living(processes: list[Process]) -> list[Process]:
+    return [it for it in processes if it.alive]
+
+
+def orders(deployment: Deployment) -> list[object]:
+    """What changes whenever a server is told something."""
+    counts = [
+        (name, it["calls"])
+        for node in living(deployment.nodes())
+        for name, it in node.command("INFO", "commandstats").items()
+        if ORDERS.fullmatch(name) and it["calls"]
+    ]
+    return [*counts, *(entry(it)["config-epoch"] for it in living(deployment.sentinels))]
+
+
+def run_to_the_end(deployment: Deployment, state: Broken, **more: Any) -> dict[str, Any]:
+    if state.meanwhile is None:
+        return recover(deployment, **state.options, **more)
+    with RunningModule("recover", **arguments(deployment, **state.options, **more)) as running:
+        deployment.wait_for(
+            lambda: {reported(it) for it in deployment.sentinels} == {state.master.address}, 60, "the promotion"
+        )
+        assert state.master.command("DEL", "nothing") == 0, "it takes writes while the old master still loads"
+        state.meanwhile()
+        return running.result()
+
+
+def assert_recovered(deployment: Deployment, state: Broken) -> None:
+    master = state.master
+    assert deployment.master() is master
+    assert {reported(it) for it in living(deployment.sentinels)} == {master.address}
+    assert not [it for it in living(deployment.sentinels) if "failover_in_progress" in entry(it)["flags"]]
+    for node in living(deployment.nodes()):
+        assert keys_of(node) == state.keys, node
+        assert node.command("CONFIG", "GET", "min-replicas-to-write")[1] == "0"
+        assert node.command("CONFIG", "GET", "min-replicas-max-lag")[1] == "10"
+        assert node.command("CONFIG", "GET", "replica-priority")[1] == "100"
+        assert "000000" not in re.sub(r"(?m)^(dir|user) .*", "", node.config_path.read_text()), "no fence is saved"
+
+
+def break_and_recover(deployment: Deployment, name: str) -> Broken:
+    state = STATES[name](deployment)
+    before = orders(deployment)
+    if state.refusal:
+        refused = recover(deployment)
+        assert (refused["error"], refused["outcome"], refused["changed"]) == (state.refusal, "refused", False), refused
+    planned = recover(deployment, check_mode=True, **state.options)
+    assert (planned["outcome"], planned["changed"], planned["lossless"]) == ("planned", True, None), planned
+    assert planned["new_master"]["port"] == state.master.port
+    assert orders(deployment) == before
+
+    result = run_to_the_end(deployment, state)
+    assert (result["outcome"], result["changed"], result["lossless"]) == ("switched", True, state.lossless), result
+    assert (
+        mismatches(
+            {key: result[key] for key in result.keys() - {"changed", "msg", "diff", "invocation"}},
+            yaml.safe_load(RETURN),
+        )
+        == []
+    )
+    assert bool(result["discarded"]) == ("target" in state.options)
+    assert_recovered(deployment, state)
+    assert {entry(it)["down-after-milliseconds"] for it in living(deployment.sentinels)} == {str(broken.DOWN_AFTER_MS)}
+    assert "replicaof" not in state.master.config_path.read_text()
+    dead = {it.address for it in deployment.nodes() if not it.alive}
+    assert dead <= {it["address"] for it in result["silent"]} or "nodes" in state.options
+    assert all(f"replicaof {state.master.host} {state.master.port}" in it["advice"] for it in result["silent"])
+
+    before = orders(deployment)
+    again = recover(deployment, **state.options)
+    assert (again["outcome"], again["changed"]) == ("unchanged", False), again
+    assert orders(deployment) == before
+    return state
+
+
+@pytest.mark.parametrize("name", MAIN_STATES)
+def test_the_newest_node_becomes_the_master(name: str) -> None:
+    with patient_deployment() as deployment:
+        break_and_recover(deployment, name)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.timeout(1800)
+@pytest.mark.parametrize("spec", VERSIONS)
+def test_every_state_is_recovered_and_stays_so(spec: str) -> None:
+    """Afterwards the Sentinels are impatient, and those that were dead return. Whatever they would undo, they do within 30 s."""
+    with ExitStack() as stack:
+        recovered = []
+        for name in STATES:
+            deployment = stack.enter_context(patient_deployment(spec))
+            recovered.append((deployment, break_and_recover(deployment, name)))
+        for deployment, _state in recovered:
+            broken.unleash(deployment, "down-after-milliseconds", 10_000, "failover-timeout", 10_000)
+            for sentinel in set(deployment.sentinels) - set(living(deployment.sentinels)):
+                sentinel.start()
+        refuses_to_replace_a_master_that_others_hear(stack.enter_context(patient_deployment(spec)))
+        time.sleep(30)
+        for deployment, state in recovered:
+            assert_recovered(deployment, state)
+            assert {entry(it)["num-other-sentinels"] for it in deployment.sentinels} == {"2"}
+
+
+def refuses_to_replace_a_master_that_others_hear(deployment: Deployment) -> None:
+    master, replica = deployment.master(), deployment.replicas()[0]
+    write(deployment, master, "key", deployment.replicas())
+    before = orders(deployment)
+    away = {master.address: f"{master.host}:{broken.DEAD_PORT}"}
+    result = recover(deployment, address_map=away, target=replica.address, accept_loss=True, min_sentinels=1)
+    assert (result["error"], result["outcome"], result["changed"]) == ("master_heard", "refused", False), result
+    assert orders(deployment) == before
+
+
+def test_a_working_deployment_and_its_neighbour_are_left_alone() -> None:
+    with patient_deployment(masters=(NAME, "other"), replicas=1) as deployment:
+        ours, theirs = deployment.nodes(), deployment.nodes("other")
+        refuses_to_replace_a_master_that_others_hear(deployment)
+        write(deployment, theirs[0], "theirs", theirs[1:])
+        before = orders(deployment)
+        everybody = [it.address for it in (*ours, *theirs)]
+        healthy = recover(deployment, nodes=everybody, accept_loss=True, brief=True)
+        assert (healthy["outcome"], healthy["changed"], "nodes" in healthy) == ("unchanged", False, False), healthy
+        assert recover(deployment, target=ours[1].address)["error"] == "target_unfit"
+        assert recover(deployment, nodes=["a:b:c"])["error"] == "option_invalid"
+        assert run_module("recover", **{**arguments(deployment), "master_name": "nobody"})["error"] == "master_unknown"
+        assert orders(deployment) == before
+
+        ours[0].kill()
+        assert (
+            recover(deployment, nodes=everybody, target=theirs[0].address, accept_loss=True)["error"] == "target_unfit"
+        )
+        result = recover(deployment, nodes=everybody, accept_loss=True)
+        assert (result["outcome"], result["new_master"]["port"]) == ("switched", ours[1].port), result
+        assert sum("monitored under the name other" in note for note in result["notes"]) == 2
+        assert not [name for it in theirs for name in it.command("INFO", "commandstats") if ORDERS.fullmatch(name)]
+
+
+@pytest.mark.parametrize("spec", ["redis-7.0", pytest.param("redis-6.0", marks=pytest.mark.exhaustive)])
+def test_a_write_before_the_fence_stops_the_recovery(spec: str) -> None:
+    """The first decision needs no accept_loss: the second master is empty. On Redis 6.0 a script writes even after the fence."""
+    with patient_deployment(spec) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c])
+        b.kill()
+        broken.delete_snapshot(b)
+        broken.start_as(b, None)
+        at, late = (
+            ("REPLICAOF", ("EVAL", "return redis.call('SET', 'late', 1)", 0))
+            if spec == "redis-6.0"
+            else ("CONFIG SET", ("SET", "late", 1))
+        )
+        with Tripwire(deployment.addresses, at, instead=lambda: b.command(*late)) as wire:
+            result = recover(deployment, address_map=wire.address_map)
+        assert (result["error"], result["lossless"]) == ("target_needed", None), result
+        assert (keys_of(a), keys_of(b)) == (keys, {"late"})
+        assert [it.command("SET", "writable", 1) for it in (a, b)] == [True, True]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.timeout(1800)
+@pytest.mark.parametrize("spec", ["redis-6.2", "redis-7.0"])
+@pytest.mark.parametrize(
+    "name",
+    [
+        "master_loads_an_older_snapshot",
+        "sentinels_were_reset",
+        "two_masters_were_written_to",
+        "power_cut_with_snapshots",
+        "master_came_back_empty_as_a_replica",
+    ],
+)
+def test_a_run_that_is_killed_at_any_order_is_finished_by_the_next(name: str, spec: str) -> None:
+    number = 1
+    while killed_and_finished(name, spec, number):
+        number += 1
+    assert number > 4
+
+
+def test_a_run_that_is_killed_after_the_promotion_is_finished_by_the_next() -> None:
+    assert killed_and_finished("power_cut_with_snapshots", None, "PUBLISH")
+
+
+def killed_and_finished(name: str, spec: str | None, at: int | str) -> bool:
+    """Kill a run at an order, and run again. Return whether there was such an order."""
+    with patient_deployment(spec) as deployment:
+        state = STATES[name](deployment)
+        with (
+            Tripwire(deployment.addresses, at) as wire,
+            RunningModule("recover", **arguments(deployment, address_map=wire.address_map, **state.options)) as running,
+        ):
+            if state.meanwhile:
+                deployment.wait_for(
+                    lambda: wire.struck or reported(deployment.sentinels[0]) == state.master.address, 60, "the kill"
+                )
+                if info(state.master)["role"] == "master":
+                    state.meanwhile()
+                    state.meanwhile = None
+                    deployment.nodes()[0].wait_up()
+            running.process.communicate(timeout=120)
+        result = run_to_the_end(deployment, state)
+        assert result["outcome"] in ("switched", "unchanged"), (at, result)
+        deployment.wait_for(
+            lambda: all(info(it).get("master_link_status", "up") == "up" for it in living(deployment.nodes())),
+            30,
+            "the links",
+        )
+        assert_recovered(deployment, state)
+        return wire.struck
+
+
+def test_the_documented_permissions_are_enough_and_are_tried_first() -> None:
+    page = (CHECKOUT / "docs/permissions.md").read_text()
+    on_nodes, on_sentinels = (it.split() for it in re.findall(r"^user (failover .+)$", page, re.MULTILINE))
+    login = {
+        f"{kind}_{part}": value
+        for kind in ("redis", "sentinel")
+        for part, value in (("username", "failover"), ("password", "PASSWORD"))
+    }
+    with patient_deployment() as deployment:
+        state = broken.two_masters_were_written_to(deployment)
+
+        def attempt(missing: str) -> dict[str, Any]:
+            for processes, rules in ((deployment.nodes(), on_nodes), (deployment.sentinels, on_sentinels)):
+                for process in processes:
+                    process.command("ACL", "SETUSER", rules[0], "reset", *(it for it in rules[1:] if it != missing))
+            return recover(deployment, **login, **state.options)
+
+        before = orders(deployment)
+        for missing in (
+            "+replicaof",
+            "+config|set",
+            "+config|get",
+            "+config|rewrite",
+            "+client|kill",
+            "+client|list",
+            "+role",
+            "+publish",
+        ):
+            result = attempt(missing)
+            assert result["error"] == ("sentinel" if missing == "+publish" else "node") + "_not_permitted", result
+            assert missing.rpartition("|")[2].strip("+") in result["msg"].lower()
+        assert orders(deployment) == before
+        assert attempt("")["outcome"] == "switched"
+        assert_recovered(deployment, state)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("spec", VERSIONS)
+def test_a_lone_sentinel_is_told_and_gains_no_peer(spec: str) -> None:
+    """The replicas serve no stale data, and so refuse most commands."""
+    with patient_deployment(spec, sentinels=1, node_config=["replica-serve-stale-data no"]) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "first", [b, c])
+        broken.cut_off(b)
+        keys |= write(deployment, a, "second", [c])
+        a.kill()
+        result = recover(deployment)
+        assert result["outcome"] == "switched", result
+        assert_recovered(deployment, Broken(c, keys))
+        assert entry(deployment.sentinels[0])["num-other-sentinels"] == "0"
