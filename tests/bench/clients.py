@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measures what applications see while the master moves, by client library and by setting: `python -m bench.clients`, or `make clients`.
+"""Measures what real applications see while the master moves: `python -m bench.clients`, or `make clients`.
 
 If a library cannot be installed on this machine, it is skipped, and the output says why.
 """
@@ -10,156 +10,239 @@ from __future__ import annotations
 
 import argparse
 import json
-import os
+import signal
 import sys
+import threading
 import time
-from collections.abc import Sequence, Set
-from dataclasses import asdict
+from collections.abc import Iterator, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+from dataclasses import asdict, dataclass
 from pathlib import Path
-from typing import Any, TextIO
+from typing import Any
 
 import redis
+import yaml
 
-from bench.clients_page import BY_SENTINEL, COME_BACK_S, filled_in, table
-from bench.measure import collections_folder, now, session
-from bench.strategies import DOWN_AFTER_MS, MASTER, wait_ready
-from lab import Deployment, LabError, clients
+from bench.clients_table import Line, harm, report
+from bench.measure import collections_folder
+from bench.strategies import DOWN_AFTER_MS, MASTER, SWITCHED, wait_ready
+from lab import Deployment, LabError, find_server
+from lab.clients.application import Application, Trouble
+from lab.clients.libraries import AT_THEIR_DEFAULTS, LIBRARIES, WORKS, Library, find
+from lab.clients.runtimes import runtime
+from lab.clients.works import Pace
+from lab.errors import NotAvailableError
 from lab.modules import run_in_subprocess
-from lab.recorder import Recorder
 
-WRITERS = 4
-PAUSE_MS = 2.0
 _READY_S = 90.0
-_RUN_S = 120.0
-_WRITES = 200
-_WRITES_S = 30.0
-_MESSAGE = 600
-_OF_THE_MOVE = ("promotion", "promotion_reason", "write_gap_ms", "phases_ms", "notes", "timeline")
-"""The parts of a move's result that are kept. They can explain a long write pause."""
+_OF_THE_MOVE = ("outcome", "msg", "promotion", "write_gap_ms", "notes", "timeline")
+_interrupted = threading.Event()
+
+
+@dataclass(frozen=True)
+class Code:
+    """A version of the collection, and the further options that its module gets."""
+
+    name: str
+    collections: Path
+    options: Mapping[str, Any]
+    is_baseline: bool = False
+
+
+@dataclass(frozen=True)
+class _Move:
+    code: Code
+    began_s: float
+    result: Mapping[str, Any]
+    troubles: Sequence[Mapping[str, Trouble]]
+    """Of each application."""
 
 
 def main(words: Sequence[str]) -> int:
-    """Measure, and write the page if one is wanted."""
+    """Measure, and print the tables. Return 1 if something could not be measured, an acknowledged write was lost or an idle worker ended."""
     options = _parser().parse_args(words)
-    if options.render:
-        _write_page(options.out, options.page)
-        return 0
-    deadline_s = time.monotonic() + 60 * options.max_minutes
-    options.out.parent.mkdir(parents=True, exist_ok=True)
-    wanted = [library for library in clients.LIBRARIES if not options.only or library.name in options.only]
-    kept = kept_of_before(options.out, {library.name for library in wanted}) if options.only else []
-    with collections_folder(options.commit) as (collections, version), options.out.open("w") as out:
-        for line in (*kept, session(version, ["make", "clients"])):
-            _put(out, line)
-        for library in wanted:
-            if time.monotonic() > deadline_s:
-                _put(out, {"kind": "left out", "library": library.name, "why": "the time was up"})
-                continue
-            try:
-                clients.install(library)
-                _measure_library(library, options.server, options.runs, collections, out)
-            except LabError as error:
-                print(f"clients: {library.name} is skipped: {error}", file=sys.stderr)
-                _put(out, {"kind": "left out", "library": library.name, "why": str(error)})
-    lines = _read(options.out)
-    print("\n".join(table(lines)))
-    if options.page:
-        _write_page(options.out, options.page)
-    return 0 if any(line["kind"] == "run" for line in lines) else 1
-
-
-def kept_of_before(measured: Path, anew: Set[str]) -> list[dict[str, Any]]:
-    """Return the lines of earlier calls, without those of the libraries that are measured again."""
-    lines = _read(measured) if measured.exists() else []
-    return [line for line in lines if line.get("library") not in anew]
-
-
-def _measure_library(library: clients.Library, server: str, runs: int, collections: Path, out: TextIO) -> None:
-    version = clients.version(library)
-    with Deployment(server, down_after_ms=DOWN_AFTER_MS) as deployment:
-        for label in library.settings:
-            for number in range(runs):
-                run = {"library": library.name, "version": version, "setting": label, "number": number}
-                run |= _measure(clients.SEPARATOR.join((library.name, label)), deployment, collections)
-                _put(out, run)
-                _tell(run)
-
-
-def _measure(client: str, deployment: Deployment, collections: Path) -> dict[str, Any]:
-    """Measure one move under the load of one client."""
-    run: dict[str, Any] = {"kind": "run", "at": now(), "machine_load": round(os.getloadavg()[0], 2)}
-    run |= {"server_version": deployment.server.name, "outcome": "not measured", "message": None}
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
-        wait_ready(deployment, _READY_S)
-        nodes = [node.address for node in deployment.nodes()]
-        with Recorder(
-            deployment.sentinel_addresses,
-            MASTER,
-            nodes=nodes,
-            client=client,
-            writers=WRITERS,
-            pause_ms=PAUSE_MS,
-            max_s=_RUN_S,
-        ) as recorder:
-            recorder.wait_for_writes(_WRITES, timeout_s=_WRITES_S)
-            recorder.wait_for_every_writer(_WRITES_S)
-            result = run_in_subprocess(
-                "failover",
-                timeout_s=_RUN_S,
-                collections=collections,
-                sentinels=deployment.sentinel_addresses,
-                master_name=MASTER,
-            )
-            run["all_writers_came_back"] = recorder.wait_for_every_writer(COME_BACK_S)
-            master = deployment.wait_for(deployment.master, 60, "one master").address
-            run["recording"] = asdict(recorder.finish(master))
-            recorder.cleanup(master)
-        run |= {"outcome": result["outcome"], "message": result.get("msg")}
-        run |= {key: result[key] for key in _OF_THE_MOVE}
+        lines = _measure_all(options)
+    except LabError as error:
+        print(f"clients: {error}", file=sys.stderr)
+        return 2
+    print("\n".join(report(lines, texts=options.errors)))
+    return int(harm(lines))
+
+
+def _measure_all(options: argparse.Namespace) -> list[Line]:
+    groups = [[it for it in group if _can_run(it, options.works)] for group in options.only]
+    groups = [[it for group in groups for it in group]] if options.together else groups
+    if not any(groups):
+        raise LabError("none of these libraries is available and does this work")
+    for server in options.servers:
+        find_server(server)
+    options.out.parent.mkdir(parents=True, exist_ok=True)
+    lines: list[Line] = []
+    with ExitStack() as stack:
+        collections, name = stack.enter_context(collections_folder(options.commit))
+        codes = [Code(name, collections, dict(options.option))]
+        if options.baseline:
+            collections, name = stack.enter_context(collections_folder(options.baseline))
+            codes.append(Code(name, collections, {}, is_baseline=True))
+        out = stack.enter_context(options.out.open("w"))
+        pool = stack.enter_context(ThreadPoolExecutor(options.jobs))
+        stack.callback(_interrupted.set)
+        series = [(server, group) for server in options.servers for group in groups if group]
+        for measured in pool.map(lambda it: _series(*it, codes, options), series):
+            lines += measured
+            print(*map(json.dumps, measured), sep="\n", file=out, flush=True)
+    return lines
+
+
+def _can_run(library: Library, works: Sequence[str]) -> bool:
+    if set(works).isdisjoint(library.works):
+        return False
+    try:
+        runtime(library.runtime)
+    except NotAvailableError as error:
+        print(f"clients: {library.name} is skipped: {error}", file=sys.stderr)
+        return False
+    return True
+
+
+def in_turn(codes: Sequence[Code], moves: int) -> list[Code]:
+    """Return the code of each move. Two versions take turns in coming first, so that neither always moves to the same node."""
+    return [code for number in range(moves) for code in (codes[::-1] if number % 2 else codes)]
+
+
+def _series(server: str, group: Sequence[Library], codes: Sequence[Code], options: argparse.Namespace) -> list[Line]:
+    """Make all moves of one deployment. Its applications are started once."""
+    names = "+".join(library.name for library in group)
+    pace = Pace(options.pause_ms, options.pipeline_writes)
+    try:
+        with Deployment(server, down_after_ms=DOWN_AFTER_MS) as deployment, ExitStack() as stack:
+            applications, shown = [], []
+            for library in group:
+                before = _connected(deployment)
+                works = [work for work in library.works if work in options.works]
+                applications.append(stack.enter_context(Application(library, deployment, works, pace)))
+                shown.append(sorted({name for key, name in _connected(deployment).items() if key not in before}))
+            moves = []
+            for code in in_turn(codes, options.moves):
+                moves.append(move := _move(deployment, applications, code, options.patience_s))
+                said = f"{move.result['outcome']}, write pause {move.result.get('write_gap_ms')} ms"
+                print(f"{server} {names} [{len(moves)}] {code.name}: {said}", file=sys.stderr, flush=True)
+            return [
+                {"server": server, "shown": shown[index], **line}
+                for index, application in enumerate(applications)
+                for line in _lines(application, index, moves, options.patience_s)
+            ]
     except (LabError, redis.RedisError) as error:
-        run["message"] = f"{type(error).__name__}: {error}"[-_MESSAGE:]
-    return run
+        return [{"server": server, "library": names, "failure": str(error)}]
 
 
-def _tell(run: dict[str, Any]) -> None:
-    figures = ""
-    if recording := run.get("recording"):
-        figures = (
-            f"lost {recording['writes_lost']}  refused {recording['refused']}  not sent {recording['not_sent']}"
-            f"  unknown {recording['unknown']}  gap {1000 * recording['longest_gap_s']:.0f} ms"
-            f"  of one writer {1000 * recording['longest_gap_of_a_writer_s']:.0f} ms"
-        )
-    said = "" if run["outcome"] == "switched" else f"{run['outcome']} {run['message'] or ''}"
-    if run.get("promotion") == BY_SENTINEL:
-        said += f"Sentinel promoted: {run['promotion_reason']}"
-    print(f"{run['library']}, {run['setting']} {run['number'] + 1}: {figures}  {said}".rstrip(), file=sys.stderr)
+def _connected(deployment: Deployment) -> dict[str, str]:
+    """What each client of the master says about its library, by its id."""
+    clients = deployment.master().command("CLIENT LIST", "TYPE", "normal")
+    own = [it for it in clients if not it["name"].startswith("sentinel-") and not it["cmd"].startswith("client|list")]
+    return {it["id"]: f"{it.get('lib-name', '')} {it.get('lib-ver', '')}".strip() for it in own}
 
 
-def _put(out: TextIO, line: dict[str, Any]) -> None:
-    print(json.dumps(line), file=out, flush=True)
+def _move(deployment: Deployment, applications: Sequence[Application], code: Code, patience_s: float) -> _Move:
+    if _interrupted.is_set():
+        raise LabError("interrupted")
+    wait_ready(deployment, _READY_S)
+    began_s = time.time()
+    for application in applications:
+        application.go()
+    asked = {"sentinels": deployment.sentinel_addresses, "master_name": MASTER, **code.options}
+    result = run_in_subprocess("failover", collections=code.collections, **asked)
+    if result.get("outcome") != SWITCHED and not result.get("changed"):
+        raise LabError(f"{code.name} did not move the master: {result.get('msg')}")
+    ended_s = time.time()
+    with ThreadPoolExecutor(len(applications)) as pool:
+        troubles = list(pool.map(lambda application: application.troubles(ended_s, patience_s), applications))
+    for application, found in zip(applications, troubles, strict=True):
+        if found:
+            application.restart(list(found))
+    return _Move(code, began_s, {key: result.get(key) for key in _OF_THE_MOVE}, troubles)
 
 
-def _read(path: Path) -> list[dict[str, Any]]:
-    return [json.loads(line) for line in path.read_text().splitlines()]
+def _lines(application: Application, index: int, moves: Sequence[_Move], patience_s: float) -> Iterator[Line]:
+    """Yield a line for each kind of work and move."""
+    for work, tallies in application.tallies([move.began_s for move in moves], patience_s).items():
+        for move, tally in zip(moves, tallies, strict=True):
+            trouble = move.troubles[index].get(work)
+            yield {
+                "library": application.library.name,
+                "version": application.version,
+                "work": work,
+                "code": move.code.name,
+                "baseline": move.code.is_baseline,
+                "trouble": trouble and asdict(trouble),
+                **asdict(tally),
+                "move": move.result,
+            }
 
 
-def _write_page(measured: Path, target: Path) -> None:
-    target.write_text(filled_in(target.read_text(), _read(measured)))
-    print(f"clients: {target} is written", file=sys.stderr)
+def _groups(text: str) -> list[list[Library]]:
+    try:
+        return [[find(name) for name in dict.fromkeys(group.split("+"))] for group in text.split(",")]
+    except LabError as error:
+        raise argparse.ArgumentTypeError(str(error)) from error
+
+
+def _works(text: str) -> list[str]:
+    if unknown := set(text.split(",")) - set(WORKS):
+        raise argparse.ArgumentTypeError(f"no work {', '.join(sorted(unknown))}; there are {', '.join(WORKS)}")
+    return text.split(",")
+
+
+def _option(text: str) -> tuple[str, Any]:
+    key, equals, value = text.partition("=")
+    if not equals:
+        raise argparse.ArgumentTypeError(f"{text!r} is not KEY=VALUE")
+    return key, yaml.safe_load(value)
+
+
+def _count(text: str) -> int:
+    if not text.isdecimal() or int(text) < 1:
+        raise argparse.ArgumentTypeError(f"{text!r} is not a number from 1 on")
+    return int(text)
 
 
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
-        prog="bench.clients", description="Moves a master while applications write, by client library and setting."
+        prog="bench.clients",
+        description="Moves a master while real applications use it, and counts what they see.",
+        epilog=f"The libraries: {', '.join(library.name for library in LIBRARIES)}.",
     )
-    parser.add_argument("--server", default="redis-7.0", help="as in `python -m lab servers` (%(default)s)")
-    parser.add_argument("--runs", type=int, default=5, help="of each setting (%(default)s)")
-    parser.add_argument("--only", type=lambda text: text.split(","), metavar="LIBRARY,...", help="these libraries")
-    parser.add_argument("--max-minutes", type=float, default=40, help="no library is begun later (%(default)s)")
-    parser.add_argument("--commit", help="measure the plugins of this commit (default: the working tree)")
-    parser.add_argument("--out", type=Path, default=Path(".cache/clients.jsonl"), help="JSON lines (%(default)s)")
-    parser.add_argument("--page", type=Path, help="rewrite the table of clients in this page, too")
-    parser.add_argument("--render", action="store_true", help="measure nothing: write the page from --out")
+    add = parser.add_argument
+    add(
+        "--only",
+        type=_groups,
+        default=[[library] for library in AT_THEIR_DEFAULTS],
+        metavar="A,B+C",
+        help="these libraries, each on a deployment of its own; B+C share one (all, at their defaults)",
+    )
+    add("--together", action="store_true", help="all libraries share one deployment")
+    add("--works", type=_works, default=WORKS, metavar="WORK,...", help=f"of {', '.join(WORKS)} (all)")
+    add("--servers", type=lambda text: text.split(","), default=["redis-8.2"], metavar="NAME,...", help="(redis-8.2)")
+    add("--moves", type=_count, default=3, help="with each version of the collection (%(default)s)")
+    add("--commit", help="measure the plugins of this commit (the working tree)")
+    add("--baseline", metavar="COMMIT", help="compare with this commit, in alternating moves")
+    add(
+        "--option",
+        type=_option,
+        action="append",
+        default=[],
+        metavar="KEY=VALUE",
+        help="for the module, but not the baseline's",
+    )
+    add("--pause-ms", type=_count, default=Pace.pause_ms, help="between two calls (%(default)s)")
+    add("--pipeline-writes", type=_count, default=Pace.pipeline_writes, help="in each pipeline (%(default)s)")
+    add("--patience-s", type=_count, default=10, help="a work that takes longer to come back hangs (%(default)s)")
+    add("--jobs", type=_count, default=1, help="deployments that are measured at once (%(default)s)")
+    add("--errors", action="store_true", help="also print the texts of the errors")
+    add("--out", type=Path, default=Path(".cache/clients.jsonl"), help="a line for each work and move (%(default)s)")
     return parser
 
 

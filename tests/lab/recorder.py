@@ -152,7 +152,7 @@ class Recorder:
 
     The writers of redis-py send nothing twice by themselves. After a failed write they disconnect, ask the Sentinels again
     and go on with the next write. Those of ioredis and node-redis keep the default behaviour of their libraries, which
-    resend. What counts is how the application sees a write end. `lab.clients` has more libraries, and settings. The client
+    resend. What counts is how the application sees a write end. `lab.clients` has more libraries. The client
     `redis-py nodes` is told the nodes themselves, and `redis-py cluster` the nodes of a cluster. Writing ends after `max_s`
     at the latest, or with this process.
     """
@@ -534,12 +534,6 @@ def writer_program(client: str) -> tuple[list[str], dict[str, str]]:
     Raises:
         NotAvailableError: This machine lacks something that the client needs.
     """
-    if ": " in client:
-        # `lab.clients` is imported only here, because a host that runs applications has nothing but the recorder.
-        from lab import clients
-
-        clients.find(client)
-        return clients.supervisor(), os.environ | {"PYTHONPATH": str(_CHECKOUT / "tests")}
     if client in _PYTHON_CLIENTS:
         # The script's folder is kept out of the path. Otherwise the libraries might import modules of the lab by their names.
         return [sys.executable, str(Path(__file__).with_name("recorder_writer.py"))], os.environ | {

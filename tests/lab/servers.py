@@ -266,14 +266,16 @@ def _keep_programs(root: Path, family: str, folder: Path) -> None:
     shutil.copy2(root / "usr/bin" / f"{family}-cli", folder / "bin" / f"{family}-cli")
 
 
-def download_packages(suite: str, package: str, work: Path) -> list[Path]:
-    """Download a package of a Debian suite and all that it needs, and return the archives. apt starts with an empty state of its own.
+def download_packages(suite: str, packages: str, work: Path) -> list[Path]:
+    """Download packages of a Debian suite and all that they need, and return the archives. apt starts with an empty state of its own.
+
+    `packages` has spaces between the names.
 
     Raises:
-        NotAvailableError: The package cannot be downloaded.
+        NotAvailableError: A package cannot be downloaded.
     """
     if not shutil.which("apt-get") or not shutil.which("dpkg"):
-        raise NotAvailableError(f"{package} of Debian {suite} needs apt-get and dpkg, which Debian and Ubuntu have")
+        raise NotAvailableError(f"{packages} of Debian {suite} needs apt-get and dpkg, which Debian and Ubuntu have")
     keyring = next((path for name in _KEYRINGS if (path := Path("/usr/share/keyrings") / name).exists()), None)
     if keyring is None:
         raise NotAvailableError(
@@ -301,12 +303,12 @@ def download_packages(suite: str, package: str, work: Path) -> list[Path]:
         (work / "sources.list").write_text(f"deb [signed-by={keyring}] {mirror} {suite} main\n")
         try:
             _run([*apt, "update"], env)
-            _run([*apt, "-y", "--download-only", "install", package], env)
+            _run([*apt, "-y", "--download-only", "install", *packages.split()], env)
             return sorted((work / "archives").glob("*.deb"))
         except LabError as error:
             failures.append(str(error))
     raise NotAvailableError(
-        f"{package} of Debian {suite} could not be downloaded from a mirror"
+        f"{packages} of Debian {suite} could not be downloaded from a mirror"
         f" (a newer debian-archive-keyring may be needed, or a network): {'; '.join(failures)}"
     )
 

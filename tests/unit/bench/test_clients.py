@@ -1,157 +1,122 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What an error tells an application about its write, and the page that is made from the measurements."""
+"""How `make clients` counts what an application has seen, and how it shows that."""
 
 from __future__ import annotations
 
-import json
-import re
+from collections.abc import Sequence
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from bench.clients import kept_of_before
-from bench.clients_page import BEGIN, END, filled_in, table
-from lab import LabError, clients
-from lab.clients.outcomes import outcome
+from bench.clients import Code, _parser, in_turn
+from bench.clients_table import harm, report
+from lab.clients.libraries import LIBRARIES, find
+from lab.clients.runtimes import RUNTIMES
+from lab.clients.tally import Call, Tally, tally
+from lab.clients.works import Pace, work_of
 
-DOCS = Path(__file__).parents[3] / "docs"
+
+def counted(name: str, lines: Sequence[str], stored: str = "", moves_ms: Sequence[float] = (100,)) -> list[Tally]:
+    """Count lines of the form `NUMBER BEGAN ENDED STATUS TEXT`. A line that begins with `!` is a failed pop."""
+    work = work_of(find("redis-py"), name, Pace(pipeline_writes=2))
+    key = work.writers[0].key
+    printed = [key + "!" * line.startswith("!") + "\t" + line.lstrip("!").replace(" ", "\t") for line in lines]
+    calls = [call for call in map(Call.parse, printed) if call]
+    assert len(calls) == len(lines)
+    return tally(work, calls, {key: stored.split()}, moves_ms)
 
 
 @pytest.mark.parametrize(
-    ("error", "expected"),
+    ("work", "end", "stored", "lost_doubled_split"),
     [
-        ("ReplyError: READONLY You can't write against a read only replica.", ("refused", "READONLY")),
-        ("ConnectionError: The previous master is now a slave", ("refused", "READONLY")),
-        ("ReadOnlyError: You can't write against a read only replica.", ("refused", "READONLY")),
-        ("RedisException: NOREPLICAS Not enough good replicas to write.", ("refused", "NOREPLICAS")),
-        ("[set] MASTERDOWN Link with MASTER is down", ("refused", "MASTERDOWN")),
-        ("ConnectionError: Error 111 connecting to 127.0.0.1:6379. Connection refused.", ("not_sent", None)),
-        ("MasterNotFoundError: No master found for 'mymaster'", ("not_sent", None)),
-        ("Redis::CannotConnectError: No sentinels available.", ("not_sent", None)),
-        ("ConnectionError: Connection closed by server.", ("unknown", None)),
-        ("RedisException: read error on connection", ("unknown", None)),
-        ("TimeoutError: Timeout reading from socket", ("unknown", None)),
+        ("single", "ok", "7.0", (0, 0, 0)),
+        ("single", "ok", "", (1, 0, 0)),
+        ("single", "ok", "7.0 7.0", (0, 1, 0)),
+        ("single", "error closed", "", (0, 0, 0)),
+        ("single", "error closed", "7.0", (0, 0, 0)),
+        ("pipeline", "ok", "7.0", (1, 0, 0)),
+        ("pipeline", "ok", "7.0 7.0 7.1", (0, 1, 0)),
+        ("pipeline", "error READONLY", "7.0", (0, 0, 0)),
+        ("transaction", "ok", "7.0 7.1 7.2", (0, 0, 0)),
+        ("transaction", "ok", "7.0 7.1 7.2 7.0 7.1 7.2", (0, 1, 0)),
+        ("transaction", "error closed", "7.1 7.2", (0, 0, 1)),
+        ("transaction", "error ERR EXEC without MULTI", "7.0 7.1 7.2", (0, 0, 1)),
+        ("transaction", "error ERR EXEC without MULTI", "", (0, 0, 0)),
     ],
 )
-def test_what_an_error_says_of_its_write(error: str, expected: tuple[str, str | None]) -> None:
-    assert outcome(error) == expected
+def test_a_call_is_judged_by_what_the_master_has(
+    work: str, end: str, stored: str, lost_doubled_split: tuple[int, int, int]
+) -> None:
+    (found,) = counted(work, [f"7 110 140 {end}"], stored)
+    assert (found.lost, found.doubled, found.split) == lost_doubled_split
+    assert (found.acknowledged, len(found.errors), found.longest_ms) == (end == "ok", end != "ok", 30)
 
 
-def test_every_client_is_found_by_its_name() -> None:
-    assert len(clients.LIBRARIES) >= 12
-    for name in clients.names():
-        library, settings = clients.find(name)
-        assert settings is library.settings[name.removeprefix(f"{library.name}{clients.SEPARATOR}")]
-    with pytest.raises(LabError, match="no client"):
-        clients.find("redis-py: of another world")
+def test_a_call_belongs_to_the_move_in_which_it_ended() -> None:
+    lines = ["0 10 20 error early", "1 90 110 error first", "2 190 210 error second"]
+    assert [it.errors for it in counted("single", lines, moves_ms=(100, 200))] == [["first"], ["second"]]
 
 
-def run(
-    library: str, setting: str, came_back: bool = True, promotion: str = "program", **recorded: Any
-) -> dict[str, Any]:
-    recording = {
-        **dict.fromkeys(("writes_lost", "refused", "not_sent", "unknown"), 0),
-        "longest_gap_of_a_writer_s": 0.02,
-        **recorded,
-    }
+def test_an_element_is_received_or_still_in_the_list_or_lost() -> None:
+    sent = [f"{number} 110 111 ok" for number in range(4)]
+    got = ["0 100 150 got 0.0", "1 150 160 got 1.0", "2 160 170 got 1.0"]
+    (found,) = counted("blocking", [*sent, *got, "4 110 111 error READONLY", "!3 100 120 error UNBLOCKED"], "2.0")
+    assert (found.lost, found.doubled, found.errors, found.longest_ms) == (1, 1, ["UNBLOCKED"], 50)
+
+
+def test_what_a_library_prints_itself_is_no_call() -> None:
+    assert Call.parse("INFO: Sidekiq connecting to Redis") is None
+
+
+def test_libraries_can_share_a_deployment() -> None:
+    keys = [lane.key for it in LIBRARIES for work in it.works for lane in work_of(it, work, Pace()).writers]
+    assert len(keys) == len(set(keys))
+    assert {library.runtime for library in LIBRARIES} == set(RUNTIMES)
+
+
+def test_two_versions_take_turns_in_coming_first() -> None:
+    codes = [Code(name, Path(), {}) for name in "ab"]
+    assert "".join(code.name for code in in_turn(codes, 3)) == "abbaab"
+
+
+def test_the_command_line_has_groups_and_options_of_the_module() -> None:
+    asked = _parser().parse_args(["--only", "jedis+lettuce,rq", "--option", "timeout=5", "--option", "promotion=auto"])
+    assert [[library.name for library in group] for group in asked.only] == [["jedis", "lettuce"], ["rq"]]
+    assert dict(asked.option) == {"timeout": 5, "promotion": "auto"}
+
+
+@pytest.mark.parametrize("words", ["--only=jedi", "--works=all", "--option=timeout", "--moves=0"])
+def test_a_wrong_word_is_named(words: str, capsys: pytest.CaptureFixture[str]) -> None:
+    with pytest.raises(SystemExit):
+        _parser().parse_args([words])
+    assert words.partition("=")[2] in capsys.readouterr().err.splitlines()[-1]
+
+
+def line(*, baseline: bool = False, **figures: Any) -> dict[str, Any]:
     return {
-        "kind": "run",
-        "library": library,
-        "version": "8.1.0",
-        "setting": setting,
-        "at": "2026-11-27T02:00:00+00:00",
-        "server_version": "redis-7.0.15",
-        "machine_load": 1.0,
-        "outcome": "switched",
-        "promotion": promotion,
-        "write_gap_ms": 9.4,
-        "all_writers_came_back": came_back,
-        "recording": recording,
+        **{"server": "redis-8.2", "library": "jedis", "version": "8", "shown": ["jedis 8"], "work": "pool"},
+        **{"code": "old" if baseline else "new", "baseline": baseline, "trouble": None},
+        **{"move": {"outcome": "switched", "promotion": "program"}, **asdict(Tally(connections=2)), **figures},
     }
 
 
-SESSION = {"kind": "session", "version": "abc1234", "cores": 2, "processor": "Z80"}
+def test_a_row_has_errors_for_each_connection_and_the_baseline_where_it_differs() -> None:
+    lines = [line(errors=["closed"] * count, longest_ms=count) for count in (0, 2, 10)]
+    lines.append(line(baseline=True, errors=["closed"] * 2, split=1, trouble={"kind": "exit", "said": "a\nb\n"}))
+    said = list(report(lines, texts=True))
+    (row,) = (text for text in said if text.startswith("| jedis"))
+    cells = [cell.strip() for cell in row.strip("|").split("|")]
+    assert cells == ["jedis 8", "pool", "1", "2 (1)", "0", "0", "0 (1)", "0 (1)", "0", "10 (0)"]
+    assert {"jedis pool new: 12 x closed", "jedis pool old: 1 x exit: b"} <= set(said)
 
 
-def cells(line: str) -> list[str]:
-    return [cell.strip() for cell in line.strip("|").split("|")]
-
-
-def test_runs_of_a_setting_are_a_row() -> None:
-    made = [run("redis-py", "default", refused=count) for count in (4, 4, 7)]
-    (found,) = [cells(line) for line in table(made) if "default" in line]
-    assert found == [
-        "redis-py 8.1.0",
-        "default",
-        "3",
-        "0",
-        "0",
-        "4 (most 7)",
-        "0",
-        "0",
-        "9 ms",
-        "20 ms",
-        "20 ms",
-    ]
-
-
-def test_a_writer_that_does_not_come_back_is_shown() -> None:
-    made = [run("HAProxy", "inter 1s", came_back=False, longest_gap_of_a_writer_s=17.0)]
-    assert cells(table(made)[-1])[-1] == "> 17.00 s"
-
-
-def test_runs_in_which_sentinel_promoted_are_told_apart() -> None:
-    made = [run("redis-py", "default"), run("redis-py", "default", promotion="sentinel", longest_gap_of_a_writer_s=1.2)]
-    ours, theirs = (cells(line) for line in table(made) if "default" in line)
-    assert (ours[1], ours[2], ours[-2]) == ("default", "1", "20 ms")
-    assert (theirs[1], theirs[2], theirs[-2]) == ("default; Sentinel promoted", "1", "1.20 s")
-
-
-def test_every_library_has_advice_and_what_is_advised_is_measured() -> None:
-    rows = re.findall(r"^\| (.+?) \| (\*.+\*) \|", (DOCS / "clients.md").read_text(), re.MULTILINE)
-    advised = {
-        name: set(re.findall(r"\*(.+?)\*", settings))
-        for names, settings in rows
-        for name in re.sub(r"\[(.+?)\]\(.+?\)", r"\1", names).split(", ")
-    }
-    assert set(advised) == {library.name for library in clients.LIBRARIES}
-    for library in clients.LIBRARIES:
-        assert advised[library.name] <= set(library.settings), library.name
-
-
-def test_only_the_table_of_the_page_is_replaced() -> None:
-    page = (DOCS / "benchmarks.md").read_text()
-    text = filled_in(page, [SESSION, run("ioredis", "default", refused=3, unknown=1)])
-    (before, _mark, rest), (page_before, _mark, page_rest) = text.partition(BEGIN), page.partition(BEGIN)
-    assert (before, rest.partition(END)[2]) == (page_before, page_rest.partition(END)[2])
-    rows = [cells(line) for line in rest.partition(END)[0].splitlines() if line.startswith("|")]
-    assert rows[2:] == [["ioredis 8.1.0", "default", "1", "0", "4", "20 ms"]]
-
-
-def test_the_page_names_what_failed_and_what_was_skipped() -> None:
-    skipped = {"kind": "left out", "library": "redis-rb", "why": "needs ruby-redis"}
-    text = filled_in(BEGIN + END, [SESSION, {**run("redis-py", "default"), "outcome": "aborted"}, skipped])
-    assert "Failed: redis-py, default: aborted." in text
-    assert "Skipped: redis-rb, needs ruby-redis" in text
-
-
-def test_the_page_names_the_server_and_the_machine_of_every_session_that_has_runs_left() -> None:
-    again, in_vain = ({**SESSION, "cores": cores} for cores in (4, 8))
-    text = filled_in(BEGIN + END, [SESSION, run("redis-py", "default"), in_vain, again, run("ioredis", "default")])
-    assert "Measured on redis-7.0.15, on 2 cores of Z80, 4 cores of Z80.\n" in text
-
-
-def test_what_was_measured_of_other_libraries_is_kept(tmp_path: Path) -> None:
-    measured = tmp_path / "clients.jsonl"
-    lines = [
-        {"kind": "session", "version": "1"},
-        {"kind": "run", "library": "redis-py", "number": 0},
-        {"kind": "run", "library": "ioredis", "number": 0},
-        {"kind": "left out", "library": "predis", "why": "it cannot be had"},
-    ]
-    measured.write_text("".join(json.dumps(line) + "\n" for line in lines))
-    assert kept_of_before(measured, {"ioredis"}) == [lines[0], lines[1], lines[3]]
-    assert kept_of_before(tmp_path / "nothing", {"ioredis"}) == []
+def test_what_fails_the_run() -> None:
+    exited = {"work": "idle", "trouble": {"kind": "exit", "said": ""}}
+    failure = {"server": "redis-8.2", "library": "jedis", "failure": "no master"}
+    assert not harm([line(errors=["closed"]), line(baseline=True, **exited), line(work="busy", lost=1)])
+    assert all(harm([it]) for it in (line(lost=1), line(**exited), failure))
+    assert "Not measured: jedis on redis-8.2: no master" in report([failure])

@@ -1,0 +1,267 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A running application: the processes of one library, with its workers, and what they have printed."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import subprocess
+import tempfile
+import time
+from collections import defaultdict
+from collections.abc import Callable, Sequence
+from contextlib import ExitStack, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Self
+
+from lab.clients.libraries import Library
+from lab.clients.runtimes import runtime
+from lab.clients.tally import GOT, OK, Call, Tally, failures_key, tally
+from lab.clients.works import Pace, Work, work_of
+from lab.deployment import Deployment
+from lab.errors import LabError
+from lab.haproxy import Haproxy
+from lab.machine import times_slower
+
+EXIT, HANG = "exit", "hang"
+_START_S = 60.0
+_POLL_S = 0.05
+_NUMBERS_OF_A_START = 10_000_000
+_CALLS_AFTER_A_MOVE = 2
+_USUAL_PACE = Pace()
+
+
+@dataclass(frozen=True)
+class Trouble:
+    """A work has not come back after a move. `kind` is `EXIT` or `HANG`, and `said` the end of what its processes wrote."""
+
+    kind: str
+    said: str
+
+
+class _Program:
+    """A process and its children, which can be started again. It ends with the thread that has started it, at the latest."""
+
+    def __init__(self, command: Callable[[int], Sequence[str]], environment: dict[str, str], log: Path) -> None:
+        self._command, self._environment, self._log = command, environment, log
+        self._starts = 0
+        self._process: subprocess.Popen[bytes] | None = None
+
+    @property
+    def alive(self) -> bool:
+        return self._process is not None and self._process.poll() is None
+
+    @property
+    def said(self) -> str:
+        return self._log.read_text(errors="replace")[-3000:]
+
+    def start(self) -> None:
+        self.kill()
+        with self._log.open("w") as log, open(self._environment["LAB_RECORDS"], "a") as records:
+            self._process = subprocess.Popen(
+                ["setpriv", "--pdeathsig", "KILL", "--", *self._command(self._starts * _NUMBERS_OF_A_START)],
+                env=self._environment,
+                cwd=self._log.parent,
+                stdin=subprocess.DEVNULL,
+                stdout=log if "LAB_QUEUE" in self._environment else records,
+                stderr=log,
+                start_new_session=True,
+            )
+        self._starts += 1
+
+    def kill(self) -> None:
+        if self._process is not None:
+            with suppress(ProcessLookupError):
+                os.killpg(self._process.pid, signal.SIGKILL)
+            self._process.wait()
+            self._process = None
+
+
+class Application:
+    """Does some kinds of work with one library. This context manager starts it, and waits until all of them succeed.
+
+    It calls only between `go` and `rest`. Its connections stay open meanwhile, and its readers and workers keep waiting.
+
+    Attributes:
+        version: That of the library.
+        environment: The variables with which its programs find the deployment.
+    """
+
+    def __init__(
+        self, library: Library, deployment: Deployment, works: Sequence[str], pace: Pace = _USUAL_PACE
+    ) -> None:
+        self.library = library
+        self.works = [work_of(library, name, pace) for name in works]
+        self._deployment = deployment
+        self._runtime = runtime(library.runtime)
+        self.version = self._runtime.versions[library.package]
+        self._calls: dict[str, list[Call]] = defaultdict(list)
+        self._programs: dict[str, list[_Program]] = defaultdict(list)
+        self._unread = ""
+        self._proxy: Haproxy | None = None
+
+    def __enter__(self) -> Self:
+        with ExitStack() as stack:
+            self._folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="redis-ha-clients-")))
+            self._records = stack.enter_context((self._folder / "records").open("w+", errors="replace"))
+            if check := self.library.settings.get("proxy"):
+                self._proxy = stack.enter_context(Haproxy(self._deployment, check))
+            self.environment = self._environment()
+            self._add_programs()
+            for program in self._programs_of(self.works):
+                stack.callback(program.kill)
+                program.start()
+            self._wait_until_it_works()
+            self._stack = stack.pop_all()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._stack.close()
+
+    def go(self) -> None:
+        """Let the lanes call."""
+        if self._proxy:
+            self._proxy.wait_ready()
+        (self._folder / "go").touch()
+
+    def rest(self) -> None:
+        """Let the lanes begin no further call."""
+        (self._folder / "go").unlink(missing_ok=True)
+
+    def troubles(self, since_s: float, patience_s: float) -> dict[str, Trouble]:
+        """Wait until each work has succeeded with a call that began after a moment of the wall clock, and rest. Return those that have not, by name."""
+        since_ms = 1000 * since_s
+        (self._folder / "go").touch()
+        self._wait(lambda work: self._has_written(work, since_ms), patience_s)
+        self.rest()
+        self._wait(lambda work: not self._has_written(work, since_ms) or self._has_read(work, since_ms), patience_s)
+        found = {}
+        for work in self.works:
+            said = "".join(program.said for program in self._programs[work.name])
+            if not self._is_alive(work):
+                found[work.name] = Trouble(EXIT, said)
+            elif not (self._has_written(work, since_ms) and self._has_read(work, since_ms)):
+                errors = [call.text for call in self._calls_of(work) if call.status not in (OK, GOT)]
+                found[work.name] = Trouble(HANG, said + "".join(errors[-1:]))
+        return found
+
+    def restart(self, names: Sequence[str]) -> None:
+        """Start the processes of these works again, as a supervisor or an operator would."""
+        for program in self._programs_of([work for work in self.works if work.name in names]):
+            program.start()
+        self._wait_until_it_works()
+
+    def wait_until_all_is_read(self, patience_s: float) -> None:
+        """Rest, and wait until readers and workers have got all that was acknowledged, or get nothing more."""
+        self.rest()
+        self._wait(self._has_read_all, patience_s)
+
+    def tallies(self, moves_s: Sequence[float], patience_s: float) -> dict[str, list[Tally]]:
+        """Wait until the workers have caught up. Return for each work what each move did to it; `moves_s` is when they began, on the wall clock."""
+        self.wait_until_all_is_read(patience_s)
+        # The calls come first: whatever was acknowledged by then must be on the master.
+        calls = {work.name: self._calls_of(work) for work in self.works}
+        with self._deployment.master().client(30) as master:
+            lanes = [lane for work in self.works if not work.queue for lane in work.writers]
+            stored = {lane.key: master.lrange(lane.key, 0, -1) for lane in lanes}
+        moves_ms = [1000 * moment_s for moment_s in moves_s]
+        return {work.name: tally(work, calls[work.name], stored, moves_ms) for work in self.works}
+
+    def received(self, name: str) -> int:
+        """How many elements or jobs the reader or worker of a work has got."""
+        self._read()
+        (work,) = (work for work in self.works if work.name == name)
+        return sum(call.status == GOT for call in self._calls_of(work))
+
+    def _environment(self) -> dict[str, str]:
+        inherited = {name: value for name, value in os.environ.items() if not name.startswith(("PYTHON", "REDIS_"))}
+        return {
+            **inherited,
+            **self._runtime.environment,
+            "LAB_SETTINGS": json.dumps(dict(self.library.settings)),
+            "LAB_SENTINELS": ",".join(self._deployment.sentinel_addresses),
+            "LAB_MASTER_NAME": self._deployment.master_names[0],
+            "LAB_RECORDS": str(self._folder / "records"),
+        }
+
+    def _add_programs(self) -> None:
+        servers = self._proxy.address if self._proxy else self.environment["LAB_SENTINELS"]
+        words = (self.library.driver, servers, self.environment["LAB_MASTER_NAME"], str(self._folder / "go"))
+        lanes = [lane for work in self.works for lane in work.lanes]
+        for number, group in enumerate([lanes] if self._runtime.concurrent else [[lane] for lane in lanes]):
+            program = _Program(
+                lambda first, group=group: [*self._runtime.application, *words, str(first), *map(str, group)],
+                self.environment,
+                self._folder / f"application-{number}.log",
+            )
+            for work in self.works:
+                if set(work.lanes) & set(group):
+                    self._programs[work.name].append(program)
+        for work in self.works:
+            if work.queue:
+                command = (*self._runtime.workers[self.library.driver], work.queue)
+                environment = {**self.environment, "LAB_QUEUE": work.queue}
+                log = self._folder / f"{work.queue}.log"
+                self._programs[work.name].append(_Program(lambda _first, command=command: command, environment, log))
+
+    def _programs_of(self, works: Sequence[Work]) -> list[_Program]:
+        return list(dict.fromkeys(program for work in works for program in self._programs[work.name]))
+
+    def _wait_until_it_works(self) -> None:
+        for name, trouble in self.troubles(time.time(), _START_S).items():
+            raise LabError(f"{self.library.name} does not start its work {name!r} ({trouble.kind}): {trouble.said}")
+
+    def _wait(self, is_done: Callable[[Work], bool], patience_s: float) -> None:
+        """Wait until every work is done or has ended. While the lanes rest, the patience begins again whenever a worker has run a job."""
+        began_s = time.monotonic()
+        while True:
+            if self._read() and not (self._folder / "go").exists():
+                began_s = time.monotonic()
+            if all(is_done(work) or not self._is_alive(work) for work in self.works):
+                return
+            if time.monotonic() - began_s > patience_s * times_slower():
+                return
+            time.sleep(_POLL_S)
+
+    def _read(self) -> bool:
+        """Read the new lines, and return whether one of them says that something was received."""
+        *lines, self._unread = (self._unread + self._records.read()).split("\n")
+        calls = [call for call in map(Call.parse, lines) if call]
+        for call in calls:
+            self._calls[call.key].append(call)
+        return any(call.status == GOT for call in calls)
+
+    def _is_alive(self, work: Work) -> bool:
+        return all(program.alive for program in self._programs[work.name])
+
+    def _calls_of(self, work: Work) -> list[Call]:
+        keys = [*(lane.key for lane in work.writers), *([failures_key(work.reader)] if work.reader else [])]
+        return [call for key in keys for call in self._calls[key]]
+
+    def _since(self, key: str, since_ms: float, status: str) -> list[Call]:
+        found = []
+        for call in reversed(self._calls[key]):
+            if call.status == status:
+                if call.began_ms < since_ms:
+                    break
+                found.append(call)
+        return found
+
+    def _has_written(self, work: Work, since_ms: float) -> bool:
+        return all(len(self._since(lane.key, since_ms, OK)) >= _CALLS_AFTER_A_MOVE for lane in work.writers)
+
+    def _has_read(self, work: Work, since_ms: float) -> bool:
+        return not work.is_consumed or bool(self._sent(work, since_ms) & self._got(work))
+
+    def _has_read_all(self, work: Work) -> bool:
+        return not work.is_consumed or self._sent(work, 0) <= self._got(work)
+
+    def _sent(self, work: Work, since_ms: float) -> set[str]:
+        return {f"{call.number}.0" for call in self._since(work.writers[0].key, since_ms, OK)}
+
+    def _got(self, work: Work) -> set[str]:
+        return {call.text for call in self._calls[work.writers[0].key] if call.status == GOT}

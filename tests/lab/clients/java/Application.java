@@ -1,0 +1,255 @@
+// SPDX-FileCopyrightText: The redis_ha.sentinel authors
+// SPDX-License-Identifier: GPL-3.0-or-later
+
+import io.lettuce.core.LettuceFutures;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisFuture;
+import io.lettuce.core.RedisURI;
+import java.io.File;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.redisson.Redisson;
+import org.redisson.api.BatchOptions;
+import org.redisson.client.codec.StringCodec;
+import org.redisson.config.Config;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.core.RedisOperations;
+import org.springframework.data.redis.core.SessionCallback;
+import org.springframework.data.redis.core.StringRedisTemplate;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.RedisSentinelClient;
+import redis.clients.jedis.Response;
+
+/** The application for the libraries of Java. lab.clients describes its arguments and its output. */
+public class Application {
+  static final int POP_S = 2;
+  static final int REST_MS = 50;
+
+  interface Client {
+    void single(String key, String element) throws Exception;
+
+    void pipeline(String key, List<String> elements) throws Exception;
+
+    void transaction(String key, List<String> elements) throws Exception;
+
+    /** Returns null if nothing came in time. */
+    String pop(String key) throws Exception;
+  }
+
+  /** Each client is one connection that stays open. */
+  static Supplier<Client> lettuce(List<String> sentinels, String name) {
+    var library = RedisClient.create(RedisURI.create("redis-sentinel://" + String.join(",", sentinels) + "#" + name));
+    return () -> {
+      var connection = library.connect();
+      return new Client() {
+        public void single(String key, String element) {
+          connection.sync().rpush(key, element);
+        }
+
+        public void pipeline(String key, List<String> elements) {
+          var replies = elements.stream().map(it -> connection.async().rpush(key, it)).toArray(RedisFuture[]::new);
+          if (!LettuceFutures.awaitAll(connection.getTimeout(), replies)) throw new IllegalStateException("timed out");
+        }
+
+        public void transaction(String key, List<String> elements) {
+          var commands = connection.sync();
+          commands.multi();
+          elements.forEach(it -> commands.rpush(key, it));
+          var result = commands.exec();
+          if (result.wasDiscarded()) throw new IllegalStateException("the transaction was discarded");
+          for (Object reply : result) if (reply instanceof RuntimeException error) throw error;
+        }
+
+        public String pop(String key) {
+          var reply = connection.sync().blpop(POP_S, key);
+          return reply == null ? null : reply.getValue();
+        }
+      };
+    };
+  }
+
+  /** Single writes share a connection. Every other call opens one of its own. */
+  static Client spring(List<String> sentinels, String name) {
+    var factory = new LettuceConnectionFactory(new RedisSentinelConfiguration(name, new LinkedHashSet<>(sentinels)));
+    factory.afterPropertiesSet();
+    var template = new StringRedisTemplate(factory);
+    return new Client() {
+      public void single(String key, String element) {
+        template.opsForList().rightPush(key, element);
+      }
+
+      public void pipeline(String key, List<String> elements) {
+        template.executePipelined(session(key, elements, false));
+      }
+
+      public void transaction(String key, List<String> elements) {
+        if (template.execute(session(key, elements, true)).size() != elements.size()) {
+          throw new IllegalStateException("the transaction was discarded");
+        }
+      }
+
+      public String pop(String key) {
+        return template.opsForList().leftPop(key, Duration.ofSeconds(POP_S));
+      }
+
+      SessionCallback<List<Object>> session(String key, List<String> elements, boolean atomic) {
+        return new SessionCallback<>() {
+          @SuppressWarnings("unchecked")
+          public <K, V> List<Object> execute(RedisOperations<K, V> operations) {
+            if (atomic) operations.multi();
+            elements.forEach(it -> operations.opsForList().rightPush((K) key, (V) it));
+            return atomic ? operations.exec() : null;
+          }
+        };
+      }
+    };
+  }
+
+  static Client jedis(List<String> sentinels, String name) {
+    var addresses = new LinkedHashSet<>(sentinels.stream().map(HostAndPort::from).toList());
+    var client = RedisSentinelClient.builder().masterName(name).sentinels(addresses).build();
+    return new Client() {
+      public void single(String key, String element) {
+        client.rpush(key, element);
+      }
+
+      public void pipeline(String key, List<String> elements) {
+        try (var pipeline = client.pipelined()) {
+          var replies = elements.stream().map(it -> pipeline.rpush(key, it)).toList();
+          pipeline.sync();
+          replies.forEach(Response::get);
+        }
+      }
+
+      public void transaction(String key, List<String> elements) {
+        try (var transaction = client.multi()) {
+          var replies = elements.stream().map(it -> transaction.rpush(key, it)).toList();
+          transaction.exec();
+          replies.forEach(Response::get);
+        }
+      }
+
+      public String pop(String key) {
+        var reply = client.blpop(POP_S, key);
+        return reply == null ? null : reply.get(1);
+      }
+    };
+  }
+
+  /** An application has one instance, with dozens of connections. So all lanes share it. */
+  static Supplier<Client> redisson(List<String> sentinels, String name) {
+    var config = new Config().setCodec(StringCodec.INSTANCE);
+    var servers = config.useSentinelServers().setMasterName(name);
+    sentinels.forEach(it -> servers.addSentinelAddress("redis://" + it));
+    var client = Redisson.create(config);
+    return () -> new Client() {
+      public void single(String key, String element) {
+        client.getList(key).add(element);
+      }
+
+      public void pipeline(String key, List<String> elements) {
+        batch(key, elements, BatchOptions.ExecutionMode.IN_MEMORY);
+      }
+
+      public void transaction(String key, List<String> elements) {
+        batch(key, elements, BatchOptions.ExecutionMode.IN_MEMORY_ATOMIC);
+      }
+
+      public String pop(String key) throws InterruptedException {
+        return client.<String>getBlockingQueue(key).poll(POP_S, TimeUnit.SECONDS);
+      }
+
+      void batch(String key, List<String> elements, BatchOptions.ExecutionMode mode) {
+        var batch = client.createBatch(BatchOptions.defaults().executionMode(mode));
+        elements.forEach(it -> batch.getList(key).addAsync(it));
+        batch.execute();
+      }
+    };
+  }
+
+  record Lane(String call, int pauseMs, int writes, String client, String key) {
+    static Lane parse(String text) {
+      var words = text.split(":");
+      return new Lane(words[0], Integer.parseInt(words[1]), Integer.parseInt(words[2]), words[3], words[4]);
+    }
+
+    long waitMs() {
+      return pauseMs - System.currentTimeMillis() % pauseMs;
+    }
+
+    /** Returns what is to be printed of the call, or null. */
+    String once(Client client, long number) throws Exception {
+      var elements = IntStream.range(0, writes).mapToObj(part -> number + "." + part).toList();
+      switch (call) {
+        case "single" -> client.single(key, elements.get(0));
+        case "pipeline" -> client.pipeline(key, elements);
+        case "transaction" -> client.transaction(key, elements);
+        default -> {
+          var element = client.pop(key);
+          return element == null ? null : "got\t" + element;
+        }
+      }
+      return "ok";
+    }
+
+    void run(Client client, File go, long first) throws InterruptedException {
+      boolean pops = call.equals("pop");
+      boolean failed = false;
+      for (long number = first; ; number++) {
+        if (!pops || failed) Thread.sleep(waitMs());
+        while (!pops && !go.exists()) Thread.sleep(Math.max(REST_MS, waitMs()));
+        long beganMs = System.currentTimeMillis();
+        String said;
+        try {
+          said = once(client, number);
+          failed = false;
+        } catch (Exception error) {
+          said = "error\t" + describe(error);
+          failed = true;
+        }
+        var label = pops && failed ? key + "!" : key;
+        var times = beganMs + "\t" + System.currentTimeMillis();
+        if (said != null) System.out.print(label + "\t" + number + "\t" + times + "\t" + said + "\n");
+      }
+    }
+  }
+
+  static String describe(Throwable error) {
+    while (error.getCause() != null) error = error.getCause();
+    var text = (error.getClass().getSimpleName() + ": " + error.getMessage()).replaceAll("\\s+", " ");
+    return text.substring(0, Math.min(text.length(), 300));
+  }
+
+  public static void main(String[] words) {
+    var sentinels = List.of(words[1].split(","));
+    var name = words[2];
+    Supplier<Client> connect = switch (words[0]) {
+      case "lettuce" -> lettuce(sentinels, name);
+      case "spring" -> () -> spring(sentinels, name);
+      case "jedis" -> () -> jedis(sentinels, name);
+      default -> redisson(sentinels, name);
+    };
+    Map<String, Client> clients = new HashMap<>();
+    var threads = new ArrayList<Thread>();
+    for (var text : List.of(words).subList(5, words.length)) {
+      var lane = Lane.parse(text);
+      var client = clients.computeIfAbsent(lane.client(), unused -> connect.get());
+      threads.add(new Thread(() -> {
+        try {
+          lane.run(client, new File(words[3]), Long.parseLong(words[4]));
+        } catch (InterruptedException error) {
+          Thread.currentThread().interrupt();
+        }
+      }));
+    }
+    threads.forEach(Thread::start);
+  }
+}

@@ -1,0 +1,101 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The client libraries, and the settings under which they are measured."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from lab.errors import LabError
+from lab.haproxy import AS_ADVISED, AS_IN_CHARTS
+
+OF_A_CLIENT = ("single", "pool", "pipeline", "transaction", "blocking")
+OF_A_QUEUE = ("idle", "busy")
+WORKS = (*OF_A_CLIENT, *OF_A_QUEUE)
+
+
+@dataclass(frozen=True)
+class Library:
+    """A library in one version, with one set of settings.
+
+    Attributes:
+        name: What the command line and the tables call it. A slash is followed by the name of settings that are not the defaults.
+        runtime: One of `runtimes.RUNTIMES`.
+        driver: What the program of that runtime calls it.
+        package: The package whose version is that of the library.
+        pooled: Whether one client object has a pool of connections.
+        job_ms: The time between two jobs of a busy queue.
+        settings: What differs from the defaults, in the form that the program understands.
+    """
+
+    name: str
+    runtime: str
+    driver: str
+    package: str
+    works: tuple[str, ...] = OF_A_CLIENT
+    pooled: bool = False
+    job_ms: int = 10
+    settings: Mapping[str, Any] = field(default_factory=dict, hash=False)
+
+
+AT_THEIR_DEFAULTS = (
+    Library("redis-py", "python", "redis", "redis", pooled=True),
+    Library("redis-py-5", "python-older", "redis", "redis", pooled=True),
+    Library("redis-py-asyncio", "python", "redis.asyncio", "redis", pooled=True),
+    Library("valkey-py", "python", "valkey", "valkey", pooled=True),
+    Library("valkey-py-asyncio", "python", "valkey.asyncio", "valkey", pooled=True),
+    Library("coredis", "python", "coredis", "coredis", pooled=True),
+    Library("ioredis", "node", "ioredis", "ioredis"),
+    Library("ioredis-5.7", "node", "ioredis-5.7", "ioredis-5.7"),
+    Library("iovalkey", "node", "iovalkey", "iovalkey"),
+    Library("node-redis", "node", "redis", "redis"),
+    Library("lettuce", "java", "lettuce", "lettuce-core"),
+    Library("spring-data-redis", "java", "spring", "spring-data-redis"),
+    Library("jedis", "java", "jedis", "jedis", pooled=True),
+    Library("redisson", "java", "redisson", "redisson", pooled=True),
+    Library("go-redis", "go", "go-redis", "github.com/redis/go-redis/v9", pooled=True),
+    Library("redis-rb", "ruby", "redis", "ruby-redis"),
+    Library("redis-rb-4", "ruby-older", "redis", "ruby-redis"),
+    Library("predis", "php", "predis", "php-predis"),
+    Library("phpredis", "php", "phpredis", "php-redis"),
+    Library("redis.pm", "perl", "redis", "libredis-perl"),
+    Library("haproxy", "python", "proxied", "redis", pooled=True, settings={"proxy": AS_IN_CHARTS}),
+    Library("celery", "python", "celery", "celery", OF_A_QUEUE),
+    Library("celery-5.5", "python-older", "celery", "celery", OF_A_QUEUE),
+    # RQ starts a process for each job.
+    Library("rq", "python", "rq", "rq", OF_A_QUEUE, job_ms=50),
+    Library("rq-2.6", "python-older", "rq", "rq", OF_A_QUEUE, job_ms=50),
+    Library("bullmq", "node", "bullmq", "bullmq", OF_A_QUEUE),
+    Library("sidekiq", "ruby", "sidekiq", "ruby-sidekiq", OF_A_QUEUE),
+)
+
+
+def _with(name: str, label: str, **settings: Any) -> Library:
+    (library,) = (it for it in AT_THEIR_DEFAULTS if it.name == name)
+    return replace(library, name=f"{name}/{label}", settings=settings)
+
+
+AS_THE_MANUAL_ADVISES = (
+    _with("redis-py", "retry", retry_refused=True),
+    _with("valkey-py", "retry", retry_refused=True),
+    _with("ioredis", "reconnectOnError", reconnect_on_readonly=True),
+    _with("iovalkey", "reconnectOnError", reconnect_on_readonly=True),
+    _with("redis.pm", "new-client", new_client=True),
+    _with("haproxy", "shutdown-sessions", proxy=AS_ADVISED),
+)
+LIBRARIES = (*AT_THEIR_DEFAULTS, *AS_THE_MANUAL_ADVISES)
+
+
+def find(name: str) -> Library:
+    """Return the library of this name.
+
+    Raises:
+        LabError: There is none.
+    """
+    for library in LIBRARIES:
+        if library.name == name:
+            return library
+    raise LabError(f"no library {name!r}; there are {', '.join(library.name for library in LIBRARIES)}")

@@ -1,0 +1,77 @@
+// SPDX-FileCopyrightText: The redis_ha.sentinel authors
+// SPDX-License-Identifier: GPL-3.0-or-later
+
+// The application for the libraries of Node.js. lab.clients describes its arguments and its output.
+'use strict';
+
+const fs = require('node:fs');
+const { setTimeout: sleep } = require('node:timers/promises');
+
+const [driver, servers, name, goFile, first, ...lanes] = process.argv.slice(2);
+const sentinels = servers.split(',').map((it) => ({ host: it.split(':')[0], port: Number(it.split(':')[1]) }));
+const settings = JSON.parse(process.env.LAB_SETTINGS);
+const POP_S = 2;
+const REST_MS = 50;
+// Each call reports its own errors.
+const ignore = () => {};
+
+/** ioredis, and iovalkey, which is a fork of it. */
+function ioredis() {
+  const Client = require(driver);
+  const options = { sentinels, name };
+  if (settings.reconnect_on_readonly) {
+    options.reconnectOnError = (error) => (error.message.startsWith('READONLY') ? 2 : false);
+  }
+  const client = new Client(options).on('error', ignore);
+  async function several(batch, key, elements) {
+    for (const element of elements) batch.rpush(key, element);
+    for (const [error] of await batch.exec()) if (error) throw error;
+  }
+  return {
+    single: (key, [element]) => client.rpush(key, element),
+    pipeline: (key, elements) => several(client.pipeline(), key, elements),
+    transaction: (key, elements) => several(client.multi(), key, elements),
+    pop: async (key) => (await client.blpop(key, POP_S))?.[1],
+  };
+}
+
+async function nodeRedis() {
+  const client = require('redis').createSentinel({ name, sentinelRootNodes: sentinels }).on('error', ignore);
+  await client.connect();
+  const several = (key, elements) => elements.reduce((batch, element) => batch.rPush(key, element), client.multi());
+  return {
+    single: (key, [element]) => client.rPush(key, element),
+    pipeline: (key, elements) => several(key, elements).execAsPipeline(),
+    transaction: (key, elements) => several(key, elements).exec(),
+    pop: async (key) => (await client.blPop(key, POP_S))?.element,
+  };
+}
+
+function bullmq(key) {
+  const queue = new (require('bullmq').Queue)(key, { connection: { sentinels, name } }).on('error', ignore);
+  return { enqueue: (_key, [element], takesMs) => queue.add('run', { element, takesMs }) };
+}
+
+async function run(text) {
+  const [call, pauseMs, writes, , key] = text.split(':');
+  const client = await ({ redis: nodeRedis, bullmq }[driver] ?? ioredis)(key);
+  const pops = call === 'pop';
+  const waitMs = () => pauseMs - (Date.now() % pauseMs);
+  for (let number = Number(first); ; number++) {
+    while (!pops && !fs.existsSync(goFile)) await sleep(Math.max(REST_MS, waitMs()));
+    const elements = Array.from({ length: call === 'enqueue' ? 1 : writes }, (_, part) => `${number}.${part}`);
+    const beganMs = Date.now();
+    const record = (label, said) => fs.writeSync(1, `${label}\t${number}\t${beganMs}\t${Date.now()}\t${said}\n`);
+    try {
+      const result = await client[call](key, elements, Number(writes));
+      if (!pops) record(key, 'ok');
+      else if (result) record(key, `got\t${result}`);
+      if (pops) continue;
+    } catch (error) {
+      record(pops ? `${key}!` : key, `error\t${`${error.name}: ${error.message}`.replace(/\s+/g, ' ')}`);
+    }
+    await sleep(waitMs());
+  }
+}
+
+lanes.forEach(run);
