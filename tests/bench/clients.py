@@ -29,7 +29,7 @@ from bench.measure import collections_folder
 from bench.strategies import DOWN_AFTER_MS, MASTER, SWITCHED, wait_ready
 from lab import Deployment, LabError, find_server
 from lab.clients.application import Application, Trouble
-from lab.clients.libraries import AT_THEIR_DEFAULTS, LIBRARIES, WORKS, Library, find
+from lab.clients.libraries import AT_THEIR_DEFAULTS, LIBRARIES, USUAL_WORKS, WORKS, Library, find
 from lab.clients.runtimes import runtime
 from lab.clients.works import Pace
 from lab.errors import NotAvailableError
@@ -224,7 +224,13 @@ def _parser() -> argparse.ArgumentParser:
         help="these libraries, each on a deployment of its own; B+C share one (all, at their defaults)",
     )
     add("--together", action="store_true", help="all libraries share one deployment")
-    add("--works", type=_works, default=WORKS, metavar="WORK,...", help=f"of {', '.join(WORKS)} (all)")
+    add(
+        "--works",
+        type=_works,
+        default=USUAL_WORKS,
+        metavar="WORK,...",
+        help=f"of {', '.join(WORKS)} (all but the last)",
+    )
     add("--servers", type=lambda text: text.split(","), default=["redis-8.2"], metavar="NAME,...", help="(redis-8.2)")
     add("--moves", type=_count, default=3, help="with each version of the collection (%(default)s)")
     add("--commit", help="measure the plugins of this commit (the working tree)")

@@ -11,6 +11,7 @@ A lane is a loop that repeats one call. It is written ``CALL:PAUSE_MS:WRITES:CLI
 A lane calls at multiples of PAUSE_MS on the wall clock, while GO_FILE exists. It numbers its calls from FIRST_NUMBER on. Call number N is:
 
     single        RPUSH KEY N.0
+    unawaited     the same each millisecond, without waiting for replies; Node.js reads them only every PAUSE_MS
     pipeline      RPUSH KEY N.0, RPUSH KEY N.1 and so on, WRITES in all, in one pipeline
     transaction   the same between MULTI and EXEC
     pop           BLPOP KEY 2; it does not wait for GO_FILE, and pauses only after an error

@@ -20,7 +20,7 @@ from typing import Self
 
 from lab.clients.libraries import Library
 from lab.clients.runtimes import runtime
-from lab.clients.tally import GOT, OK, Call, Tally, failures_key, tally
+from lab.clients.tally import ERROR, GOT, OK, Call, Tally, failures_key, tally
 from lab.clients.works import Pace, Work, work_of
 from lab.deployment import Deployment
 from lab.errors import LabError
@@ -32,6 +32,7 @@ _START_S = 60.0
 _POLL_S = 0.05
 _NUMBERS_OF_A_START = 10_000_000
 _CALLS_AFTER_A_MOVE = 2
+_ERRORS_OF_A_HANG = 2000
 _USUAL_PACE = Pace()
 
 
@@ -136,7 +137,7 @@ class Application:
         """Wait until each work has succeeded with a call that began after a moment of the wall clock, and rest. Return those that have not, by name."""
         since_ms = 1000 * since_s
         (self._folder / "go").touch()
-        self._wait(lambda work: self._has_written(work, since_ms), patience_s)
+        self._wait(lambda work: self._has_written(work, since_ms) or self._only_fails(work, since_ms), patience_s)
         self.rest()
         self._wait(lambda work: not self._has_written(work, since_ms) or self._has_read(work, since_ms), patience_s)
         found = {}
@@ -145,7 +146,7 @@ class Application:
             if not self._is_alive(work):
                 found[work.name] = Trouble(EXIT, said)
             elif not (self._has_written(work, since_ms) and self._has_read(work, since_ms)):
-                errors = [call.text for call in self._calls_of(work) if call.status not in (OK, GOT)]
+                errors = [call.text for call in self._calls_of(work) if call.status == ERROR]
                 found[work.name] = Trouble(HANG, said + "".join(errors[-1:]))
         return found
 
@@ -253,6 +254,10 @@ class Application:
 
     def _has_written(self, work: Work, since_ms: float) -> bool:
         return all(len(self._since(lane.key, since_ms, OK)) >= _CALLS_AFTER_A_MOVE for lane in work.writers)
+
+    def _only_fails(self, work: Work, since_ms: float) -> bool:
+        """Whether a lane has failed so often that a busy machine cannot be the reason."""
+        return any(len(self._since(lane.key, since_ms, ERROR)) > _ERRORS_OF_A_HANG for lane in work.writers)
 
     def _has_read(self, work: Work, since_ms: float) -> bool:
         return not work.is_consumed or bool(self._sent(work, since_ms) & self._got(work))

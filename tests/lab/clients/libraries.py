@@ -14,7 +14,10 @@ from lab.haproxy import AS_ADVISED, AS_IN_CHARTS
 
 OF_A_CLIENT = ("single", "pool", "pipeline", "transaction", "blocking")
 OF_A_QUEUE = ("idle", "busy")
-WORKS = (*OF_A_CLIENT, *OF_A_QUEUE)
+USUAL_WORKS = (*OF_A_CLIENT, *OF_A_QUEUE)
+WORKS = (*USUAL_WORKS, "unawaited")
+"""The last one keeps a processor busy, so it is done only when it is asked for."""
+_OF_AN_EVENT_LOOP = (*OF_A_CLIENT, "unawaited")
 
 
 @dataclass(frozen=True)
@@ -48,18 +51,19 @@ AT_THEIR_DEFAULTS = (
     Library("valkey-py", "python", "valkey", "valkey", pooled=True),
     Library("valkey-py-asyncio", "python", "valkey.asyncio", "valkey", pooled=True),
     Library("coredis", "python", "coredis", "coredis", pooled=True),
-    Library("ioredis", "node", "ioredis", "ioredis"),
-    Library("ioredis-5.7", "node", "ioredis-5.7", "ioredis-5.7"),
-    Library("iovalkey", "node", "iovalkey", "iovalkey"),
-    Library("node-redis", "node", "redis", "redis"),
-    Library("lettuce", "java", "lettuce", "lettuce-core"),
+    Library("ioredis", "node", "ioredis", "ioredis", _OF_AN_EVENT_LOOP),
+    Library("ioredis-5.7", "node", "ioredis-5.7", "ioredis-5.7", _OF_AN_EVENT_LOOP),
+    Library("iovalkey", "node", "iovalkey", "iovalkey", _OF_AN_EVENT_LOOP),
+    Library("node-redis", "node", "redis", "redis", _OF_AN_EVENT_LOOP),
+    Library("lettuce", "java", "lettuce", "lettuce-core", _OF_AN_EVENT_LOOP),
     Library("spring-data-redis", "java", "spring", "spring-data-redis"),
     Library("jedis", "java", "jedis", "jedis", pooled=True),
     Library("redisson", "java", "redisson", "redisson", pooled=True),
     Library("go-redis", "go", "go-redis", "github.com/redis/go-redis/v9", pooled=True),
     Library("redis-rb", "ruby", "redis", "ruby-redis"),
     Library("redis-rb-4", "ruby-older", "redis", "ruby-redis"),
-    Library("predis", "php", "predis", "php-predis"),
+    # With Sentinel this version of predis has no transactions.
+    Library("predis", "php", "predis", "php-predis", ("single", "pool", "pipeline", "blocking")),
     Library("phpredis", "php", "phpredis", "php-redis"),
     Library("redis.pm", "perl", "redis", "libredis-perl"),
     Library("haproxy", "python", "proxied", "redis", pooled=True, settings={"proxy": AS_IN_CHARTS}),

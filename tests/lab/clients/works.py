@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from lab.clients.libraries import Library
 
 POOL_SIZE = 8
-_POOL_MS, _MESSAGE_MS = 250, 200
+_POOL_MS, _MESSAGE_MS, _TURN_MS = 250, 200, 10
 _WRITES_OF_A_TRANSACTION = 3
 
 
@@ -73,6 +73,8 @@ def work_of(library: Library, name: str, pace: Pace) -> Work:
         return Work(name, tuple(Lane("single", _POOL_MS, 1, it, f"{key}{n}") for n, it in enumerate(clients)))
     if name == "blocking":
         return Work(name, (Lane("single", _MESSAGE_MS, 1, "sender", key),), Lane("pop", 10, 0, name, key))
+    if name == "unawaited":
+        return Work(name, (Lane(name, _TURN_MS, 1, name, key),))
     if name == "idle":
         return Work(name, (Lane("enqueue", _MESSAGE_MS, 0, name, key),), queue=key)
     if name == "busy":

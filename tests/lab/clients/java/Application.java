@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -42,6 +43,10 @@ public class Application {
 
     /** Returns null if nothing came in time. */
     String pop(String key) throws Exception;
+
+    default CompletionStage<?> unawaited(String key, String element) {
+      throw new UnsupportedOperationException();
+    }
   }
 
   /** Each client is one connection that stays open. */
@@ -52,6 +57,10 @@ public class Application {
       return new Client() {
         public void single(String key, String element) {
           connection.sync().rpush(key, element);
+        }
+
+        public CompletionStage<?> unawaited(String key, String element) {
+          return connection.async().rpush(key, element);
         }
 
         public void pipeline(String key, List<String> elements) {
@@ -182,7 +191,7 @@ public class Application {
     }
 
     long waitMs() {
-      return pauseMs - System.currentTimeMillis() % pauseMs;
+      return call.equals("unawaited") ? 1 : pauseMs - System.currentTimeMillis() % pauseMs;
     }
 
     /** Returns what is to be printed of the call, or null. */
@@ -192,6 +201,12 @@ public class Application {
         case "single" -> client.single(key, elements.get(0));
         case "pipeline" -> client.pipeline(key, elements);
         case "transaction" -> client.transaction(key, elements);
+        case "unawaited" -> {
+          long beganMs = System.currentTimeMillis();
+          client.unawaited(key, elements.get(0))
+              .whenComplete((reply, error) -> print(key, number, beganMs, error == null ? "ok" : describe(error)));
+          return null;
+        }
         default -> {
           var element = client.pop(key);
           return element == null ? null : "got\t" + element;
@@ -212,20 +227,22 @@ public class Application {
           said = once(client, number);
           failed = false;
         } catch (Exception error) {
-          said = "error\t" + describe(error);
+          said = describe(error);
           failed = true;
         }
-        var label = pops && failed ? key + "!" : key;
-        var times = beganMs + "\t" + System.currentTimeMillis();
-        if (said != null) System.out.print(label + "\t" + number + "\t" + times + "\t" + said + "\n");
+        if (said != null) print(pops && failed ? key + "!" : key, number, beganMs, said);
       }
     }
+  }
+
+  static void print(String key, long number, long beganMs, String said) {
+    System.out.print(key + "\t" + number + "\t" + beganMs + "\t" + System.currentTimeMillis() + "\t" + said + "\n");
   }
 
   static String describe(Throwable error) {
     while (error.getCause() != null) error = error.getCause();
     var text = (error.getClass().getSimpleName() + ": " + error.getMessage()).replaceAll("\\s+", " ");
-    return text.substring(0, Math.min(text.length(), 300));
+    return "error\t" + text.substring(0, Math.min(text.length(), 300));
   }
 
   public static void main(String[] words) {

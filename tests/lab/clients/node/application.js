@@ -5,7 +5,7 @@
 'use strict';
 
 const fs = require('node:fs');
-const { setTimeout: sleep } = require('node:timers/promises');
+const { setImmediate: nextTurn, setTimeout: sleep } = require('node:timers/promises');
 
 const [driver, servers, name, goFile, first, ...lanes] = process.argv.slice(2);
 const sentinels = servers.split(',').map((it) => ({ host: it.split(':')[0], port: Number(it.split(':')[1]) }));
@@ -14,6 +14,8 @@ const POP_S = 2;
 const REST_MS = 50;
 // Each call reports its own errors.
 const ignore = () => {};
+const failed = (error) => `error\t${error.name}: ${error.message.replace(/\s+/g, ' ')}`;
+const print = (key, number, beganMs, said) => fs.writeSync(1, `${key}\t${number}\t${beganMs}\t${Date.now()}\t${said}\n`);
 
 /** ioredis, and iovalkey, which is a fork of it. */
 function ioredis() {
@@ -52,23 +54,37 @@ function bullmq(key) {
   return { enqueue: (_key, [element], takesMs) => queue.add('run', { element, takesMs }) };
 }
 
+/** An event loop that is busy: it writes each millisecond, and reads replies only between two turns. */
+async function writeUnawaited(client, key, turnMs) {
+  for (let next = Number(first); ; await nextTurn()) {
+    while (!fs.existsSync(goFile)) await sleep(REST_MS);
+    for (let left = turnMs; left > 0; left--) {
+      const [number, beganMs] = [next++, Date.now()];
+      const record = (said) => print(key, number, beganMs, said);
+      client.single(key, [`${number}.0`]).then(() => 'ok', failed).then(record);
+      while (Date.now() === beganMs);
+    }
+  }
+}
+
 async function run(text) {
   const [call, pauseMs, writes, , key] = text.split(':');
   const client = await ({ redis: nodeRedis, bullmq }[driver] ?? ioredis)(key);
+  if (call === 'unawaited') return writeUnawaited(client, key, Number(pauseMs));
   const pops = call === 'pop';
   const waitMs = () => pauseMs - (Date.now() % pauseMs);
   for (let number = Number(first); ; number++) {
     while (!pops && !fs.existsSync(goFile)) await sleep(Math.max(REST_MS, waitMs()));
     const elements = Array.from({ length: call === 'enqueue' ? 1 : writes }, (_, part) => `${number}.${part}`);
     const beganMs = Date.now();
-    const record = (label, said) => fs.writeSync(1, `${label}\t${number}\t${beganMs}\t${Date.now()}\t${said}\n`);
+    const record = (label, said) => print(label, number, beganMs, said);
     try {
       const result = await client[call](key, elements, Number(writes));
       if (!pops) record(key, 'ok');
       else if (result) record(key, `got\t${result}`);
       if (pops) continue;
     } catch (error) {
-      record(pops ? `${key}!` : key, `error\t${`${error.name}: ${error.message}`.replace(/\s+/g, ' ')}`);
+      record(pops ? `${key}!` : key, failed(error));
     }
     await sleep(waitMs());
   }
