@@ -98,9 +98,17 @@ def test_a_wrong_word_is_named(words: str, capsys: pytest.CaptureFixture[str]) -
 
 def line(*, baseline: bool = False, **figures: Any) -> dict[str, Any]:
     return {
-        **{"server": "redis-8.2", "library": "jedis", "version": "8", "shown": ["jedis 8"], "work": "pool"},
-        **{"code": "old" if baseline else "new", "baseline": baseline, "trouble": None},
-        **{"move": {"outcome": "switched", "promotion": "program"}, **asdict(Tally(connections=2)), **figures},
+        "server": "redis-8.2",
+        "library": "jedis",
+        "version": "8",
+        "shown": ["jedis 8"],
+        "work": "pool",
+        "code": "old" if baseline else "new",
+        "baseline": baseline,
+        "trouble": None,
+        "move": {"outcome": "switched", "promotion": "program"},
+        **asdict(Tally(connections=2)),
+        **figures,
     }
 
 
