@@ -14,14 +14,14 @@ class ModuleDocFragment:
 options: {}
 attributes:
   action:
-    description: Shows the progress while the module runs on the controller. From another host, RV(progress) has it at the end.
+    description: Shows progress while the module runs on the controller. On another host, the progress is returned in RV(progress).
     support: full
   check_mode:
-    details: Asks the servers, tries the permissions, and refuses what a real run would refuse.
+    details: Queries the servers, checks the permissions, and refuses what a real run would refuse. It cannot tell whether a file is writable.
   diff_mode:
-    details: Shows the roles, priorities and entries of Sentinels that change.
+    details: Shows the roles, priorities and Sentinel entries that change.
     support: full
 notes:
-  - A run may be killed at any moment. The next one does what is left.
-  - While Sentinels are reset, the masters concerned are locked, so M(redis_ha.sentinel.failover) refuses to move them.
+  - A run can be interrupted at any time. The next run completes it.
+  - While Sentinels are reset, the affected masters are locked, so M(redis_ha.sentinel.failover) refuses to move them.
 """

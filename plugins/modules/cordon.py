@@ -12,12 +12,12 @@ module: cordon
 short_description: Keep the Redis or Valkey nodes on some hosts from being promoted
 version_added: 0.1.0
 description:
-  - M(redis_ha.sentinel.failover) and M(redis_ha.sentinel.drain) do not promote a cordoned replica, not even as a named target or if the master is dead.
+  - M(redis_ha.sentinel.failover) and M(redis_ha.sentinel.drain) do not promote a cordoned replica, even if it is the target or the master is dead.
     Sentinel promotes one only if no other replica is left.
-  - A master on these hosts stays the master. Its cordon holds once it is a replica.
-  - A cordon adds 2000000000 to C(replica-priority), and O(state=absent) takes just that away. A priority of 0 stays 0.
-  - The module returns when every Sentinel that answers has read the new priorities. Sentinel reads them every ten seconds.
-  - A node that is down, or whose master is being moved, does not stop the others. The task then fails, and a second run does what is left.
+  - A master on these hosts stays the master. Its cordon applies once it is a replica.
+  - A cordon adds 2000000000 to C(replica-priority), and O(state=absent) subtracts it again. A priority of 0 stays 0.
+  - The module returns when every reachable Sentinel has read the new priorities. Sentinel reads them every ten seconds.
+  - A node that is down, or whose master is being moved, does not stop the others. The task then fails; run it again to change the remaining nodes.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -31,35 +31,35 @@ attributes:
 options:
   hosts:
     description:
-      - The hosts, by name or IP address. Only the nodes that are there now are changed.
-      - All addresses of one host may be given, such as C(ansible_all_ipv4_addresses). At least one of these must be among the servers, or nothing is done.
+      - The hosts, by name or IP address. Nodes that are added to them later are not cordoned.
+      - You can pass all addresses of a host, such as C(ansible_all_ipv4_addresses). The task fails if none of them has a server.
     type: list
     elements: str
     required: true
   state:
     description:
-      - V(present) cordons the nodes. V(absent) gives them back their earlier priorities.
+      - V(present) cordons the nodes. V(absent) restores their priorities.
     type: str
     choices: [present, absent]
     default: present
   master_name:
     description:
-      - Change only the nodes of this master. If left out, those of every master that the Sentinels monitor.
+      - Change only the nodes of this master. Defaults to all masters.
     type: str
   rewrite_config:
     description:
-      - Whether the nodes save their priorities with C(CONFIG REWRITE), so that they keep them over a restart. Nodes that need no change do that, too.
-      - Set it to V(false) if their files are managed elsewhere. A note says so wherever a priority is not saved.
+      - Save the priorities with C(CONFIG REWRITE), so that they survive a restart. This includes nodes that need no change.
+      - Set to V(false) if the configuration files are managed elsewhere. RV(notes) reports priorities that were not saved.
     type: bool
     default: true
   timeout:
     description:
-      - How many seconds to wait for the Sentinels. From 5 to 86400.
+      - Time in seconds to wait for the Sentinels to read the new priorities. From 5 to 86400.
     type: float
     default: 60.0
 notes:
   - On the nodes of these hosts the user needs C(CONFIG GET), C(CONFIG SET) and C(CONFIG REWRITE). On their masters it needs C(CLIENT SETNAME),
-    C(CLIENT ID) and C(CLIENT LIST), for the lock. The module tries them in a transaction that it discards, before anything changes.
+    C(CLIENT ID) and C(CLIENT LIST), for the lock. The module checks these permissions before any change.
 seealso:
   - module: redis_ha.sentinel.drain
   - module: redis_ha.sentinel.status_info
@@ -73,7 +73,7 @@ EXAMPLES = r"""
   delegate_to: localhost
   run_once: true
 
-- name: Move the masters that are there already
+- name: Move the current masters off that host
   redis_ha.sentinel.drain:
     sentinels: ["192.0.2.11:26379"]
     hosts: [192.0.2.21]
@@ -91,7 +91,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 nodes:
-  description: The nodes on these hosts after the run. In check mode, as they would be.
+  description: The nodes on these hosts after the run. In check mode, their planned state.
   returned: always
   type: list
   elements: dict
@@ -103,46 +103,46 @@ nodes:
       description: Name of its master.
       type: str
     cordoned:
-      description: Whether it is cordoned. Null if that is not known.
+      description: Whether it is cordoned. Null if unknown.
       type: bool
     priority:
-      description: Its C(replica-priority) without the cordon. Null if that is not known.
+      description: Its C(replica-priority) without the cordon. Null if unknown.
       type: int
     changed:
-      description: Whether this run has changed it, or may have.
+      description: Whether the task changed it, or may have.
       type: bool
     problem:
-      description: Why something is left to do for it. Null if nothing is.
+      description: Why the node is not in the requested state. Null if it is.
       type: str
   sample:
     - {address: '192.0.2.21:6379', master_name: mymaster, cordoned: true, priority: 100, changed: true, problem: null}
 unknown_hosts:
-  description: Of O(hosts), those on which no server was found.
+  description: Entries of O(hosts) on which no server was found.
   returned: always
   type: list
   elements: str
   sample: []
 notes:
-  description: What the caller should know, for example that a node could not save its priority, or that a master has only cordoned replicas.
+  description: Notes that do not fail the task, for example that a node could not save its priority, or that a master has only cordoned replicas.
   returned: always
   type: list
   elements: str
   sample: []
 error:
-  description: V(cordon_incomplete) if a node is left, else a code from the list of errors in the documentation of the collection. Null on success.
+  description: Error code, from the collection's list of errors. V(cordon_incomplete) if some nodes could not be changed. Null on success.
   returned: always
   type: str
   sample: cordon_incomplete
 phase:
-  description: What failed before anything was changed, V(options) or V(check).
+  description: The phase that failed, V(options) or V(check).
   returned: when the task fails before anything was changed
   type: str
   sample: check
 remedy:
-  description: What to do now. Null on success.
+  description: How to fix the error. Null on success.
   returned: always
   type: str
-  sample: Remove the cause that is named for each, and run again.
+  sample: Fix the error of each node, and run again.
 """
 
 from typing import Any

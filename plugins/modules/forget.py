@@ -12,12 +12,12 @@ module: forget
 short_description: Let the Sentinels forget replicas and Sentinels that are gone
 version_added: 0.1.0
 description:
-  - Sentinel never forgets a server by itself. This module sends C(SENTINEL RESET) to one Sentinel at a time, only to those that list such
-    an entry, and goes on when that Sentinel knows every living replica and Sentinel again.
-  - It always removes the stale one of two addresses of a server, and the old run id of a Sentinel that came back with a new one.
-    Without O(servers) and O(dead_for) that is all it does.
-  - It refuses while a master is down or being moved, if a server to forget is still in use, if another server is away and would be
-    forgotten with it, and if fewer Sentinels than the quorum would be left.
+  - Sentinel never forgets a server by itself. This module sends C(SENTINEL RESET) to each Sentinel that lists a stale entry, one at a time,
+    and continues when that Sentinel has rediscovered all running replicas and Sentinels.
+  - Always removes the stale address of a server that is listed twice, and the old run id of a Sentinel that restarted with a new one.
+    Without O(servers) and O(dead_for), it removes nothing else.
+  - Refuses to run while a master is down or being moved, if a selected server is still in use, if another server is down and would be
+    forgotten too, or if fewer Sentinels than the quorum would remain.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -30,20 +30,21 @@ extends_documentation_fragment:
 options:
   master_name:
     description:
-      - Name of the master, as Sentinel knows it. If left out, all masters.
+      - Name of the master in Sentinel. Defaults to all masters.
     type: str
   servers:
     description:
-      - The replicas and Sentinels that are gone, each as C(host:port). A host without a port stands for all its servers.
+      - Replicas and Sentinels to forget, each as C(host:port). A host without a port selects all its servers.
     type: list
     elements: str
   dead_for:
     description:
-      - Also forget each replica and Sentinel of which no Sentinel has heard for so many seconds. At least 1.
+      - Also forget every replica and Sentinel that has been unreachable for at least this many seconds. At least 1.
+      - Sentinel restarts this count after a failover or its own restart. A warning names the servers that are down for a shorter time.
     type: float
   timeout:
     description:
-      - How many seconds the run may take. Each Sentinel needs one C(INFO) period, however many masters it has. From 5 to 86400.
+      - Timeout for the whole task in seconds. Each Sentinel takes one C(INFO) period (10 seconds), regardless of the number of masters. From 5 to 86400.
     type: float
     default: 300.0
 seealso:
@@ -57,7 +58,7 @@ EXAMPLES = r"""
     servers: [192.0.2.23]
   delegate_to: localhost
 
-- name: Forget what has been silent for a day
+- name: Forget servers that have been down for a day
   redis_ha.sentinel.forget:
     sentinels: ["192.0.2.11:26379"]
     master_name: mymaster
@@ -67,13 +68,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 forgotten:
-  description: The entries that no Sentinel lists any more. In check mode, those that would be forgotten. Empty after a failure.
+  description: Entries that were removed from the Sentinels, or would be in check mode. Empty on failure.
   returned: always
   type: list
   elements: dict
   contains:
     master_name:
-      description: The master for which it was listed.
+      description: Name of the master under which the entry was listed.
       type: str
     kind:
       description: V(replica) or V(sentinel).
@@ -83,24 +84,24 @@ forgotten:
       type: str
   sample: [{master_name: mymaster, kind: replica, address: "192.0.2.21:6379"}]
 notes:
-  description: What you should know, although nothing has failed.
+  description: Notes and warnings that do not fail the task.
   returned: always
   type: list
   elements: str
   sample: []
 progress:
-  description: The lines that were shown during the run.
+  description: Progress messages shown during the run.
   returned: always
   type: list
   elements: str
   sample: []
 error:
-  description: A code from the list of errors in the documentation of the collection. Null on success.
+  description: Error code, from the collection's list of errors. Null on success.
   returned: always
   type: str
   sample: server_in_use
 remedy:
-  description: What to do now. Null on success.
+  description: How to fix the error. Null on success.
   returned: always
   type: str
   sample: Stop it first.

@@ -12,9 +12,9 @@ module: replace_host_info
 short_description: Plan the replacement of a host
 version_added: 0.1.0
 description:
-  - Lists the nodes and Sentinels that are still on the old host, and for each node the server on the new host that takes its place.
+  - Lists the nodes and Sentinels that are still on the old host, and the server on the new host that replaces each node.
   - Fails if M(redis_ha.sentinel.replica) would refuse a new server, if the Sentinels could not be reset, or if quorum and majority
-    would not hold without the Sentinels of the old host.
+    could not be reached without the Sentinels of the old host.
   - The role C(replace_host) runs it before its steps. It changes nothing.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
@@ -25,27 +25,27 @@ extends_documentation_fragment:
 options:
   old_host:
     description:
-      - The host that leaves. It may be dead.
+      - The host to replace. It may be down.
     type: str
     required: true
   new_host:
     description:
-      - The host that takes its place. An empty server must run there for each node of the old host.
+      - The host that replaces it. An empty server must run there for each node of the old host.
     type: str
     required: true
   ports:
     description:
-      - Leads from the name of a master to the port of its server on the new host. By default that is the port of the old node.
+      - Maps a master's name to the port of its server on the new host. Defaults to the port of the old node.
     type: dict
     default: {}
   compare:
     description:
-      - Also demand that each new server replicates its master and could take over from it.
+      - Also require that each new server replicates its master and could take over from it.
     type: bool
     default: false
   waivers:
     description:
-      - Names of checks of the comparison whose failure is accepted.
+      - Names of checks that may fail when O(compare=true).
     type: list
     elements: str
     default: []
@@ -56,12 +56,12 @@ options:
     default: false
   rewrite_config:
     description:
-      - Whether the nodes must permit C(CONFIG REWRITE).
+      - Require permission to run C(CONFIG REWRITE) on the nodes.
     type: bool
     default: true
   not_after:
     description:
-      - Fail if this time has passed and something is left to do. It has the forms of O(redis_ha.sentinel.failover#module:not_after).
+      - Fail if this time has passed and the replacement is not complete. Accepts the same formats as O(redis_ha.sentinel.failover#module:not_after).
     type: str
 seealso:
   - module: redis_ha.sentinel.replica
@@ -69,7 +69,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: See whether a host can be replaced
+- name: Check whether a host can be replaced
   redis_ha.sentinel.replace_host_info:
     sentinels: ["192.0.2.12:26379"]
     old_host: 192.0.2.21
@@ -79,19 +79,19 @@ EXAMPLES = r"""
 
 RETURN = r"""
 nodes:
-  description: The nodes on the old host that a master or a Sentinel still knows.
+  description: Nodes on the old host that a master or a Sentinel still lists.
   returned: always
   type: list
   elements: dict
   contains:
     master_name:
-      description: The master that it belongs to.
+      description: Name of its master.
       type: str
     old:
       description: The node, as C(host:port).
       type: str
     new:
-      description: The server that takes its place.
+      description: The server that replaces it.
       type: str
     is_master:
       description: Whether the old node is the master now.
@@ -103,13 +103,13 @@ has_master:
   type: bool
   sample: true
 unfinished:
-  description: The masters whose move an earlier run has left half done. M(redis_ha.sentinel.drain) finishes it.
+  description: Masters whose switchover was interrupted. M(redis_ha.sentinel.drain) completes it.
   returned: always
   type: list
   elements: str
   sample: []
 sentinels:
-  description: The Sentinels on the old host that run, or that the others still list.
+  description: Sentinels on the old host that are running, or that other Sentinels still list.
   returned: always
   type: list
   elements: str
@@ -120,30 +120,30 @@ sentinel_runs:
   type: bool
   sample: true
 prefer:
-  description: The hosts that the masters should go to first. This is the new host, unless RV(avoid) has it.
+  description: Preferred hosts for the masters. This is the new host, unless it is in RV(avoid).
   returned: always
   type: list
   elements: str
   sample: []
 avoid:
-  description: The hosts that no master should go to, because a node that stays runs an older version and could not copy from them.
+  description: Hosts that must not get a master, because a remaining node runs an older version and could not replicate it.
   returned: always
   type: list
   elements: str
   sample: [192.0.2.24]
 notes:
-  description: What you should know, although nothing has failed.
+  description: Notes and warnings that do not fail the task.
   returned: always
   type: list
   elements: str
   sample: []
 error:
-  description: A code from the list of errors in the documentation of the collection.
+  description: Error code, from the collection's list of errors.
   returned: on failure
   type: str
   sample: replica_not_empty
 remedy:
-  description: What to do now.
+  description: How to fix the error.
   returned: on failure
   type: str
   sample: Start an empty server there.

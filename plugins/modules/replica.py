@@ -12,14 +12,14 @@ module: replica
 short_description: Attach a server to the current master, or remove a replica
 version_added: 0.1.0
 description:
-  - With O(state=present), makes a running server follow the current master, saves its role, shows the progress of the copy, and waits until
-    it is in sync and every Sentinel lists it. Until then Sentinel ranks it behind all other replicas.
-  - It refuses a server that could not log in to the master or read what its version sends. Without O(accept_loss) it also refuses one
-    that holds data, has replicas, or belongs to another deployment.
-  - With O(state=absent), sets the priority of a replica to 0, lets it follow itself (with TLS, port 1 of its own host), and
-    does what M(redis_ha.sentinel.forget) does.
-    The node keeps its data and refuses writes; its clients are disconnected. It refuses the master, and a removal that leaves too few replicas.
-  - The module starts and stops no server.
+  - With O(state=present), makes a running server a replica of the current master, saves its role, and waits until it is in sync and
+    every Sentinel lists it. Until then it has the worst priority for promotion.
+  - Refuses a server that cannot log in to the master, runs an incompatible version, or lacks a database that the master uses.
+    Without O(accept_loss), also refuses one that holds data, has replicas, or belongs to another deployment.
+  - With O(state=absent), sets the replica's priority to 0, makes it a replica of itself (with TLS, of port 1 on its own host), removes it
+    from the Sentinels as M(redis_ha.sentinel.forget) does, and disconnects its clients. The node keeps its data and rejects writes.
+  - Refuses to remove the master, or to leave too few replicas.
+  - Does not start or stop servers.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -33,48 +33,50 @@ options:
   address:
     description:
       - The server, as C(host:port).
-      - With O(state=absent), a host without a port stands for all its replicas. Sentinels on that host that are dead are then forgotten, too.
+      - With O(state=absent), a host without a port selects all its replicas. Dead Sentinels on that host are then forgotten too.
     type: str
     required: true
   master_name:
     description:
-      - Name of the master, as Sentinel knows it. Required with O(state=present). If left out with O(state=absent), all masters.
+      - Name of the master in Sentinel. Required with O(state=present). With O(state=absent), defaults to all masters.
     type: str
   state:
     description:
-      - Whether the server is to be a replica of the master. If it is the master itself, V(present) changes nothing.
+      - Whether the server should be a replica of the master. V(present) changes nothing on the master itself.
+      - A replica that was removed keeps priority 0 when it is attached again. A warning gives the command that makes it promotable.
     type: str
     choices: [present, absent]
     default: present
   accept_loss:
     description:
-      - Attach the server although it holds data, has replicas, or belongs to another deployment. Its data are deleted.
+      - Attach the server even if it holds data, has replicas, or belongs to another deployment. Its data is deleted.
     type: bool
     default: false
   min_replicas:
     description:
-      - How many replicas that can be promoted must stay in sync after a removal. At least 0.
-      - The master's C(min-replicas-to-write) must be met in any case.
+      - Minimum number of promotable, in-sync replicas that must remain after a removal. At least 0.
+      - The master's C(min-replicas-to-write) always applies as well.
     type: int
     default: 1
   max_lag_bytes:
     description:
-      - How far behind the master the new replica may be and count as in sync, in bytes. At least 0.
+      - Maximum replication lag in bytes at which the new replica counts as in sync. At least 0.
     type: int
     default: 10485760
   rewrite_config:
     description:
-      - Whether the node saves its role and priority with C(CONFIG REWRITE).
+      - Save the node's role and priority with C(CONFIG REWRITE). Set to V(false) if its configuration file is read-only or managed elsewhere.
+      - If the file cannot be written, the task fails before any change. Check mode writes nothing, so it cannot detect this.
     type: bool
     default: true
   timeout:
     description:
-      - How many seconds the run may take. From 5 to 86400.
+      - Timeout for the whole task in seconds. From 5 to 86400.
     type: float
     default: 3600.0
   stall_timeout:
     description:
-      - How many seconds to wait while the copy makes no progress. From 1 to 86400.
+      - Fail if the synchronization makes no progress for this many seconds. From 1 to 86400.
     type: float
     default: 300.0
 seealso:
@@ -100,13 +102,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 forgotten:
-  description: The entries that no Sentinel lists any more. In check mode, those that would be forgotten. Empty after a failure.
+  description: Entries that were removed from the Sentinels, or would be in check mode. Empty on failure.
   returned: always
   type: list
   elements: dict
   contains:
     master_name:
-      description: The master for which it was listed.
+      description: Name of the master under which the entry was listed.
       type: str
     kind:
       description: V(replica) or V(sentinel).
@@ -116,24 +118,24 @@ forgotten:
       type: str
   sample: [{master_name: mymaster, kind: replica, address: "192.0.2.21:6379"}]
 notes:
-  description: What you should know, although nothing has failed.
+  description: Notes and warnings that do not fail the task.
   returned: always
   type: list
   elements: str
   sample: []
 progress:
-  description: The lines that were shown during the run.
+  description: Progress messages shown during the run.
   returned: always
   type: list
   elements: str
   sample: []
 error:
-  description: A code from the list of errors in the documentation of the collection. Null on success.
+  description: Error code, from the collection's list of errors. Null on success.
   returned: always
   type: str
   sample: server_in_use
 remedy:
-  description: What to do now. Null on success.
+  description: How to fix the error. Null on success.
   returned: always
   type: str
   sample: Stop it first.

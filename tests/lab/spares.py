@@ -51,6 +51,10 @@ class Spares(ExitStack):
         deployment.wait_for(have_met, 30, "the new Sentinel")
         return new
 
+    def lone_sentinel(self, lines: Sequence[str]) -> Process:
+        """A Sentinel that monitors only what these lines say."""
+        return self._start("sentinel", "127.0.0.1", "", lines)
+
     def _start(self, role: Role, host: str, server: str, lines: Sequence[str], port: int = 0) -> Process:
         ports = PortReservation((host,))
         self.callback(ports.release)

@@ -28,6 +28,9 @@ class Node:
     copies_until_s: float = 0.0
     settings: dict = field(default_factory=lambda: {"replica-priority": "100", "replica-read-only": "yes"})
     saved: tuple = ()
+    is_writable: bool = True
+    database: int = 0
+    modules: tuple = ()
 
 
 @dataclass
@@ -148,18 +151,25 @@ class Model(Clock):
         elif words[:2] == ["CONFIG", "SET"]:
             node.settings[words[2]] = words[3]
         elif words[:2] == ["CONFIG", "REWRITE"]:
-            node.saved = (node.master, node.settings["replica-priority"])
+            return self._rewrite(address, node)
         elif words[:2] == ["CONFIG", "GET"]:
             return row(**{name: value for name, value in node.settings.items() if words[2] in (name, "*")})
         elif words[0] == "ROLE":
             return ["slave", node.master.host, node.master.port, "connected", 9] if node.master else ["master", 9, []]
         texts = {"INFO": lambda: self._info(address, node), "CLIENT": lambda: 5 if words[1] == "ID" else self.holder}
+        texts["MODULE"] = lambda: [row(name=name, ver=1) for name in node.modules]
         return "OK" if words[:2] == ["ACL", "DRYRUN"] else texts.get(words[0], list)()
+
+    def _rewrite(self, address, node):
+        if not node.is_writable:
+            return ReplyError(str(address), "ERR", "Rewriting config file: Permission denied")
+        node.saved = (node.master, node.settings["replica-priority"])
+        return "OK"
 
     def _info(self, address, node):
         lines = [f"redis_version:{node.version}", f"run_id:{address}", f"master_replid:{node.replid}"]
         lines += ["master_repl_offset:9", f"role:{'slave' if node.master else 'master'}"]
-        lines += [f"db0:keys={node.keys},expires=0"] if node.keys else []
+        lines += [f"db{node.database}:keys={node.keys},expires=0"] if node.keys else []
         if node.master:
             lines += [f"master_host:{node.master.host}", f"master_port:{node.master.port}", "slave_repl_offset:9"]
             lines += [f"master_link_status:{'up' if self._is_linked(address) else 'down'}"]

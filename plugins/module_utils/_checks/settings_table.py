@@ -94,7 +94,13 @@ MATTERS: Mapping[str, Setting] = {
     "locale-collate": Setting(_always, "SORT ALPHA and scripts would order text differently"),
     "hash-seed": Setting(_never, "a SCAN could not go on with its cursor"),
 }
-"""Settings that applications may notice. Their defaults are the same in all versions, so they are compared between versions, too."""
+"""Settings that applications may notice. They are compared between versions, too, unless both nodes have their defaults."""
+
+DEFAULTS_THAT_DIFFER = {"repl-backlog-size": {"redis": "1048576", "valkey": "10485760"}}
+"""The settings of ``MATTERS`` whose default is not the same everywhere, with that of each product."""
+
+ADDRESSES = frozenset({"bind", "bind-source-addr", "replica-announce-ip"})
+"""Settings that decide at which address a master lists this node. They may differ, and are no secrets."""
 
 ON_OR_OFF = frozenset({"port", "tls-port", "save"})
 """Settings of ``MATTERS`` of which it only counts whether they are switched off."""
@@ -180,4 +186,6 @@ def may_be_secret(name: str, value: str) -> bool:
 @lru_cache(maxsize=4096)
 def _kind_of(name: str) -> tuple[bool, bool]:
     """Whether a name is that of a secret, and whether the table knows it. Every node has the same few hundred names."""
-    return bool(_SECRET.search(name.lower())), name in MATTERS or bool(consequence_within_a_version(name))
+    return bool(_SECRET.search(name.lower())), name in MATTERS or name in ADDRESSES or bool(
+        consequence_within_a_version(name)
+    )

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from .._model.profile import keys_by_database
+from .._model.snapshot import NodeView
 from .difference import Difference, Pair, Weight, counter
 from .eligibility import skipped_writes
 
@@ -28,14 +29,15 @@ def compare_data(pair: Pair) -> Iterator[Difference]:
     yield from _scripts(pair)
 
 
+def databases_beyond(master: NodeView, databases: str) -> dict[int, int]:
+    """The number of keys in each database of a master that a server with this setting ``databases`` lacks."""
+    in_use = keys_by_database(master.info)
+    return {number: keys for number, keys in in_use.items() if databases.isdecimal() and number >= int(databases)}
+
+
 def _databases(pair: Pair) -> Iterator[Difference]:
     master, replica = pair.values("databases")
-    beyond = {
-        number: keys
-        for number, keys in keys_by_database(pair.master.info).items()
-        if replica.isdecimal() and master.isdecimal() and number >= int(replica)
-    }
-    if beyond:
+    if master.isdecimal() and (beyond := databases_beyond(pair.master, replica)):
         yield Difference(
             DATA,
             Weight.LOSS,

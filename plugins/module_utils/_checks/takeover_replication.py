@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The check ``takeover_replication``: whether the old master could follow a replica.
+"""The check ``takeover_replication``: whether the old master could follow a replica, and would keep its address.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -9,7 +9,9 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from ipaddress import ip_address
 
+from .._model.snapshot import is_loopback
 from .difference import Difference, Pair, Weight, shown
 
 REPLICATION = "takeover_replication"
@@ -32,6 +34,9 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
             f"the old master could not follow it, because its port {replica.port} speaks {'only' if needed == 'yes' else 'no'} TLS",
             f"On {master}: CONFIG SET tls-replication {shown(needed)}, and CONFIG REWRITE.",
         )
+    else:
+        yield from _announced_port(pair)
+    yield from _announced_host(pair)
     serves = pair.values("replica-serve-stale-data")
     # Before 7.0 a demoted master drops its replicas. Until the promotion no node has a link, and one with this setting answers PSYNC with MASTERDOWN.
     if "no" in serves and pair.master.compatible_version < (7, 0, 0):
@@ -46,3 +51,58 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
             "before Redis 7.0 a node with no refuses its replicas during the move, and they may need full synchronisations",
             " ".join(f"On {it}, for the time of the move: CONFIG SET replica-serve-stale-data yes." for it in strict),
         )
+
+
+def _announced_host(pair: Pair) -> Iterator[Difference]:
+    """A new master lists the old one at its ``replica-announce-ip``, or else at the source address of its connection."""
+    if not (pair.of_master.settings and pair.of_replica.settings):
+        return
+    monitored, (own, replicas) = pair.master.address, pair.values("replica-announce-ip")
+    host = own or _source_host(pair)
+    if _ip(host) and _ip(monitored.host):
+        if _ip(host) != _ip(monitored.host):
+            yield _listed_twice(pair, "replica-announce-ip", monitored.host, f"would be listed at {shown(host)}")
+    elif replicas and not own:
+        # No setting shows its source address. Where a replica has to announce its address, the master usually has to, too.
+        yield _listed_twice(pair, "replica-announce-ip", monitored.host, "may be listed at its outgoing address")
+
+
+def _ip(host: str) -> str:
+    """An IP address in its one spelling; empty for a host name, which only Sentinel's host can resolve."""
+    try:
+        return ip_address(host).compressed
+    except ValueError:
+        return ""
+
+
+def _source_host(pair: Pair) -> str:
+    """The address from which the master would connect to the replica; empty if the routing table decides."""
+    settings = pair.of_master.settings or {}
+    # Before Redis 7.0 a server connects from the first address of ``bind``.
+    host = settings.get("bind-source-addr", settings.get("bind", "").partition(" ")[0].lstrip("-"))
+    if host not in ("", "*", "0.0.0.0", "::", "::*") and is_loopback(host) == is_loopback(pair.replica.address.host):
+        return host
+    return "127.0.0.1" if pair.replica.address.host.startswith("127.") else ""
+
+
+def _announced_port(pair: Pair) -> Iterator[Difference]:
+    own = pair.values("replica-announce-port")[0]
+    listens = pair.values("tls-port" if pair.values("tls-replication")[0] == "yes" else "port")[0]
+    port = own if own not in ("", "0") else listens
+    if port not in ("", "0", str(pair.master.address.port)):
+        yield _listed_twice(
+            pair, "replica-announce-port", pair.master.address.port, f"would be listed at port {shown(port)}"
+        )
+
+
+def _listed_twice(pair: Pair, setting: str, wanted: object, where: str) -> Difference:
+    master = pair.master.address
+    return Difference(
+        REPLICATION,
+        Weight.SLIGHT,
+        setting,
+        shown(pair.values(setting)[0]),
+        shown(pair.values(setting)[1]),
+        f"after the move the old master {where} as well as at {master}, and a failback would be refused",
+        f"On {master}: CONFIG SET {setting} {shown(str(wanted))}, and CONFIG REWRITE.",
+    )

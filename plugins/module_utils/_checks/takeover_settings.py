@@ -15,7 +15,15 @@ from .._model.snapshot import NodeView
 from .difference import Difference, Pair, Weight, counter, shown
 from .eligibility import NEARLY_FULL, NO_EVICTION
 from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
-from .settings_table import HIDDEN, MATTERS, MAY_DIFFER, NEEDS_RESTART, ON_OR_OFF, consequence_within_a_version
+from .settings_table import (
+    DEFAULTS_THAT_DIFFER,
+    HIDDEN,
+    MATTERS,
+    MAY_DIFFER,
+    NEEDS_RESTART,
+    ON_OR_OFF,
+    consequence_within_a_version,
+)
 
 SETTINGS = "takeover_settings"
 
@@ -65,6 +73,9 @@ def _weighed(pair: Pair, name: str, master: str, replica: str) -> tuple[Weight |
         if MAY_DIFFER.fullmatch(name) or not pair.same_series:
             return None, ""
         return Weight.SLIGHT, consequence_within_a_version(name) or "the collection does not know this setting"
+    defaults = DEFAULTS_THAT_DIFFER.get(name, {})
+    if (master, replica) == (defaults.get(pair.master.product), defaults.get(pair.replica.product)):
+        return None, ""
     if not setting.harms(master, replica):
         back = setting.harms(replica, master)
         return (

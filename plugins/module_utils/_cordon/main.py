@@ -49,9 +49,9 @@ def cordon(pool: ConnectionPool, request: CordonRequest, clock: Clock, check_mod
     changes = [change for them in by_master.values() for change in them]
     notes = [note for name, them in by_master.items() for note in plan_notes(snapshots[name], them, request)]
     if changes and not request.rewrite_config:
-        notes.append("rewrite_config is false: after a restart each node has the priority of its file")
+        notes.append("rewrite_config is false: after a restart, each node takes the priority in its configuration file")
     if silent := sorted({it.address for name in by_master for it in snapshots[name].sentinels if not it.reachable}):
-        notes.append(f"not waited for, because it cannot be asked: Sentinel {joined(silent)}")
+        notes.append(f"did not wait for Sentinel {joined(silent)}, which is unreachable")
     if not check_mode:
         changes = _wait_for_sentinels(pool, snapshots, changes, request.timeout_s, clock)
     return cordon_result(replace(plan, changes=tuple(changes)), request, notes, check_mode)
@@ -93,7 +93,7 @@ def _lock(pool: ConnectionPool, snapshot: Snapshot) -> str:
     except ServerError as error:
         return f"its master {master} cannot be locked ({error.message})"
     if holder is not None:
-        return f"another run is at work on {snapshot.master_name}, from {holder.address}"
+        return f"another run, from {holder.address}, is changing {snapshot.master_name}"
     return "" if is_master else f"{snapshot.master_name} has just been moved"
 
 

@@ -138,7 +138,7 @@ def change_from(master_name: str, address: Address, priority: int, request: Cord
     change = NodeChange(master_name, address, priority, wanted)
     if wanted > HIGHEST_PRIORITY:
         most = HIGHEST_PRIORITY - CORDON_PRIORITY
-        return change.skipped(f"its replica-priority is {plain_priority(priority)}, and must be {most} at most")
+        return change.skipped(f"its replica-priority is {plain_priority(priority)}, and must be at most {most}")
     # A priority that an interrupted move has raised must not get into the file.
     return replace(change, is_skipped=wanted == 0 or wanted != without_override(wanted))
 
@@ -163,11 +163,13 @@ def plan_notes(snapshot: Snapshot, changes: list[NodeChange], request: CordonReq
     notes = [f"{it.address} keeps its replica-priority 0: it is never promoted" for it in changes if it.after == 0]
     cordoned = {it.address for it in changes if is_cordon(it.after)}
     if any(snapshot.same(address, master) for address in cordoned):
-        notes.append(f"{master} stays the master of {name}; its cordon holds once it is a replica. drain moves it")
+        notes.append(
+            f"{master} stays the master of {name}; its cordon applies once it is a replica. Use drain to move it"
+        )
     replicas = [it for it in own_nodes(snapshot) if not snapshot.same(it.address, master) and own_priority(it) != 0]
     last = [it.address for it in replicas if it.address in cordoned or is_cordoned(snapshot, it.address)]
     if last and all(it.address in last or not it.reachable for it in replicas):
         notes.append(
-            f"{name} has no other replica to promote than {joined(last)}: a switchover is refused, and if the master dies, Sentinel promotes a cordoned one"
+            f"{name} has only cordoned replicas left to promote ({joined(last)}): a switchover is refused, but Sentinel promotes one of them if the master dies"
         )
     return notes

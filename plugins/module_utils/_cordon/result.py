@@ -27,7 +27,7 @@ def nothing_cordoned() -> dict[str, Any]:
 def cordon_result(done: CordonPlan, request: CordonRequest, notes: Sequence[str], check_mode: bool) -> dict[str, Any]:
     """The result of a run in which these changes were made, or in check mode would be."""
     unsaved = [
-        f"after a restart {it.address} has the priority of its file: {it.not_saved}"
+        f"after a restart, {it.address} takes the priority in its configuration file: {it.not_saved}"
         for it in done.changes
         if it.not_saved
     ]
@@ -47,7 +47,7 @@ def cordon_result(done: CordonPlan, request: CordonRequest, notes: Sequence[str]
     if not left:
         return result
     more = [f"and {len(left) - MOST_NAMED} more"] if left[MOST_NAMED:] else []
-    error = failure("cordon_incomplete", f"{result['msg']} Left: {'; '.join([*left[:MOST_NAMED], *more])}")
+    error = failure("cordon_incomplete", f"{result['msg']} Not done: {'; '.join([*left[:MOST_NAMED], *more])}")
     return {**result, "failed": True, "msg": error.sentence, "error": error.code, "remedy": error.remedy}
 
 

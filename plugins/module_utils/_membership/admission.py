@@ -9,10 +9,14 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._checks.difference import Pair, Weight
 from .._checks.result import joined
+from .._checks.takeover_data import databases_beyond
+from .._checks.takeover_modules import compare_modules
 from .._model.errors import failure
 from .._model.identity import holds_data
 from .._model.snapshot import NodeView, Snapshot
+from .._model.versions import can_copy
 
 
 def is_member(snapshot: Snapshot, node: NodeView) -> bool:
@@ -25,20 +29,50 @@ def require_compatible(master: NodeView, node: NodeView, speaks_tls: bool) -> No
     """Refuse a server that could never copy the master.
 
     Raises:
-        RefusedError: It is too old, is part of a cluster, or would not speak TLS to the master.
+        RefusedError: It is too old, has too few databases, is part of a cluster, or would not use TLS for the master.
     """
-    if node.older_than(master):
+    # An older release of the same product may load the data, and then silently skip commands that it does not know.
+    if not can_copy(node, master) or (node.product == master.product and node.older_than(master)):
         raise failure(
             "replica_incompatible",
-            f"{node.address} runs {node.product} {node.dotted_version}, and cannot read all that {master.product} {master.dotted_version} sends",
-            remedy="Run a version on it that is at least as new as the master's. Valkey reads the data of Redis up to 7.2.",
+            f"{node.address} runs {_program(node)}, which cannot replicate a master that runs {_program(master)}",
+            remedy=f"Run {_program(master)} or later on it. docs/compatibility.md says which version can replicate which.",
+        )
+    if beyond := databases_beyond(master, node.setting("databases")):
+        raise failure(
+            "replica_incompatible",
+            f"{node.address} has {node.setting('databases')} databases, and would exit when it loads the master's database {max(beyond)}",
+            remedy=f"Set databases {master.setting('databases') or max(beyond) + 1} in its configuration file, and restart it.",
         )
     if node.info.get("cluster_enabled") == "1":
         remedy = "Start it with cluster-enabled no."
-        raise failure("replica_incompatible", f"{node.address} is a node of a cluster", remedy=remedy)
+        raise failure("replica_incompatible", f"{node.address} is a Redis Cluster node", remedy=remedy)
     if speaks_tls and node.setting("tls-replication") == "no":
         remedy = "Set tls-replication yes on it."
-        raise failure("replica_incompatible", f"{node.address} would not speak TLS to its master", remedy=remedy)
+        raise failure(
+            "replica_incompatible", f"{node.address} would not use TLS to connect to its master", remedy=remedy
+        )
+
+
+def risks(master: NodeView, node: NodeView) -> list[str]:
+    """What may keep a server from replicating all that the master holds or is sent, although nothing proves it."""
+    found = []
+    if node.older_than(master):
+        found.append(
+            f"{node.address} runs {_program(node)} and the master {_program(master)}: it skips commands that it does not know"
+        )
+    ours, its = master.setting("databases"), node.setting("databases")
+    if ours.isdecimal() and its.isdecimal() and int(its) < int(ours):
+        found.append(f"{node.address} has {its} databases and the master {ours}: it cannot replicate the higher ones")
+    if master.profile is not None and node.profile is not None:
+        differences = compare_modules(Pair(master, node, master.profile, node.profile))
+        if missing := joined(it.setting for it in differences if it.weight >= Weight.HARMFUL):
+            found.append(f"{node.address} lacks the master's {missing}: it cannot load keys of such a module")
+    return found
+
+
+def _program(node: NodeView) -> str:
+    return f"{node.product.capitalize()} {node.dotted_version}"
 
 
 def what_is_at_stake(snapshot: Snapshot, master: NodeView, node: NodeView) -> list[str]:

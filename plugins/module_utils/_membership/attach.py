@@ -21,15 +21,20 @@ from .._client.snapshots import take_snapshot
 from .._client.views import ask_node, ask_settings
 from .._model.address import Address
 from .._model.errors import ServerError, failure
+from .._model.notes import warning
 from .._model.snapshot import NodeView, Snapshot
 from .._wait.deadline import Verdict
 from .._wait.replicas import Progress, ReplicasWait, gave_up, replication_progress
-from .admission import is_member, require_compatible, what_is_at_stake
+from .admission import is_member, require_compatible, risks, what_is_at_stake
+from .follow_itself import follows_itself
 from .job import Job, refusal_of
 from .named_node import query_node, require_commands, with_node
 from .stable_master import require_stable_master
 
 POLL_S = 0.5
+
+_ANY_PROBE: dict[str, tuple[object, ...]] = {"ROLE": ("ROLE",)}
+"""With a probe, ``ask_settings`` reads all settings of a node."""
 
 
 class AttachRequest(NamedTuple):
@@ -50,16 +55,27 @@ def attach(job: Job, request: AttachRequest) -> str:
     if snapshot.same(address, master):
         return f"{address} is the master of {name}."
     priority = node.number("replica-priority")
+    if not is_member(snapshot, node) or (priority is not None and priority != without_override(priority)):
+        job.require_writable([node])
     if not is_member(snapshot, node):
         _follow(job, node, master, priority)
+    if priority == 0:
+        _note_priority_0(job, node)
     if job.check_mode:
         _restore_priority(job, address, priority)
         return f"{address} {'would follow' if job.has_changed else 'follows'} {master}, the master of {name}."
     _wait_until_in_sync(job, request)
     _restore_priority(job, address, query_node(job, address).number("replica-priority"))
-    if priority == 0:
-        job.note(f"{address} has replica-priority 0, so it is never promoted")
-    return f"{address} is a replica of {name}, in sync, and every Sentinel that answers knows it."
+    return f"{address} is a replica of {name}, in sync, and listed by every reachable Sentinel."
+
+
+def _note_priority_0(job: Job, node: NodeView) -> None:
+    """A removal leaves priority 0 behind, and the node does not show what it had before. On any other node it is the operator's choice."""
+    was_removed = follows_itself(node.address, node.role)
+    since = " since it was removed" if was_removed else ""
+    text = f"{node.address} has replica-priority 0{since}, so it is never promoted. To change that, run on it: CONFIG SET replica-priority 100"
+    text += ", and CONFIG REWRITE" if job.rewrite_config else ""
+    job.note(warning(text) if was_removed else text)
 
 
 def admit(job: Job, snapshot: Snapshot, request: AttachRequest) -> tuple[Snapshot, NodeView]:
@@ -71,18 +87,21 @@ def admit(job: Job, snapshot: Snapshot, request: AttachRequest) -> tuple[Snapsho
     address, master_address = request.address, require_stable_master(snapshot)
     try:
         client = job.pool.node(address)
-        node = ask_settings(client, ask_node(client), {"ROLE": ("ROLE",)})
+        node = ask_settings(client, ask_node(client), _ANY_PROBE)
     except ServerError as error:
         raise refusal_of("node", address, error) from error
     snapshot = with_node(job, snapshot, node)
     master = snapshot.node(master_address)
     if master is None or is_member(snapshot, node):
         return snapshot, node
+    master = ask_settings(job.pool.node(master.address), master, _ANY_PROBE)
     require_compatible(master, node, job.pool.options.node_access.tls is not None)
+    for risk in risks(master, node):
+        job.note(warning(risk))
     if at_stake := "; ".join(what_is_at_stake(snapshot, master, node)):
         if not request.accept_loss:
-            raise failure("replica_not_empty", f"{address} would lose all that it has: {at_stake}")
-        job.note(f"accept_loss lets {address} be overwritten: {at_stake}")
+            raise failure("replica_not_empty", f"{address} would lose its data: {at_stake}")
+        job.note(f"{address} is overwritten because accept_loss is set: {at_stake}")
     require_commands(job, node, ("REPLICAOF", "CONFIG GET", "CONFIG SET"))
     _require_login(job, node, master)
     return snapshot, node
@@ -92,13 +111,11 @@ def _require_login(job: Job, node: NodeView, master: NodeView) -> None:
     why = try_logins(job.pool, [node.address], [master.address])[node.address, master.address]
     if not why:
         return
-    if node.setting("tls-replication") == "yes":
-        master = ask_settings(job.pool.node(master.address), master, {"ROLE": ("ROLE",)})
     if not by_certificate(node, master):
         raise failure(
             "replication_login",
-            f"{node.address} could not log in to the master {master.address}: {why}",
-            remedy="Set masterauth, and masteruser if the other replicas have one, on it.",
+            f"{node.address} cannot log in to the master {master.address}: {why}",
+            remedy="Set masterauth on it, and masteruser if the other replicas have one.",
         )
 
 
@@ -145,7 +162,7 @@ def _wait_until_in_sync(job: Job, request: AttachRequest) -> None:
         if verdict != Verdict.WAIT:
             ended = gave_up(verdict, result, waited_s)
             left = "; ".join(row["detail"] for row in result["unsettled"])
-            raise failure(ended["error"], f"gave up after {waited_s:.0f} s: {left}", remedy=ended["remedy"])
+            raise failure(ended["error"], f"timed out after {waited_s:.0f} s: {left}", remedy=ended["remedy"])
 
 
 def _progress(job: Job, request: AttachRequest) -> Progress:
@@ -172,7 +189,5 @@ def _not_listed(snapshot: Snapshot, node: NodeView) -> list[Check]:
     # Sentinel never lists a replica with ``replica-announced no``.
     if not missing or node.info.get("replica_announced") == "0":
         return []
-    remedy = (
-        "See that the Sentinels reach it at the address that it announces, and that it accepts their login (auth-pass)."
-    )
+    remedy = "Check that the Sentinels can reach it at the address that it announces, and that it accepts their password (auth-pass)."
     return [Check("sentinel_agrees", CRITICAL, f"Sentinel {joined(missing)} does not list it as in sync yet", remedy)]

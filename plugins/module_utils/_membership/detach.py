@@ -38,11 +38,12 @@ def detach(job: Job, master_name: str, selection: Selection, min_replicas: int) 
 
     plans = plan()
     if not plans:
-        return f"No replica is at {joined(sorted(selection.hosts or map(str, selection.servers)))}."
+        return f"No replica was found at {joined(sorted(selection.hosts or map(str, selection.servers)))}."
     leaving = [node for it in plans for node in map(it.snapshot.node, it.leaving) if node is not None]
     for node in leaving:
         require_commands(job, node, COMMANDS)
     prepare(job, plans)
+    job.require_writable(leaving)
     for node in leaving:
         _take_off(job, node)
     try:
@@ -50,7 +51,9 @@ def detach(job: Job, master_name: str, selection: Selection, min_replicas: int) 
     finally:
         _close_connections(job, () if job.check_mode else leaving)
     removed = {entry.address for it in plans for entry in it.entries} | {node.address for node in leaving}
-    return f"{joined(sorted(removed))} {'would be' if job.check_mode else 'is'} removed, and no Sentinel lists it."
+    return (
+        f"{joined(sorted(removed))} {'would be' if job.check_mode else 'is'} removed from the master and the Sentinels."
+    )
 
 
 def _plan(job: Job, snapshot: Snapshot, selection: Selection, min_replicas: int) -> ResetPlan | None:
@@ -81,7 +84,9 @@ def _take_off(job: Job, node: NodeView) -> None:
     job.record(f"{address} replica-priority", node.config.get("replica-priority", "unknown"), 0)
     job.record(f"{address} follows", followed or "nobody", "itself")
     if node.config.get("replica-read-only", "yes") != "yes":
-        job.note(f"{address} has replica-read-only no, and so still takes writes from clients that know its address")
+        job.note(
+            f"{address} has replica-read-only no, so it still accepts writes from clients that connect to it directly"
+        )
     if not job.check_mode:
         job.pool.node(address).query("CONFIG", "SET", "replica-priority", 0)
         follow_itself(job, address)

@@ -13,8 +13,13 @@ from contextlib import suppress
 
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import LinkError
-from .._model.replies import parse_role
+from .._model.replies import Role, parse_role
 from .job import Job
+
+
+def follows_itself(address: Address, role: Role | None) -> bool:
+    """Whether a node is as ``follow_itself`` leaves it."""
+    return role is not None and role.master in (address, Address(address.host, CLOSED_PORT))
 
 
 def follow_itself(job: Job, address: Address, again: bool = False) -> None:
@@ -30,7 +35,7 @@ def follow_itself(job: Job, address: Address, again: bool = False) -> None:
     """
     client = job.pool.node(address)
     with suppress(*([LinkError] if again else [])):
-        if again and parse_role(client.query("ROLE")).master in (address, Address(address.host, CLOSED_PORT), None):
+        if again and ((role := parse_role(client.query("ROLE"))).is_master or follows_itself(address, role)):
             return
         uses_tls = "yes" in client.query("CONFIG", "GET", "tls-replication")
         client.query("REPLICAOF", address.host, CLOSED_PORT if uses_tls else address.port)

@@ -19,11 +19,12 @@ from .._client.snapshots import take_snapshots, watched_masters
 from .._client.views import NO_SUCH_MASTER
 from .._model.address import Address
 from .._model.errors import ServerError, failure
+from .._model.notes import warning
 from .._model.snapshot import Snapshot
 from .job import Job, refusal_of
 from .reset import reset_one_by_one
 from .stable_master import require_known_master
-from .stale_entries import ResetPlan, Selection, plan_reset
+from .stale_entries import ResetPlan, Selection, plan_reset, too_recent
 
 HELLOS_S = 3.0
 """Within this time a Sentinel that was reset hears of the others again (``sentinel_publish_period`` is 2 s)."""
@@ -47,23 +48,42 @@ def survey(job: Job, master_name: str, hosts: Iterable[str] = ()) -> list[Snapsh
             break
     for snapshot in snapshots:
         require_known_master(snapshot)
+    unlisted = [{view.address for view in snapshot.unlisted_sentinels} for snapshot in snapshots]
+    if unlisted and (gone := set.intersection(*unlisted)):
+        text = f"the option sentinels names {joined(sorted(gone))}, which does not answer and which no Sentinel lists"
+        job.note(warning(f"{text}. If it is gone for good, remove it from sentinels"))
     return snapshots
 
 
 def forget(job: Job, master_name: str, selection: Selection) -> str:
     """Forget the selected servers, and the second addresses of any. Return the sentence for ``msg``."""
 
-    def plan() -> list[ResetPlan]:
-        snapshots = survey(job, master_name, selection.hosts)
+    def plan(snapshots: Iterable[Snapshot]) -> list[ResetPlan]:
         return [found for snapshot in snapshots if (found := plan_reset(snapshot, selection))]
 
-    plans = plan()
+    snapshots = survey(job, master_name, selection.hosts)
+    recent = _recently_down(snapshots, selection)
+    if recent:
+        job.note(warning(recent))
+    plans = plan(snapshots)
     if not plans:
-        return "No Sentinel lists anything to forget."
+        return f"Nothing was forgotten: {recent}." if recent else "No Sentinel lists anything to forget."
     prepare(job, plans)
-    carry_out(job, plans, plan)
+    carry_out(job, plans, lambda: plan(survey(job, master_name, selection.hosts)))
     entries = joined(sorted({entry.address for it in plans for entry in it.entries}))
     return f"The Sentinels {'would forget' if job.check_mode else 'have forgotten'} {entries}."
+
+
+def _recently_down(snapshots: Iterable[Snapshot], selection: Selection) -> str:
+    """Name the servers that are down, but not for ``dead_for`` yet. Empty if there are none."""
+    silent_ms = {address: age for it in snapshots for address, age in too_recent(it, selection).items()}
+    if not silent_ms:
+        return ""
+    servers = joined(f"{address} (for {age // 1000} s)" for address, age in sorted(silent_ms.items()))
+    return (
+        f"down for less than dead_for={selection.dead_for_s:g}: {servers}. Sentinel restarts this count after a failover or"
+        f" its own restart. To forget them now, set servers={','.join(map(str, sorted(silent_ms)))}"
+    )
 
 
 def prepare(job: Job, plans: Sequence[ResetPlan]) -> None:
@@ -87,7 +107,9 @@ def _lock(job: Job, master_name: str, master: Address) -> None:
     except ServerError as error:
         raise refusal_of("node", master, error) from error
     if holder is not None:
-        raise failure("another_run", f"a run from {holder.address} is at work on {master_name}", connection=holder.id)
+        raise failure(
+            "another_run", f"another run, from {holder.address}, is changing {master_name}", connection=holder.id
+        )
 
 
 def carry_out(job: Job, plans: Sequence[ResetPlan], plan_again: Callable[[], list[ResetPlan]]) -> None:
@@ -106,4 +128,4 @@ def carry_out(job: Job, plans: Sequence[ResetPlan], plan_again: Callable[[], lis
                 job.record_forgotten(plan.snapshot.master_name, plan.entries)
             return
     entries = joined(sorted({entry.address for plan in plans for entry in plan.entries}))
-    raise failure("membership_unfinished", f"the Sentinels learn of {entries} again after each reset")
+    raise failure("membership_unfinished", f"the Sentinels list {entries} again after each reset")

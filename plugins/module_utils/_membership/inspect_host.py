@@ -74,23 +74,29 @@ def inspect_host(job: Job, request: ReplaceRequest) -> dict[str, Any]:
     is_avoided = any(job.pool.resolve(host) == job.pool.resolve(new) for host in found["avoid"])
     found["prefer"] = [new] if (found["has_master"] or found["unfinished"]) and not is_avoided else []
     left = [*(row["old"] for row in found["nodes"]), *found["sentinels"]]
-    said = f"The Sentinels know of {joined(left)} on {old}." if left else f"No Sentinel lists a server on {old}."
+    said = f"The Sentinels list {joined(left)} on {old}." if left else f"No Sentinel lists a server on {old}."
     return {**found, "notes": job.notes, "msg": said}
 
 
 def _refuse_wrong_words(job: Job, snapshots: Sequence[Snapshot], request: ReplaceRequest) -> None:
     old, new = request.old_host, request.new_host
     if job.pool.resolve(old) == job.pool.resolve(new):
-        raise failure("option_invalid", f"old_host and new_host are one host, {old}", remedy="Name two hosts.")
+        remedy = (
+            "A host that is rebuilt at the same address needs no replacement. Move its masters away with the module drain, rebuild it, and attach each"
+            " of its empty servers with the module replica. Then run the module forget without servers, to drop the old run id of its Sentinel."
+        )
+        raise failure("option_invalid", f"old_host and new_host are the same host, {old}", remedy=remedy)
     if unknown := sorted(request.ports.keys() - {it.master_name for it in snapshots}):
         raise failure("master_unknown", f"ports names {joined(unknown)}, which no Sentinel monitors")
     # After a replacement nothing is on the old host. If nothing is on the new one either, a name is wrong.
     if not any(it.on_host(server, (old, new)) for it in snapshots for server in it.servers):
-        raise failure("hosts_unknown", f"the Sentinels know no server on {old}, and none on {new}")
+        raise failure("hosts_unknown", f"the Sentinels list no server on {old} or {new}")
     leaving = {job.pool.endpoint(view.address) for it in snapshots for view in sentinels_on(it, old)}
     if all(job.pool.endpoint(given) in leaving for given in job.pool.options.sentinels):
-        remedy = "Name a Sentinel that stays, too."
-        raise failure("option_invalid", f"sentinels names only Sentinels on {old}, which leaves", remedy=remedy)
+        remedy = "Add a Sentinel on another host to sentinels."
+        raise failure(
+            "option_invalid", f"sentinels names only Sentinels on {old}, which is being replaced", remedy=remedy
+        )
 
 
 def _with_successors(job: Job, snapshot: Snapshot, pairs: Sequence[Pair], request: ReplaceRequest) -> Snapshot:

@@ -19,6 +19,7 @@ from .._client.clock import Clock
 from .._client.pool import ConnectionPool
 from .._model.address import Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
+from .._model.snapshot import NodeView
 from .stale_entries import StaleEntry
 
 
@@ -90,6 +91,26 @@ class Job:
         rows = [{"master_name": master_name, "kind": it.kind, "address": str(it.address)} for it in entries]
         self._forgotten += [row for row in rows if row not in self._forgotten]
 
+    def require_writable(self, nodes: Iterable[NodeView]) -> None:
+        """Let nodes rewrite their configuration files before they are changed. Nothing else shows whether they can.
+
+        Raises:
+            RefusedError: One of them cannot.
+            ServerError: One of them cannot be asked.
+        """
+        for node in nodes if self.rewrite_config else ():
+            if self.check_mode:
+                self.note(
+                    "check mode cannot tell whether the configuration files are writable. The run fails before any change if"
+                    " one is not; for read-only files, set rewrite_config: false"
+                )
+            elif node.info.get("loading", "0") == "0":
+                try:
+                    self.save(node.address)
+                except ReplyError as error:
+                    text = f"{node.address} cannot write its configuration file ({error.message}). Nothing was changed"
+                    raise failure("config_not_writable", text) from error
+
     def save(self, address: Address) -> None:
         """Let a node rewrite its configuration file.
 
@@ -97,14 +118,14 @@ class Job:
             ServerError: The node cannot be asked, or cannot write its file.
         """
         if not self.rewrite_config:
-            self.note(f"rewrite_config is false: after a restart {address} has the role that its file has")
+            self.note(f"rewrite_config is false: after a restart, {address} takes the role in its configuration file")
         elif not self.check_mode:
             try:
                 self.pool.node(address).query("CONFIG", "REWRITE")
             except ReplyError as error:
                 if "without a config file" not in error.message:
                     raise
-                self.note(f"{address} has no configuration file: after a restart it does not know its role")
+                self.note(f"{address} has no configuration file: it loses its role when it restarts")
 
     def result_of(self, work: Callable[[], str]) -> dict[str, Any]:
         """Do the work, which returns ``msg``. Also after an error the result says what was changed."""

@@ -80,7 +80,7 @@ def _poll(job: Job, plans: Mapping[str, ResetPlan]) -> Views:
     for name, plan in plans.items():
         of_master = [views[sentinel][name] for sentinel in plan.sentinels]
         has_moved = any(not plan.snapshot.same(view.current, plan.master) for view in of_master)
-        if why := instability(of_master) or ("it has another master now" if has_moved else ""):
+        if why := instability(of_master) or ("the master has changed" if has_moved else ""):
             raise _stopped(job, name, why, _incomplete(views, plans))
         for address in plan.leaving:
             follow_itself(job, address, again=True)
@@ -90,7 +90,7 @@ def _poll(job: Job, plans: Mapping[str, ResetPlan]) -> Views:
 def _incomplete(views: Views, plans: Mapping[str, ResetPlan]) -> str:
     """The first Sentinel that does not know all living servers, in words; empty if there is none."""
     found = (
-        f"Sentinel {sentinel} lacks {lacks} for {name}"
+        f"Sentinel {sentinel} is still waiting for {lacks} of {name}"
         for sentinel, of_sentinel in views.items()
         for name, view in of_sentinel.items()
         if (lacks := plans[name].lacks(view))
@@ -108,18 +108,18 @@ def _wait_until_all_are_complete(job: Job, plans: Mapping[str, ResetPlan]) -> No
     for _waited_s in polling_loop(job.clock, POLL_S, LONGEST_FIRST_WAIT_S, deadline_s=job.deadline_s):
         if not (incomplete := _incomplete(_poll(job, plans), plans)):
             return
-    raise failure("reset_timeout", f"no further Sentinel is reset, because {incomplete}")
+    raise failure("reset_timeout", f"no more Sentinels are reset, because {incomplete}")
 
 
 def _reset_sentinel(job: Job, sentinel: Address, names: Sequence[str], plans: Mapping[str, ResetPlan]) -> None:
-    job.say("forget", f"Sentinel {sentinel} is reset just before its next INFO of {joined(names)}")
+    job.say("forget", f"Sentinel {sentinel} will be reset just before its next INFO request to {joined(names)}")
     info_age_ms = dict.fromkeys(names, 0)
     incomplete = ""
     for _waited_s in polling_loop(job.clock, POLL_S, deadline_s=job.deadline_s):
         views = _poll(job, plans)
         incomplete = _incomplete(views, plans)
         if not info_age_ms and not incomplete:
-            job.say("forget", f"Sentinel {sentinel} knows every living replica and Sentinel again")
+            job.say("forget", f"Sentinel {sentinel} has rediscovered all running replicas and Sentinels")
             return
         if others := _incomplete({it: view for it, view in views.items() if it != sentinel}, plans):
             incomplete = others
@@ -130,7 +130,7 @@ def _reset_sentinel(job: Job, sentinel: Address, names: Sequence[str], plans: Ma
             # An age that has fallen shows a shorter period, or a moment that was missed.
             if (age_ms >= INFO_IS_DUE_MS or age_ms < before_ms) and _reset(job, sentinel, plans[name]):
                 del info_age_ms[name]
-    raise failure("reset_timeout", f"the time is up: {incomplete or f'Sentinel {sentinel} is not reset yet'}")
+    raise failure("reset_timeout", f"timed out: {incomplete or f'Sentinel {sentinel} is not reset yet'}")
 
 
 def _reset(job: Job, sentinel: Address, plan: ResetPlan) -> bool:

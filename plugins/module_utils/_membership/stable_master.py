@@ -46,7 +46,7 @@ def require_stable_master(snapshot: Snapshot) -> Address:
         raise refuse([node_check(snapshot, address, node.error, node.error_code)])
     if address is None or node is None or not node.is_master:
         raise failure(
-            "master_unstable", f"the Sentinels report {address} for {snapshot.master_name}, which is no master"
+            "master_unstable", f"the Sentinels report {address} for {snapshot.master_name}, which is not a master"
         )
     return address
 
@@ -57,7 +57,7 @@ def instability(views: Iterable[SentinelView]) -> str:
         if view.master is not None and view.master.failover_in_progress:
             return f"Sentinel {view.address} has a failover in progress"
         if view.master is not None and view.master.flags & {"s_down", "o_down"}:
-            return f"Sentinel {view.address} sees the master {view.master.address} down"
+            return f"Sentinel {view.address} reports the master {view.master.address} as down"
     return ""
 
 

@@ -87,7 +87,7 @@ class ResetPlan:
         """What a Sentinel does not know yet of the living servers; empty if it knows them all."""
         # A reset clears the run id. The next INFO of the master brings it back, together with the replicas.
         if view.master is None or not view.master.run_id:
-            return "the master's next INFO"
+            return "the next INFO"
         usable = {self.snapshot.identity(row.address) for row in view.replicas if row.run_id and not row.down}
         if missing := [it for it in self.living_replicas if self.snapshot.identity(it) not in usable]:
             return f"the replica {joined(missing)}"
@@ -199,6 +199,21 @@ def _is_dead_peer(snapshot: Snapshot, row: PeerEntry, selection: Selection) -> b
     return is_selected and not _still_runs(snapshot, row)
 
 
+def too_recent(snapshot: Snapshot, selection: Selection) -> dict[Address, int]:
+    """The servers that are down, and that ``dead_for`` does not select yet, each with the shortest silence that a Sentinel has counted."""
+    if selection.dead_for_s is None:
+        return {}
+    silent_ms = {}
+    for view in snapshot.monitoring_sentinels:
+        for row in view.replicas:
+            if row.down and not is_attached(snapshot, row.address) and not _is_dead(snapshot, row, selection):
+                silent_ms[row.address] = min(it.last_ok_ping_ms for _view, it in snapshot.rows(row.address))
+        for peer in view.peers:
+            if not _still_runs(snapshot, peer) and not _is_dead_peer(snapshot, peer, selection):
+                silent_ms[peer.address] = min(it.last_hello_ms for it in _peer_rows(snapshot, peer.address))
+    return silent_ms
+
+
 def _refuse_servers_in_use(snapshot: Snapshot, selection: Selection) -> None:
     name, master = snapshot.master_name, snapshot.master_address
     # Who names the stale one of two addresses does not mean the server.
@@ -226,7 +241,7 @@ def _refuse_to_forget_more(plan: ResetPlan) -> None:
     if away:
         raise failure(
             "server_away",
-            f"{joined(sorted(away))} of {snapshot.master_name} is away, and a reset would drop it, too",
+            f"{joined(sorted(away))} of {snapshot.master_name} is down, and a reset would make Sentinel forget it too",
         )
     for row in peers:
         view = _view_of(snapshot, row)
@@ -240,5 +255,5 @@ def _refuse_loss_of_quorum(plan: ResetPlan) -> None:
     if len(plan.sentinels) < quorum and any(entry.kind == "sentinel" for entry in plan.entries):
         raise failure(
             "too_few_sentinels",
-            f"{plan.snapshot.master_name} has the quorum {quorum}, and {len(plan.sentinels)} of its Sentinels would be left",
+            f"{plan.snapshot.master_name} has a quorum of {quorum}, and only {len(plan.sentinels)} of its Sentinels would be left",
         )

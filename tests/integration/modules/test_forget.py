@@ -94,7 +94,7 @@ def test_many_masters_share_one_wait_for_each_sentinel(count):
         result = forget(deployment, servers=C)
         assert not result.get("failed"), result
         assert len(result["forgotten"]) == 2 * count
-        assert sum("knows every living" in line for line in result["progress"]) == 2
+        assert sum("has rediscovered all" in line for line in result["progress"]) == 2
         for sentinel in deployment.sentinels[:2]:
             assert sorted(resets(sentinel)) == sorted(names)
             assert not any(it.startswith(C) for name in names for it in listed(sentinel, name))

@@ -12,8 +12,10 @@ import redis
 from lab import Deployment
 from lab.certificates import make_certificates
 from lab.modules import CHECKOUT, RunningModule, run_module
+from lab.remedies import follow
 from lab.servers import known_specs, specs_to_test
 from lab.spares import Spares, listed
+from lab.unwritable import unwritable_files
 
 PATIENT = {"down_after_ms": 20000}
 
@@ -68,7 +70,49 @@ def test_a_server_is_attached_removed_and_attached_again(server):
         assert replica(deployment, new, state="absent")["changed"] is False
 
         back = replica(deployment, new)
-        assert back["notes"] == [f"{new.address} has replica-priority 0, so it is never promoted"], back
+        (note,) = back["notes"]
+        assert note.startswith(f"warning: {new.address} has replica-priority 0 since it was removed"), back
+        follow(note, new)
+        assert priority(new) == 100
+        assert replica(deployment, new)["notes"] == []
+
+
+def test_read_only_files_are_found_before_any_change():
+    with Deployment("redis-7.0", **PATIENT) as deployment:
+        deployment.ask_every_second()
+        node = deployment.replicas()[0]
+        with unwritable_files(deployment):
+            assert "rewrite_config: false" in refused(replica(deployment, node, state="absent"), "config_not_writable")
+            assert (node.command("ROLE")[3], priority(node)) == ("connected", 100)
+            assert replica(deployment, node, state="absent", rewrite_config=False)["error"] is None
+
+            assert "rewrite_config: false" in " ".join(replica(deployment, node, check_mode=True)["notes"])
+            refused(replica(deployment, node), "config_not_writable")
+            assert node.command("ROLE")[2] == node.port
+            assert replica(deployment, node, rewrite_config=False)["error"] is None
+            assert replica(deployment, node)["error"] is None, "a run that changes nothing needs no file"
+
+
+def test_a_server_that_lacks_a_database_in_use_is_refused_before_it_follows():
+    with (
+        Deployment("redis-7.0", replicas=1, node_config=["databases 32"], **PATIENT) as deployment,
+        Spares(deployment) as spares,
+    ):
+        deployment.ask_every_second()
+        master = deployment.master()
+        master.command("SET", "key", "value")
+        master.command("MOVE", "key", 20)
+        new = spares.node("127.0.0.9")
+        result = replica(deployment, new)
+        assert "database 20" in refused(result, "replica_incompatible")
+        assert new.command("ROLE")[0] == "master"
+
+        new.stop()
+        new.config_path.write_text(new.config_path.read_text() + re.findall(r"databases \d+", result["remedy"])[0])
+        new.start()
+        attached = replica(deployment, new)
+        assert (attached["error"], attached["notes"]) == (None, []), attached
+        assert new.command("INFO", "keyspace")["db20"]["keys"] == 1
 
 
 def test_a_server_that_has_something_to_lose_or_could_not_follow_is_refused():

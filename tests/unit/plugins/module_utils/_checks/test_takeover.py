@@ -446,3 +446,38 @@ def test_a_run_that_rewrites_no_file_does_not_need_the_command() -> None:
     with pytest.raises(RefusedError, match="CONFIG REWRITE"):
         decide(seen, Request(NAME))
     assert "rewrite" not in " ".join(decide(seen, Request(NAME, rewrite_config=False)).as_result()["steps"])
+
+
+ANNOUNCES = {"replica-announce-ip": R.host}
+
+
+@pytest.mark.parametrize(
+    ("master", "replica", "setting"),
+    [
+        ({}, ANNOUNCES, "replica-announce-ip"),
+        ({"bind-source-addr": "", "bind": OM.host}, ANNOUNCES, "replica-announce-ip"),
+        ({"bind-source-addr": "192.0.2.1"}, {}, "replica-announce-ip"),
+        ({"bind": f"192.0.2.1 {OM.host}"}, {}, "replica-announce-ip"),
+        ({"replica-announce-ip": "192.0.2.1"}, ANNOUNCES, "replica-announce-ip"),
+        ({"port": "7000"}, {}, "replica-announce-port"),
+        ({"replica-announce-port": "7000"}, {}, "replica-announce-port"),
+        ({"replica-announce-ip": OM.host}, ANNOUNCES, None),
+        ({"replica-announce-ip": "redis-0.example"}, ANNOUNCES, None),
+        ({"bind-source-addr": OM.host}, ANNOUNCES, None),
+        ({"bind": f"127.0.0.1 {OM.host}"}, {}, None),
+        ({"bind": "* -::*"}, {}, None),
+        ({"port": "7000", "replica-announce-port": "6379"}, {}, None),
+    ],
+)
+def test_whether_the_old_master_would_be_listed_twice(
+    master: dict[str, str], replica: dict[str, str], setting: str | None
+) -> None:
+    found = compared({"settings": master}, {"settings": replica}).differences
+    assert [(it.setting, it.weight) for it in found] == ([(setting, SLIGHT)] if setting else [])
+
+
+def test_the_default_backlogs_of_redis_and_valkey_are_no_difference() -> None:
+    small, large = ({"settings": {"repl-backlog-size": size}} for size in ("1048576", "10485760"))
+    valkey = {"product": "valkey", "version": (8, 1, 1)}
+    assert weights(small, {**large, **valkey}) == weights({**large, **valkey}, small) == []
+    assert weights(small, large) == weights(large, {**small, **valkey}) == [SLIGHT]

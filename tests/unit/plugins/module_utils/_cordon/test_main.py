@@ -89,7 +89,7 @@ def test_a_priority_without_room_for_a_cordon_is_left() -> None:
     world = World(priorities={R: 147_483_648})
     result = set_state(world, R)
     assert (result["changed"], result["error"]) == (False, "cordon_incomplete")
-    assert "must be 147483647 at most" in result["msg"]
+    assert "must be at most 147483647" in result["msg"]
 
 
 def test_a_cordon_replaces_a_priority_that_an_interrupted_move_has_raised() -> None:
@@ -129,7 +129,7 @@ def test_a_node_that_fails_does_not_stop_the_others(kind: str, word: str, cordon
     result = set_state(world, R, S)
     failed, other = result["nodes"]
     assert (result["error"], failed["cordoned"], failed["changed"]) == ("cordon_incomplete", cordoned, changed)
-    assert f"Left: {R}: {failed['problem']}" in result["msg"]
+    assert f"Not done: {R}: {failed['problem']}" in result["msg"]
     assert (other["problem"], priorities(world, S)) == (None, (CORDONED, CORDONED))
 
 
@@ -146,7 +146,7 @@ def test_a_dead_master_and_a_dead_sentinel_do_not_stop_it() -> None:
     world.nodes[OM].alive = world.sentinels[L2].alive = False
     result = set_state(world, R)
     assert (result["error"], priorities(world, R)) == (None, (CORDONED, CORDONED))
-    assert result["notes"] == [f"not waited for, because it cannot be asked: Sentinel {L2}"]
+    assert result["notes"] == [f"did not wait for Sentinel {L2}, which is unreachable"]
 
 
 def test_a_priority_that_is_not_saved_gets_a_note() -> None:
@@ -155,7 +155,9 @@ def test_a_priority_that_is_not_saved_gets_a_note() -> None:
     world.faults.append(Fault("refuse", "CONFIG REWRITE", R, alone=True))
     result = set_state(world, R)
     assert (result["error"], priorities(world, R)) == (None, (CORDONED, 100))
-    assert result["notes"][0].startswith(f"after a restart {R} has the priority of its file: CONFIG REWRITE failed")
+    assert result["notes"][0].startswith(
+        f"after a restart, {R} takes the priority in its configuration file: CONFIG REWRITE failed"
+    )
 
 
 def test_sentinels_that_do_not_read_it_in_time_fail_the_task() -> None:
@@ -167,7 +169,7 @@ def test_sentinels_that_do_not_read_it_in_time_fail_the_task() -> None:
 def test_nothing_changes_under_the_lock_of_another_run() -> None:
     world = World()
     assert take_lock(FakePool(world).lock(OM)) is None
-    assert f"{R}: another run is at work on {NAME}" in set_state(world, R)["msg"]
+    assert f"{R}: another run, from 10.9.9.9:1, is changing {NAME}" in set_state(world, R)["msg"]
     assert priorities(world, R) == (100, 100)
     assert set_state(world, R, cordoned=False)["error"] is None, "there is nothing to change"
 
@@ -238,7 +240,7 @@ def test_a_cordoned_target_is_refused() -> None:
 def test_a_move_is_refused_if_every_replica_is_cordoned_and_the_cordon_has_said_so() -> None:
     world = World()
     assert set_state(world, R)["notes"] == []
-    assert set_state(world, S)["notes"][0].startswith(f"{NAME} has no other replica to promote than {R}, {S}")
+    assert set_state(world, S)["notes"][0].startswith(f"{NAME} has only cordoned replicas left to promote ({R}, {S})")
     result = run(world)
     assert (result["outcome"], result["error"]) == ("refused", "no_suitable_replica")
     assert f"{R} cannot be promoted: it is cordoned" in result["msg"]

@@ -78,6 +78,43 @@ def test_a_server_is_refused(fields, code, despite_accept_loss):
     assert present(model, accept_loss=True)["error"] == (code if despite_accept_loss else None)
 
 
+def test_a_file_that_cannot_be_written_is_found_before_any_change():
+    model = with_a_new_server(is_writable=False)
+    model.nodes[OLD].is_writable = False
+    for run in (present, absent):
+        assert "rewrite_config: false" in run(model, check_mode=True)["notes"][0]
+        result = run(model)
+        assert (result["error"], result["changed"]) == ("config_not_writable", False)
+    assert (model.nodes[NEW].master, model.nodes[OLD].master) == (None, MASTER)
+    assert {node.settings["replica-priority"] for node in model.nodes.values()} == {"100"}
+
+
+def test_a_server_with_fewer_databases_is_refused_only_if_the_master_uses_a_higher_one():
+    model = with_a_new_server(settings={"replica-priority": "100", "databases": "16"})
+    model.nodes[MASTER].settings["databases"] = "32"
+    model.nodes[MASTER].database = 16
+    assert "Set databases 32" in present(model)["remedy"]
+    model.nodes[MASTER].database = 15
+    assert present(model)["notes"] == [
+        f"warning: {NEW} has 16 databases and the master 32: it cannot replicate the higher ones"
+    ]
+
+
+def test_a_missing_module_is_a_warning():
+    model = with_a_new_server()
+    model.nodes[MASTER].modules = ("ReJSON",)
+    assert present(model)["notes"] == [
+        f"warning: {NEW} lacks the master's module rejson: it cannot load keys of such a module"
+    ]
+
+
+def test_priority_0_is_a_warning_only_if_a_removal_has_left_it():
+    (removed,) = present(with_a_new_server(master=NEW, replid="a" * 40, settings={"replica-priority": "0"}))["notes"]
+    (wanted,) = present(with_a_new_server(settings={"replica-priority": "0"}))["notes"]
+    assert removed.startswith(f"warning: {NEW} has replica-priority 0 since it was removed")
+    assert wanted.startswith(f"{NEW} has replica-priority 0, so")
+
+
 def test_a_replica_that_sentinel_attaches_again_is_detached_again():
     model = Model()
     assert absent(model, check_mode=True)["changed"]

@@ -45,6 +45,22 @@ def test_each_sentinel_takes_one_period_and_is_without_replicas_for_about_a_seco
     assert_one_at_a_time(model)
 
 
+def test_servers_that_are_down_for_less_than_dead_for_are_named():
+    model = Model()
+    assert run(model, Selection(dead_for_s=61))["notes"] == []
+    model.kill(C)
+    result = run(model, Selection(dead_for_s=61))
+    assert not result["changed"]
+    assert f"dead_for=61: {C}:6379 (for 60 s), {C}:26379 (for 60 s)" in result["msg"]
+    assert result["notes"][0].endswith(f"servers={C}:6379,{C}:26379")
+
+
+def test_an_address_that_no_sentinel_lists_is_a_warning():
+    model = Model()
+    (note,) = run(model, Selection(), given=[Address("10.0.0.9", 26379), *model.sentinels])["notes"]
+    assert note.startswith("warning: the option sentinels names 10.0.0.9:26379")
+
+
 def test_only_sentinels_that_list_the_entry_are_reset():
     model = with_a_dead_replica()
     model.tables[model.sentinels[1]]["m0"].replicas.remove(DEAD)

@@ -1,0 +1,88 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the collection believes of versions is what real servers do."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+
+import pytest
+import redis
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.versions import can_copy
+
+from lab import Deployment
+from lab.modules import run_module
+from lab.process import Process
+from lab.servers import MAIN_SPECS, known_specs, specs_to_test
+from lab.spares import Spares
+
+SPECS = specs_to_test(*MAIN_SPECS)
+HOSTS = A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
+NEW = "127.0.0.5"
+
+
+def has_copied(deployment: Deployment, replica: Process) -> bool:
+    def outcome() -> str:
+        if re.search("Can't handle RDB format version|Wrong signature", replica.log_text()):
+            return "failed"
+        with suppress(redis.ResponseError):
+            return "copied" if replica.command("DBSIZE") else ""
+        return ""
+
+    return deployment.wait_for(outcome, 60, f"the first synchronization of {replica.server.name}") == "copied"
+
+
+def view(process: Process) -> NodeView:
+    return NodeView(None, product=process.server.family, version=process.server.version)
+
+
+@pytest.mark.parametrize("server", specs_to_test(*known_specs()))
+def test_which_version_can_copy_a_master(server: str) -> None:
+    others = dict.fromkeys((*MAIN_SPECS, *SPECS, server))
+    with Deployment(server, replicas=0, sentinels=0) as deployment, Spares(deployment) as spares:
+        master = deployment.master()
+        master.command("HSET", "key", "field", "value")
+        replicas = [spares.node(server=it, lines=[f"replicaof {master.host} {master.port}"]) for it in others]
+        seen = {it.server.name: has_copied(deployment, it) for it in replicas}
+        assert seen == {it.server.name: can_copy(view(it), view(master)) for it in replicas}
+
+
+def test_redis_beside_valkey_at_their_defaults_differ_in_no_setting() -> None:
+    with (
+        Deployment("redis-7.0", replicas=0, sentinels=1, node_config=["repl-backlog-size 1mb"]) as deployment,
+        Spares(deployment) as spares,
+    ):
+        deployment.ask_every_second()
+        options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+        assert run_module("replica", address=spares.node(server="valkey-9.1").address, **options)["notes"] == []
+        (check,) = (it for it in run_module("health_check", **options)["checks"] if it["name"] == "takeover_settings")
+        assert (check["status"], check["detail"]) == ("ok", "the replicas have the settings of the master")
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("old", "new"), [("redis-7.2", "valkey-9.0")])
+def test_the_master_stays_off_valkey_9_while_a_redis_stays(old: str, new: str) -> None:
+    with Deployment(old, host=HOSTS, down_after_ms=20000) as deployment, Spares(deployment) as spares:
+        spares.sentinel(NEW)
+        spares.node(NEW, new, port=deployment.master().port)
+        found = run_module("replace_host_info", sentinels=deployment.sentinel_addresses, old_host=A, new_host=NEW)
+        assert (found["prefer"], found["avoid"]) == ([], [NEW]), found
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("server", "is_refused"), [("valkey-9.0", True), ("valkey-9.1", False)])
+def test_redis_8_under_valkey_9(server: str, is_refused: bool) -> None:
+    with Deployment(server, replicas=1, down_after_ms=20000) as deployment, Spares(deployment) as spares:
+        deployment.ask_every_second()
+        options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+        result = run_module("replica", address=spares.node(server="redis-8.2").address, **options)
+        if is_refused:
+            assert (result["error"], result["changed"]) == ("replica_incompatible", False), result
+            assert result["remedy"].startswith("Run Valkey 9.0")
+            assert run_module("replica", address=spares.node(server=server).address, **options)["error"] is None
+        else:
+            assert result["error"] is None, result
+            assert "skips commands that it does not know" in result["notes"][0]
