@@ -64,7 +64,19 @@ FORBIDDEN = {
 }
 """Packages that a pure file must not load, neither directly nor through an import. ``ansible_collections`` is allowed: the file itself is in it."""
 
-HARMLESS = {"__future__", "base64", "collections", "dataclasses", "enum", "functools", "re", "shlex", "typing"}
+HARMLESS = {
+    "__future__",
+    "base64",
+    "collections",
+    "dataclasses",
+    "enum",
+    "functools",
+    "ipaddress",
+    "itertools",
+    "re",
+    "shlex",
+    "typing",
+}
 """The only packages outside the collection that a pure file may import. None of them tells the time, draws a random number or reads a file."""
 
 LOAD = """

@@ -58,12 +58,12 @@ def _announced_host(pair: Pair) -> Iterator[Difference]:
     if not (pair.of_master.settings and pair.of_replica.settings):
         return
     monitored, (own, replicas) = pair.master.address, pair.values("replica-announce-ip")
-    host = own or _source_host(pair)
+    host, clients = own or _source_host(pair), pair.of_master.clients
     if _ip(host) and _ip(monitored.host):
         if _ip(host) != _ip(monitored.host):
             yield _listed_twice(pair, "replica-announce-ip", monitored.host, f"would be listed at {shown(host)}")
-    elif replicas and not own:
-        # No setting shows its source address. Where a replica has to announce its address, the master usually has to, too.
+    elif replicas and not own and replicas not in (clients.replica_hosts if clients else ()):
+        # No setting shows its source address. Where a replica connects from another address than it announces, the master usually does, too.
         yield _listed_twice(pair, "replica-announce-ip", monitored.host, "may be listed at its outgoing address")
 
 

@@ -48,6 +48,7 @@ class Clients(NamedTuple):
     """The connections of applications: how many each user has, which users subscribe, and the highest database that is selected.
 
     ``of_sentinels`` has the users as which Sentinels are logged in, and ``rows`` the applications' connections themselves.
+    ``replica_hosts`` has the addresses from which replicas connect.
     """
 
     by_user: Mapping[str, int]
@@ -55,6 +56,7 @@ class Clients(NamedTuple):
     highest_database: int
     of_sentinels: frozenset[str] = frozenset()
     rows: tuple[ClientRow, ...] = ()
+    replica_hosts: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)
@@ -107,6 +109,7 @@ def parse_clients(text: str, own_id: object) -> Clients:
         highest_database=max((row.database for row in applications), default=0),
         of_sentinels=frozenset(row.user for row in others if row.is_sentinel),
         rows=applications,
+        replica_hosts=frozenset(row.host for row in others if "S" in row.flags),
     )
 
 

@@ -20,6 +20,7 @@ from lab.servers import MAIN_SPECS, known_specs, specs_to_test
 from lab.spares import Spares
 
 SPECS = specs_to_test(*MAIN_SPECS)
+VALKEY_9 = [it for it in SPECS if it.startswith("valkey-9")] or ["valkey-9.1"]
 HOSTS = A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 NEW = "127.0.0.5"
 
@@ -63,8 +64,9 @@ def test_redis_beside_valkey_at_their_defaults_differ_in_no_setting() -> None:
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(("old", "new"), [("redis-7.2", "valkey-9.0")])
-def test_the_master_stays_off_valkey_9_while_a_redis_stays(old: str, new: str) -> None:
+@pytest.mark.parametrize("new", VALKEY_9)
+def test_the_master_stays_off_valkey_9_while_a_redis_stays(new: str) -> None:
+    old = "redis-7.2" if "redis-7.2" in SPECS else "redis-7.0"
     with Deployment(old, host=HOSTS, down_after_ms=20000) as deployment, Spares(deployment) as spares:
         spares.sentinel(NEW)
         spares.node(NEW, new, port=deployment.master().port)
@@ -73,13 +75,13 @@ def test_the_master_stays_off_valkey_9_while_a_redis_stays(old: str, new: str) -
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(("server", "is_refused"), [("valkey-9.0", True), ("valkey-9.1", False)])
-def test_redis_8_under_valkey_9(server: str, is_refused: bool) -> None:
+@pytest.mark.parametrize("server", VALKEY_9)
+def test_redis_8_under_valkey_9(server: str) -> None:
     with Deployment(server, replicas=1, down_after_ms=20000) as deployment, Spares(deployment) as spares:
         deployment.ask_every_second()
         options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
         result = run_module("replica", address=spares.node(server="redis-8.2").address, **options)
-        if is_refused:
+        if server == "valkey-9.0":
             assert (result["error"], result["changed"]) == ("replica_incompatible", False), result
             assert result["remedy"].startswith("Run Valkey 9.0")
             assert run_module("replica", address=spares.node(server=server).address, **options)["error"] is None

@@ -476,6 +476,14 @@ def test_whether_the_old_master_would_be_listed_twice(
     assert [(it.setting, it.weight) for it in found] == ([(setting, SLIGHT)] if setting else [])
 
 
+def test_a_replica_that_announces_the_address_that_it_connects_from_is_no_sign_of_a_second_address() -> None:
+    def link(host: str) -> Node:
+        return {"clients": f"id=7 addr={host}:40000 name= flags=S db=0 user=default\n"}
+
+    assert weights(link(R.host), {"settings": ANNOUNCES}) == []
+    assert weights(link("172.17.0.1"), {"settings": ANNOUNCES}) == [SLIGHT]
+
+
 def test_the_default_backlogs_of_redis_and_valkey_are_no_difference() -> None:
     small, large = ({"settings": {"repl-backlog-size": size}} for size in ("1048576", "10485760"))
     valkey = {"product": "valkey", "version": (8, 1, 1)}
