@@ -46,7 +46,11 @@ def main(words: Sequence[str]) -> int:
 
 
 def _measure(options: argparse.Namespace, command: Sequence[str]) -> Record:
-    cases = [replace(case, runs=options.runs or case.runs) for case in CASES if case.name in options.cases]
+    cases = [
+        replace(case, runs=options.runs or case.runs, server=options.server or case.server)
+        for case in CASES
+        if case.name in options.cases
+    ]
     turns = schedule(cases)
     options.out.parent.mkdir(parents=True, exist_ok=True)
     made: list[Move] = []
@@ -94,6 +98,7 @@ def _parser() -> argparse.ArgumentParser:
         metavar="1..1000",
         help="moves of each case (each has its own number)",
     )
+    parser.add_argument("--server", help="for all cases but haproxy (each has its own)")
     parser.add_argument("--load", type=int, default=0, help="processes that keep the machine busy meanwhile (0)")
     parser.add_argument("--commit", help="measure the plugins of this commit (the working tree)")
     parser.add_argument(

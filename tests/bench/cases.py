@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 BASELINE = "1d81442"
 """The commit against which the ratios are taken."""
-IDLE_CLIENTS = 5000
+IDLE_CLIENTS, BLOCKED_CLIENTS = 5000, 500
 
 
 @dataclass(frozen=True)
@@ -25,6 +25,7 @@ class Case:
         compared: Whether the baseline is measured, too.
         round_trip_ms: The round trip of a proxy between the module and the servers; `None` for no proxy.
         idle_clients: How many further clients are connected to the old master.
+        blocked_clients: How many further clients wait there in `BLPOP`.
         ad_hoc: Whether the module is run by the command `ansible`.
         promotion: The module's option.
     """
@@ -37,6 +38,7 @@ class Case:
     compared: bool = False
     round_trip_ms: float | None = None
     idle_clients: int = 0
+    blocked_clients: int = 0
     ad_hoc: bool = False
     promotion: str = "auto"
 
@@ -61,6 +63,14 @@ CASES = (
     Case("cluster", "in a cluster: `CLUSTER FAILOVER`", "valkey-9.1", 8, "cluster"),
     Case("proxy-1", "round trip 1 ms", "redis-7.0", 5, compared=True, round_trip_ms=1),
     Case("idle", f"no proxy, {IDLE_CLIENTS:,} idle clients", "valkey-9.1", 5, compared=True, idle_clients=IDLE_CLIENTS),
+    Case(
+        "blocked",
+        f"no proxy, {BLOCKED_CLIENTS} blocked clients",
+        "valkey-9.1",
+        5,
+        compared=True,
+        blocked_clients=BLOCKED_CLIENTS,
+    ),
     Case("ad-hoc", "no proxy, ad-hoc command", "redis-7.0", 3, ad_hoc=True),
     Case("redis-6.2", "no proxy", "redis-6.2", 3),
     Case("redis-8.2", "no proxy", "redis-8.2", 3),

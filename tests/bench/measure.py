@@ -157,7 +157,8 @@ def _move(turn: Turn, staged: Stage, collections: Path) -> Move:
                 backoff_ms=BACKOFF_MS,
                 max_s=_WRITING_S,
             ) as recorder,
-            _idle_clients(staged.master(), turn.case.idle_clients),
+            _waiting_clients(staged.master(), turn.case.idle_clients),
+            _waiting_clients(staged.master(), turn.case.blocked_clients, b"BLPOP nothing 0\r\n"),
         ):
             recorder.wait_for_every_writer()
             began_s = time.monotonic()
@@ -185,8 +186,8 @@ def _move(turn: Turn, staged: Stage, collections: Path) -> Move:
 
 
 @contextmanager
-def _idle_clients(master: str, count: int) -> Iterator[None]:
-    """Connect clients that send one PING and then nothing."""
+def _waiting_clients(master: str, count: int, then: bytes = b"") -> Iterator[None]:
+    """Connect clients that send one PING, and then at most one command whose reply they never read."""
     _soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
     with ExitStack() as clients:
@@ -195,6 +196,7 @@ def _idle_clients(master: str, count: int) -> Iterator[None]:
             client.sendall(b"PING\r\n")
             if (reply := client.recv(100)) != b"+PONG\r\n":
                 raise LabError(f"{master} does not take {count} clients: {reply!r}")
+            client.sendall(then)
         yield
 
 
