@@ -7,15 +7,32 @@
   hosts: localhost
   gather_facts: false
   become: false
-  vars_files:
-    - vars/options.yml
-    - vars/status.yml
   vars:
     redis_ha_playbook: status
     # A localhost of the inventory would use the system's Python, which may lack redis-py.
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
-  module_defaults:
-    group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
+    # BEGIN generated: playbook variables. Edit plugins/plugin_utils/_guard/catalog.py, and run make generate.
+    redis_ha_master_name: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_master_name') }}" # -e master_name
+    redis_ha_min_sentinels: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_min_sentinels') }}" # -e min_sentinels
+    redis_ha_max_lag_bytes: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_max_lag_bytes') }}" # -e max_lag_bytes
+    redis_ha_waivers: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_waivers') }}" # -e waivers
+    redis_ha_rewrite_config: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_rewrite_config') }}" # -e rewrite_config
+    redis_ha_sentinels: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_sentinels') }}" # -e sentinels
+    redis_ha_sentinel_username: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_sentinel_username') }}" # -e sentinel_username
+    redis_ha_sentinel_password: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_sentinel_password') }}" # -e sentinel_password
+    redis_ha_redis_username: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_redis_username') }}" # -e redis_username
+    redis_ha_redis_password: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_redis_password') }}" # -e redis_password
+    redis_ha_tls: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_tls') }}" # -e tls
+    redis_ha_sentinel_tls: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_sentinel_tls') }}" # -e sentinel_tls
+    redis_ha_validate_certs: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_validate_certs') }}" # -e validate_certs
+    redis_ha_ca_certs: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_ca_certs') }}" # -e ca_certs
+    redis_ha_client_cert_file: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_client_cert_file') }}" # -e client_cert_file
+    redis_ha_client_key_file: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_client_key_file') }}" # -e client_key_file
+    redis_ha_connect_timeout: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_connect_timeout') }}" # -e connect_timeout
+    redis_ha_address_map: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_address_map') }}" # -e address_map
+    redis_ha_renamed_commands: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_renamed_commands') }}" # -e renamed_commands
+    redis_ha_fail_on: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_fail_on') }}" # -e fail_on
+    # END generated
   tasks:
     - name: Refuse unknown variables
       redis_ha.sentinel.guard:
@@ -24,10 +41,14 @@
 
     - name: Ask every Sentinel and every node
       redis_ha.sentinel.status_info:
-        master_name: "{{ redis_ha_master_name | default(omit, true) }}"
-        min_sentinels: "{{ redis_ha_min_sentinels if redis_ha_min_sentinels | string != '0' else omit }}"
-        max_lag_bytes: "{{ redis_ha_max_lag_bytes }}"
-        fail_on: "{{ redis_ha_fail_on }}"
+        master_name: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_master_name') | default(omit, true) }}"
+        min_sentinels: "{{ __status_min_sentinels if __status_min_sentinels | string != '0' else omit }}"
+        max_lag_bytes: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_max_lag_bytes') }}"
+        fail_on: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_fail_on') }}"
+      vars:
+        __status_min_sentinels: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_min_sentinels') }}"
+      module_defaults:
+        group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
       delegate_to: localhost
       register: __status_found
       # With fail_on the last task fails instead, when the result is exported.

@@ -17,11 +17,11 @@ from ansible.plugins.action import ActionBase
 from ..module_utils._input.secrets import printable
 from ..plugin_utils._common.display import quiet, show
 from ..plugin_utils._common.text import listed
-from ..plugin_utils._guard.catalog import is_playbook, own_specs, role_variables, short_names
+from ..plugin_utils._guard.catalog import PLAYBOOKS, all_names, defaults, own_specs, own_templates
 from ..plugin_utils._guard.main import Asked, GuardError, admit
 from ..plugin_utils._guard.names import refusal_of_module_defaults
 from ..plugin_utils._guard.request_line import understood
-from ..plugin_utils._guard.variables import variables_of
+from ..plugin_utils._guard.variables import Variables
 
 ALL_MODULES = "group/redis_ha.sentinel.all"
 """The key of ``module_defaults`` for all modules of this collection. The roles set it, too, which replaces what the play has set."""
@@ -43,8 +43,9 @@ def load_filters() -> None:
 
 # These lines run when Ansible loads the plugin, before it starts the process of the task. Every role begins with this plugin.
 load_filters()
-role_variables()
-short_names()
+all_names()
+defaults()
+own_templates()
 
 
 class ActionModule(ActionBase):
@@ -61,8 +62,7 @@ class ActionModule(ActionBase):
         task_vars = task_vars or {}
         asked = self._asked(task_vars)
         try:
-            with variables_of(self._task, self._templar, task_vars) as variables:
-                admitted = admit(variables, asked)
+            admitted = admit(Variables(self._templar, task_vars, self._task), asked)
             if unused := self._unused_module_defaults(task_vars):
                 raise GuardError("name_misplaced", refusal_of_module_defaults(unused))
         except GuardError as refused:
@@ -70,8 +70,8 @@ class ActionModule(ActionBase):
         for warning in admitted.warnings:
             self._display.warning(printable(warning))
         if request := self._task.args.get("request") or (asked.role in SHOW_THE_REQUEST and admitted.roles["options"]):
-            defaults = {name: rules.get("default") for name, rules in own_specs(asked.role or "failover").items()}
-            result["msg"] = understood(request, defaults)
+            usual = {name: rules["default"] for name, rules in own_specs(asked.role or "failover").items()}
+            result["msg"] = understood(request, usual)
             if not self._task.no_log:
                 show(self._display, result["msg"])
         ended = {"changed": False, "check_mode": self._is_check_mode(task_vars), "began_s": asked.began_s}
@@ -82,7 +82,7 @@ class ActionModule(ActionBase):
         playbook = args.get("playbook", False)
         return Asked(
             role=str(args.get("role", "")),
-            playbook=str(playbook) if is_playbook(playbook) else boolean(playbook, strict=False),
+            playbook=str(playbook) if str(playbook) in PLAYBOOKS else boolean(playbook, strict=False),
             connection=boolean(args.get("connection", False)),
             waivers=listed(args.get("waivers")),
             began_s=float(self._templar.template(task_vars.get(BEGAN, 0.0)) or time.time()),

@@ -9,7 +9,6 @@ from typing import Any, Callable
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..module_utils._input.lists import is_blank
 from ..module_utils._input.secrets import printable
 from ..plugin_utils._common.host_match import host_addresses
 from ..plugin_utils._common.text import listed
@@ -18,11 +17,6 @@ from ..plugin_utils._common.text import listed
 def switch(value: Any) -> bool:
     """A value as Ansible's validation reads it. Ansible's own filter ``bool`` takes ``y`` and ``t`` for false."""
     return bool(boolean(value, strict=False))
-
-
-def unless_blank(value: Any, otherwise: Any) -> Any:
-    """The value, or ``otherwise`` if it is blank. Unlike with ``default``, ``false`` and ``0`` are answers."""
-    return otherwise if is_blank(value) else value
 
 
 def as_text(value: Any) -> str:
@@ -42,7 +36,6 @@ class FilterModule:
         """The filters by their names."""
         return {
             "switch": switch,
-            "unless_blank": unless_blank,
             "printable": as_text,
             "name_list": name_list,
             "host_addresses": host_addresses,

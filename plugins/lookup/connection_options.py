@@ -13,6 +13,7 @@ version_added: 0.1.0
 description:
   - Reads C(redis_ha_sentinels), C(redis_ha_tls) and the other variables of the connection, for C(module_defaults).
   - Leaves out a variable that is not set or is empty, so that the module reads the environment or takes its default.
+  - Fails on a variable that is set but cannot be evaluated.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -37,13 +38,14 @@ _raw:
   elements: dict
 """
 
+import os
 from typing import Any
 
-from ansible.errors import AnsibleUndefinedVariable
+from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils._ansible.connection_options import OPTIONS
-from ..plugin_utils._guard.variables import evaluate
+from ..plugin_utils._guard.resolver import OptionError, resolver_of
+from ..plugin_utils._guard.variables import Variables
 
 
 class LookupModule(LookupBase):
@@ -52,17 +54,7 @@ class LookupModule(LookupBase):
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
         """The options that are set."""
         del terms, options
-        found = {}
-        for name, option in OPTIONS.items():
-            value = self._value((variables or {}).get(f"redis_ha_{name}"))
-            if value or not (value is None or option.can_be_empty):
-                # YAML reads a password such as 4711 or 2024-01-31 as a number or a date.
-                found[name] = str(value) if option.type in ("str", "path") else value
-        return [found]
-
-    def _value(self, raw: Any) -> Any:
         try:
-            return evaluate(self._templar, raw)
-        except AnsibleUndefinedVariable:
-            # The action plugin guard refuses such a variable, with a message that shows no secret.
-            return None
+            return [resolver_of(Variables(self._templar, variables)).connection(os.environ)]
+        except OptionError as error:
+            raise AnsibleLookupError(str(error)) from None

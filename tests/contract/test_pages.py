@@ -24,7 +24,7 @@ import yaml
 from ansible.parsing.splitter import parse_kv
 from ansible_collections.redis_ha.sentinel.plugins.doc_fragments.connection import ModuleDocFragment
 from ansible_collections.redis_ha.sentinel.plugins.inventory import sentinel as inventory
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import SHARED
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import SHARED, short_names
 
 from lab.modules import CHECKOUT, COLLECTIONS, modules_that_run
 from lab.pages import (
@@ -199,10 +199,8 @@ def role_variables() -> set[str]:
 
 
 def playbook_names(playbook: str) -> set[str]:
-    """The names that a playbook of the collection takes by -e: variables of roles, and the short names in its files of variables."""
-    files = [CHECKOUT / f"playbooks/vars/{name}.yml" for name in ("options", playbook, "failover")]
-    texts = [file.read_text() for file in files if file.exists()]
-    return role_variables() | {name for text in texts for name in re.findall(r"\{\{ (\w+) \| default", text)}
+    """The names that a playbook of the collection takes by -e: variables of roles, and its short names."""
+    return role_variables() | set(short_names(playbook).values())
 
 
 def test_playbooks_are_given_names_that_they_know() -> None:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import ast
 import functools
 import json
 import re
@@ -15,7 +16,6 @@ from typing import Any
 import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.redis_ha.sentinel.plugins.filter.values import unless_blank
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import (
     DRAIN,
     FAILOVER,
@@ -33,11 +33,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.ranges 
 from ansible_collections.redis_ha.sentinel.plugins.modules import failover as failover_module
 from ansible_collections.redis_ha.sentinel.plugins.modules import status_info
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import ARTIFACTS, ROLE_RESULTS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import EMPTY_RESULT
 from jinja2 import Undefined
 from jinja2.nativetypes import NativeEnvironment
-from tools.generate_connection_options import generated
+from tools.generate_options import generated
 
 ROOT = Path(__file__).resolve().parents[2]
 AWX = ROOT / "awx"
@@ -138,15 +139,7 @@ def rendered(value: Any) -> Any:
     """The value that a default has when no other variable is set."""
     if not isinstance(value, str) or "{{" not in value:
         return value
-    environment = NativeEnvironment(extensions=[])
-    environment.globals["lookup"] = lambda _plugin, _name, default="": default
-    environment.filters["redis_ha.sentinel.unless_blank"] = unless_blank
-    environment.globals["undef"] = Undefined
-    environment.globals["hostvars"] = {"localhost": {}}
-    environment.globals["inventory_hostname"] = "localhost"
-    if value.lstrip().startswith("{{ sentinel_tls"):
-        environment.globals["redis_ha_tls"] = "false"
-    result: Any = environment.from_string(str(value)).render()
+    result: Any = NativeEnvironment().from_string(str(value)).render()
     return None if isinstance(result, Undefined) else result
 
 
@@ -170,15 +163,22 @@ def module_option(role: str, name: str) -> dict[str, Any] | None:
 
 @pytest.mark.parametrize("role", [*ROLES, "fleet"])
 def test_defaults_are_as_documented(role: str) -> None:
-    documented, real = {f"{role}_{name}": rules for name, rules in own_specs(role).items()}, defaults(role)
-    assert set(documented) == set(real)
-    for name, rules in documented.items():
+    real = defaults(role)
+    assert set(real) <= set(specs(role))
+    for option, rules in own_specs(role).items():
+        name = f"{role}_{option}"
         if "default" in rules:
             assert rendered(real[name]) == rules["default"], name
         elif rules.get("required"):
-            assert rendered(real[name]) is None, name
+            assert rendered(real.get(name)) is None, name
         else:
-            assert name == f"{role}_python_interpreter"
+            assert option == "python_interpreter" or rendered(real[name]) in ("", [], {}), name
+
+
+@pytest.mark.parametrize("role", catalog.ROLES)
+def test_no_specification_has_an_empty_default(role: str) -> None:
+    """With a default, Ansible's validation refuses null, which is how ansible-core 2.19 and later read a blank answer of AWX."""
+    assert [name for name, rules in specs(role).items() if rules.get("default") in ("", [], {})] == []
 
 
 @pytest.mark.parametrize("role", ROLES)
@@ -255,7 +255,7 @@ def test_what_is_generated_of_the_connection_is_up_to_date() -> None:
     [*(f"roles/{role}/tasks/main.yml" for role in ROLES), "roles/rolling/tasks/host.yml", "playbooks/status.yml"],
 )
 def test_the_options_of_the_connection_reach_the_modules(path: str) -> None:
-    given = next(part["module_defaults"] for part in load(ROOT / path) if "module_defaults" in part)
+    given = next(part["module_defaults"] for part in all_tasks(load(ROOT / path)) if "module_defaults" in part)
     assert given == {"group/redis_ha.sentinel.all": "{{ lookup('redis_ha.sentinel.connection_options') }}"}
 
 
@@ -381,19 +381,29 @@ def test_plays_on_many_hosts_name_their_strategy() -> None:
 @functools.cache
 def playbook_names() -> dict[str, tuple[dict[str, Any], Any]]:
     """The options that the playbooks take by the module's own name, each with its rules and its default in the playbooks."""
-    found = {}
-    for file, prefix in (("options", "redis_ha_"), ("drain", "drain_"), ("failover", "failover_")):
-        for variable, text in load(ROOT / f"playbooks/vars/{file}.yml").items():
-            name = variable.removeprefix(prefix)
-            # The short name comes first, wherever it is set. The name with the role's prefix, in the inventory, comes second.
-            start = (
-                f"{{{{ {name} | default('') | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].{variable} "
-            )
-            assert " ".join(text.split()).startswith(start), variable
-            option = CONNECTION.get(name) or FAILOVER.get(name) or specs("failover").get(f"failover_{name}")
-            assert option is not None, variable
-            found[name] = (option, rendered(text))
-    return found
+    return {
+        name: (CONNECTION.get(name) or FAILOVER.get(name) or own_specs("failover")[name], catalog.defaults()[variable])
+        for variable, name in catalog.short_names("fleet").items()
+    }
+
+
+def test_every_playbook_is_in_the_table_and_gives_its_name() -> None:
+    assert set(catalog.PLAYBOOKS) == {path.stem for path in ROOT.glob("playbooks/*.yml")}
+    for name in catalog.PLAYBOOKS.keys() - {"fleet_report"}:
+        for play in load(ROOT / f"playbooks/{name}.yml"):
+            assert play["vars"]["redis_ha_playbook"] == name
+            assert set(play["vars"]) >= set(catalog.short_names(name))
+
+
+def test_only_one_function_uses_private_attributes_of_ansible() -> None:
+    """Those that Ansible gives to a plugin, such as `self._task`, are its interface."""
+    found = set()
+    for path in ROOT.glob("plugins/**/*.py"):
+        for function in (node for node in ast.walk(ast.parse(path.read_text())) if isinstance(node, ast.FunctionDef)):
+            names = {node.attr for node in ast.walk(function) if isinstance(node, ast.Attribute)}
+            if names & {"_variable_manager", "get_variable_manager", "_extra_vars", "_hostvars", "_vars_cache"}:
+                found.add(path.name)
+    assert found == {"variables.py"}
 
 
 def test_playbooks_take_every_option_by_its_own_name() -> None:
@@ -401,17 +411,13 @@ def test_playbooks_take_every_option_by_its_own_name() -> None:
 
 
 def test_a_drain_takes_the_options_of_a_move_by_their_own_names() -> None:
-    of_all = {variable.removeprefix("redis_ha_") for variable in load(ROOT / "playbooks/vars/options.yml")}
-    own = {variable.removeprefix("drain_") for variable in load(ROOT / "playbooks/vars/drain.yml")}
-    assert own == {*MOVE, "avoid", "confirm", "history_file"} - of_all - RESERVED
+    taken = set(catalog.short_names("drain").values()) - set(CONNECTION)
+    assert taken == {*MOVE, "master_name", "avoid", "confirm", "history_file"} - RESERVED
 
 
 def test_playbooks_have_the_defaults_of_the_modules() -> None:
     for name, (option, default) in playbook_names().items():
-        if option["type"] == "bool" and name in ("tls", "sentinel_tls", "validate_certs"):
-            wanted = option.get("default") or False
-            assert str(default).lower() == str(wanted).lower(), name
-        elif name == "sentinels":
+        if name == "sentinels":
             assert default == [], "the module decides, or the environment"
         else:
             assert plain(default) == plain(option.get("default")), name

@@ -33,7 +33,8 @@ KINDS = {"modules": "module", "filter": "filter", "inventory": "inventory", "loo
 """Folder below plugins/ -> the word with which the lines of its plugins begin."""
 FIRST_CELL = re.compile(r"^\| (`\w+`[^|]*)\|", re.MULTILINE)
 SHORT_NAME = re.compile(r"^\w+: (?:>-\s+)?\"?\{\{ (\w+) \| default\(", re.MULTILINE)
-"""How a playbook takes a variable of a role by a shorter name."""
+"""How the first releases took a variable of a role by a shorter name, in the files of playbooks/vars."""
+GENERATED_SHORT_NAME = re.compile(r'}}" # -e (\w+)$', re.MULTILINE)
 STEP = re.compile(r"\b(?:_phase|Step)\(\s*\"(\w+)\"")
 INTERNAL = "[INTERNAL]"
 COMMAND = re.compile(r"ansible localhost |ansible-playbook redis_ha\.sentinel\.")
@@ -126,6 +127,7 @@ def playbooks(tree: Path) -> Iterator[str]:
     """The playbooks, and the short names by which they take options."""
     for path in tree.glob("playbooks/*.yml"):
         yield f"playbook {path.stem} exists"
+        yield from (f"playbook {path.stem} variable {name}" for name in GENERATED_SHORT_NAME.findall(path.read_text()))
         for file in set(re.findall(r"\bvars/\w+\.yml", path.read_text())):
             names = SHORT_NAME.findall((path.parent / file).read_text())
             yield from (f"playbook {path.stem} variable {name}" for name in names)

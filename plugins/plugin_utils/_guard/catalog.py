@@ -1,15 +1,18 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The variables that the roles and playbooks have, and which of them each playbook follows.
+"""The table of the variables of roles and playbooks: short name, shared name, the role's name, and default.
 
-This module is private to the collection redis_ha.sentinel.
+Types and defaults come from the argument specifications of the roles. ``make generate`` writes the defaults of the roles and the variables of the
+playbooks from this table. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
 import functools
-import re
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -17,49 +20,80 @@ from ansible.module_utils.common.yaml import yaml_load
 
 from ...module_utils._ansible.answers import BRIEF
 from ...module_utils._ansible.argspec import DRAIN, FAILOVER, HEALTH, MARKER, SERVERS, WAIT, WATCH
-from ...module_utils._ansible.connection_options import CONNECTION
+from ...module_utils._ansible.connection_options import CONNECTION, OPTIONS
 from .._common.host_match import ADDRESS
 
 COLLECTION = Path(__file__).resolve().parents[3]
-ROLES = (
-    "precheck",
-    "failover",
-    "postcheck",
-    "report",
-    "drain",
-    "drill",
-    "rolling",
-    "move_back",
-    "replace_host",
-    "fleet",
-)
 
-CHANGING = {
-    "failover": "failover",
-    "drain": "drain",
-    "drill": "drill",
-    "move_back": "move_back",
-    "replace_host": "replace_host",
-    "rolling_maintenance": "rolling",
-    "fleet": "fleet",
+
+@dataclass(frozen=True)
+class Role:
+    """A role of the collection.
+
+    Attributes:
+        runs: The roles that it runs.
+        short: The options that a playbook takes by their own names, without the role's prefix.
+        renamed: Option -> its short name, where the two differ.
+    """
+
+    runs: tuple[str, ...] = ()
+    short: tuple[str, ...] = ()
+    renamed: Mapping[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Playbook:
+    """A playbook of the collection.
+
+    Attributes:
+        roles: The roles whose short names it takes. The first is the one that it runs.
+        only_looks: Whether it changes nothing. Then it accepts the options of all other playbooks.
+        own: Options that no role has, with their defaults. Their variables are ``redis_ha_NAME``.
+    """
+
+    roles: tuple[str, ...] = ()
+    only_looks: bool = False
+    own: Mapping[str, Any] = field(default_factory=dict)
+
+
+_WINDOW = ("not_after", "confirm", "history_file")
+# Ansible reserves the names strategy and timeout.
+_MOVE = ("avoid", "prefer", "promotion", "accept_loss", "catch_up_timeout", *_WINDOW)
+_CHECKED = ("precheck", "postcheck", "report")
+
+ROLES = {
+    "precheck": Role(),
+    "failover": Role(_CHECKED, ("target", "expected_master", *_MOVE, "align")),
+    "postcheck": Role(),
+    "report": Role(),
+    "drain": Role(("report",), _MOVE),
+    "drill": Role(_CHECKED, ("expected_master", *_WINDOW), {"allowed": "drill"}),
+    "rolling": Role(("move_back", "report"), _WINDOW),
+    "move_back": Role(("report",), _WINDOW),
+    "replace_host": Role(("report",), _WINDOW),
+    "fleet": Role(("report",)),
 }
+
+PLAYBOOKS = {
+    "status": Playbook(only_looks=True, own={"fail_on": "never"}),
+    "history": Playbook(("failover",), only_looks=True),
+    "precheck": Playbook(("precheck",), only_looks=True),
+    "failover": Playbook(("failover",)),
+    "drain": Playbook(("drain",)),
+    "drill": Playbook(("drill",)),
+    "move_back": Playbook(("move_back",)),
+    "replace_host": Playbook(("replace_host",)),
+    "rolling_maintenance": Playbook(("rolling",)),
+    "fleet": Playbook(("fleet", "failover", "drain")),
+    "fleet_report": Playbook(("fleet",), only_looks=True),
+}
+
+CHANGING = {name: playbook.roles[0] for name, playbook in PLAYBOOKS.items() if not playbook.only_looks}
 """The playbooks that may change something, each with its role."""
 
-RUNS = {
-    "failover": ("precheck", "postcheck", "report"),
-    "drill": ("precheck", "postcheck", "report"),
-    "drain": ("report",),
-    "move_back": ("report",),
-    "replace_host": ("report",),
-    "rolling": ("move_back", "report"),
-    "fleet": ("report",),
-}
-"""The roles that a role runs."""
-
-OF_EVERY_ROLE = (
-    *("master_name", "min_sentinels", "max_lag_bytes", "waivers", "rewrite_config"),
-    *("delegate_to", "run_once", "python_interpreter"),
-)
+OF_EVERY_PLAYBOOK = ("master_name", "min_sentinels", "max_lag_bytes", "waivers", "rewrite_config")
+"""Shared options that have a short name, as those of the connection have."""
+OF_EVERY_ROLE = (*OF_EVERY_PLAYBOOK, "delegate_to", "run_once", "python_interpreter")
 """A role that has one of these options takes it from ``redis_ha_NAME``, unless its own variable is set."""
 
 OF_THE_REPORT_ON_ONE = frozenset(
@@ -71,58 +105,110 @@ OF_THE_FLEET_PLAY = ("fleet_hosts", "fleet_serial")
 SHARED = frozenset(
     {
         *(f"redis_ha_{name}" for name in OF_EVERY_ROLE),
+        *(f"redis_ha_{name}" for playbook in PLAYBOOKS.values() for name in playbook.own),
         *OF_THE_FLEET_PLAY,
         "redis_ha_playbook",
-        "redis_ha_fail_on",
         ADDRESS,
     }
 )
 """Variables that are valid although no role has them as an option of its own."""
 
-CONNECTION_VARIABLES = tuple(f"redis_ha_{name}" for name in CONNECTION)
 MODULE_OPTIONS = frozenset({*CONNECTION, *FAILOVER, *DRAIN, *HEALTH, *WAIT, *MARKER, *SERVERS, *WATCH, *BRIEF})
 
-_SHORT_NAME = re.compile(r"\{\{ (\w+) \| default\(")
-"""How a value in the files of ``playbooks/vars`` begins. The group is the short name."""
+_EMPTY: dict[str, Any] = {"list": [], "dict": {}, "str": "", "path": ""}
 
 
 @functools.cache
-def _read(path: str) -> Any:
-    """The content of a YAML file of this collection. Ansible's own loader takes several times as long, because it notes where each value stands."""
-    return yaml_load((COLLECTION / path).read_bytes())
-
-
 def specs(role: str) -> dict[str, dict[str, Any]]:
     """The variables of a role, as its argument specification has them."""
-    found: dict[str, dict[str, Any]] = _read(f"roles/{role}/meta/argument_specs.yml")["argument_specs"]["main"][
-        "options"
-    ]
+    # Ansible's own loader takes several times as long, because it notes where each value stands.
+    read = yaml_load((COLLECTION / f"roles/{role}/meta/argument_specs.yml").read_bytes())
+    found: dict[str, dict[str, Any]] = read["argument_specs"]["main"]["options"]
     return found
 
 
+@functools.cache
 def own_specs(role: str) -> dict[str, dict[str, Any]]:
-    """The variables that begin with the name of a role, without that prefix."""
-    return {name[len(role) + 1 :]: rules for name, rules in specs(role).items() if name.startswith(f"{role}_")}
+    """The variables that begin with the name of a role, without that prefix. Each has a ``default``.
+
+    A specification leaves an empty default out, because Ansible's validation accepts null only for an option without a default.
+    """
+    prefix = f"{role}_"
+    return {
+        name.removeprefix(prefix): {"default": _EMPTY.get(rules["type"]), **rules}
+        for name, rules in specs(role).items()
+        if name.startswith(prefix)
+    }
 
 
+@functools.cache
 def role_variables() -> frozenset[str]:
     """The variables of all roles."""
     return frozenset(name for role in ROLES for name in specs(role)) | SHARED
 
 
+@functools.cache
 def short_names(playbook: str = "") -> dict[str, str]:
     """Variable -> the short name by which a playbook takes it. Without a playbook, those of all playbooks."""
-    if playbook:
-        files = _read(f"playbooks/{playbook}.yml")[0].get("vars_files", ())
+    if not playbook:
+        return {name: short for each in PLAYBOOKS for name, short in short_names(each).items()}
+    names = {f"redis_ha_{option}": option for option in (*OF_EVERY_PLAYBOOK, *CONNECTION, *PLAYBOOKS[playbook].own)}
+    for role in PLAYBOOKS[playbook].roles:
+        names |= {f"{role}_{option}": option for option in ROLES[role].short}
+        names |= {f"{role}_{option}": short for option, short in ROLES[role].renamed.items()}
+    return names
+
+
+@functools.cache
+def all_names() -> frozenset[str]:
+    """Every name by which an option of the collection can be given."""
+    return role_variables() | MODULE_OPTIONS | set(short_names().values())
+
+
+@functools.cache
+def defaults() -> dict[str, Any]:
+    """The default of each variable. The environment goes before those of the connection."""
+    shared = {option: own_specs("failover")[option]["default"] for option in OF_EVERY_ROLE}
+    shared |= {name: _EMPTY[it.type] if it.can_be_empty else it.default for name, it in OPTIONS.items()}
+    shared |= {name: default for playbook in PLAYBOOKS.values() for name, default in playbook.own.items()}
+    own = {f"{role}_{option}": rules["default"] for role in ROLES for option, rules in own_specs(role).items()}
+    return {**own, **{f"redis_ha_{option}": default for option, default in shared.items()}}
+
+
+def stand_in(variable: str) -> str:
+    """The template by which a playbook lets hooks and other templates read a variable, by whichever name it was given."""
+    return f"{{{{ lookup('redis_ha.sentinel.variable', '{variable}') }}}}"
+
+
+def role_defaults(role: str) -> dict[str, Any]:
+    """The file of defaults of a role. A shared option leads to its shared variable; any other that is required has no default."""
+    found = {}
+    for option, rules in own_specs(role).items():
+        if option in OF_EVERY_ROLE and option != "waivers" and role != "report":
+            found[f"{role}_{option}"] = _from_shared(role, option, rules)
+        elif not rules.get("required"):
+            found[f"{role}_{option}"] = rules["default"]
+    return found
+
+
+def _from_shared(role: str, option: str, rules: Mapping[str, Any]) -> str:
+    if option == "python_interpreter":
+        # A localhost that stands in the inventory would use the system's Python, which may lack redis-py.
+        elsewhere = f"hostvars[{role}_delegate_to].ansible_python_interpreter | default('auto')"
+        default = f"ansible_playbook_python if {role}_delegate_to == 'localhost' else {elsewhere}"
     else:
-        files = [f"vars/{path.name}" for path in sorted((COLLECTION / "playbooks" / "vars").glob("*.yml"))]
-    templates = {name: str(text) for file in files for name, text in _read(f"playbooks/{file}").items()}
-    return {name: found[1] for name, text in templates.items() if (found := _SHORT_NAME.match(text))}
+        default = repr(rules["default"]) if rules["type"] == "str" else json.dumps(rules["default"])
+    return (
+        f"{{{{ redis_ha_{option} }}}}" if rules.get("required") else f"{{{{ redis_ha_{option} | default({default}) }}}}"
+    )
 
 
-def is_playbook(name: object) -> bool:
-    """Whether the collection has a playbook of this name."""
-    return isinstance(name, str) and name.isidentifier() and (COLLECTION / "playbooks" / f"{name}.yml").is_file()
+@functools.cache
+def own_templates() -> dict[str, str]:
+    """Variable -> the template that the collection itself gives it. A variable with this value is not set by the operator."""
+    of_roles = {name: value for role in ROLES for name, value in role_defaults(role).items()}
+    templates = {name: value for name, value in of_roles.items() if str(value).startswith("{{")}
+    return {**templates, **{name: stand_in(name) for name in short_names()}}
 
 
 def followed(playbook: str, fleet_role: str = "") -> frozenset[str] | None:
@@ -136,7 +222,7 @@ def followed(playbook: str, fleet_role: str = "") -> frozenset[str] | None:
     if acting not in CHANGING.values():
         return None
     roles = {CHANGING[playbook], acting}
-    inner = {name for role in roles for name in RUNS.get(role, ())}
+    inner = {name for role in roles for name in ROLES[role].runs}
     names = {name for role in roles | inner for name in specs(role)}
     # The checks are about the master that is moved.
     names -= {"precheck_master_name", "postcheck_master_name"}

@@ -11,20 +11,18 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible.module_utils.parsing.convert_bool import BOOLEANS_FALSE
-
 from ...module_utils._ansible.read_move import WAIVABLE
-from ...module_utils._input.lists import is_blank, trimmed
+from ...module_utils._input.lists import trimmed
 from ...module_utils._input.secrets import shown
 from .._common.text import listed
 from . import catalog
 from .names import CUT_OFF, DRY_RUN, Known, examine, not_followed, refusal, unknown_waivers
-from .options import Given, OptionError, check_connection, has_connection, is_secret, read_roles
-from .variables import Variables
+from .options import Reader, check_connection, has_connection
+from .resolver import OptionError, Resolver, Source, is_secret
+from .warnings import MASTER_NAME, asks_for_something, warnings_of
 
 ON_THE_CONTROLLER = "__redis_ha_on_the_controller"
 """The variable of a play that is meant for localhost, and falls back to other hosts only to say that ``--limit`` has left localhost out."""
-MASTER_NAME = ("master_name", "redis_ha_master_name")
 
 
 class GuardError(Exception):
@@ -59,7 +57,7 @@ class Admitted:
     warnings: tuple[str, ...] = ()
 
 
-def admit(variables: Variables, asked: Asked) -> Admitted:
+def admit(variables: Source, asked: Asked) -> Admitted:
     """Check the names and the values of the variables, and read the options.
 
     Raises:
@@ -71,7 +69,7 @@ def admit(variables: Variables, asked: Asked) -> Admitted:
         raise GuardError("option_invalid", f"Nothing was asked of any server: {error}.") from None
 
 
-def _admit(variables: Variables, asked: Asked) -> Admitted:
+def _admit(variables: Source, asked: Asked) -> Admitted:
     short = frozenset(catalog.short_names().values())
     others = frozenset(listed(variables.value("redis_ha_other_variables")))
     known = Known(
@@ -81,45 +79,43 @@ def _admit(variables: Variables, asked: Asked) -> Admitted:
     _refuse_cut_value(variables, known, bool(asked.playbook))
     findings = examine(variables.all, variables.extra, known)
     playbook = asked.playbook if isinstance(asked.playbook, str) else ""
-    given = Given(
-        variables.value,
-        variables.in_inventory,
-        variables.extra,
-        variables.blank,
-        catalog.short_names(playbook) if playbook else {},
-        asked.began_s,
-    )
+    resolver = Resolver(variables, playbook)
     try:
-        roles = read_roles(given, asked.role) if asked.role else {}
+        roles = Reader(resolver, asked.began_s).roles(asked.role) if asked.role else {}
     except OptionError:
         # A misspelt name is the likelier cause of a value that is missing.
         _refuse_names(findings.refused)
         raise
     if asked.role == "drain" and playbook in ("drain", "fleet"):
-        roles["options"] = _narrowed(variables, given, roles["options"])
+        roles["options"] = _narrowed(resolver, roles["options"])
     waivers = dict.fromkeys([*asked.waivers, *(name for role in roles.values() for name in role.get("waivers", ()))])
     _refuse_names((*findings.refused, *unknown_waivers(waivers, WAIVABLE)), _ignored(variables, known, playbook))
-    warnings = findings.warnings + _unused_master_name(variables, playbook)
-    if asked.connection or (asked.role and has_connection(asked.role)):
-        check_connection(given, roles.get("options", {}).get("master_name", ""))
-        warnings += _unchecked_certificates(variables, given)
-    return Admitted(roles, warnings)
+    connects = asked.connection or bool(asked.role and has_connection(asked.role))
+    if connects:
+        check_connection(resolver, roles.get("options", {}).get("master_name", ""))
+    return Admitted(roles, findings.warnings + warnings_of(resolver, asked.role, connects))
 
 
-def _narrowed(variables: Variables, given: Given, options: dict[str, Any]) -> dict[str, Any]:
+def _narrowed(resolver: Resolver, options: dict[str, Any]) -> dict[str, Any]:
     """The options of a drain that is given a ``master_name`` for this run.
 
     One from the inventory never narrows a drain: the host would be taken down with its other masters.
     """
-    spelled = given.spelled("redis_ha_master_name")
-    is_explicit = spelled in variables.extra or variables.is_set_by_the_play(spelled)
-    name = trimmed(variables.value(spelled)) if is_explicit else ""
+    variables = resolver.variables
+    # The play's redis_ha_master_name is not among them: as in the inventory, it is there for the other roles.
+    explicit = (
+        name
+        for name in resolver.names("redis_ha_master_name")
+        if name in variables.extra or (name == "master_name" and variables.is_set_by_the_play(name))
+    )
+    spelled = next(explicit, "")
+    name = trimmed(variables.value(spelled)) if spelled else ""
     if name and "drain_master_names" in variables.extra and options["master_names"] != [name]:
         raise OptionError(f"{spelled} and drain_master_names name different masters: give one of them")
     return {**options, "master_names": [name]} if name else options
 
 
-def _refuse_limit(variables: Variables) -> None:
+def _refuse_limit(variables: Source) -> None:
     """Refuse a ``--limit`` that leaves out the controller. Ansible would skip the play, and end green."""
     if variables.all.get(ON_THE_CONTROLLER) and variables.all.get("inventory_hostname") != "localhost":
         raise GuardError(
@@ -134,7 +130,7 @@ def _refuse_names(unknown: tuple[str, ...], ignored: tuple[str, ...] = ()) -> No
         raise GuardError("name_unknown" if unknown else "option_unsupported", refusal((*unknown, *ignored)))
 
 
-def _refuse_cut_value(variables: Variables, known: Known, is_our_playbook: bool) -> None:
+def _refuse_cut_value(variables: Source, known: Known, is_our_playbook: bool) -> None:
     """Refuse ``-e "avoid=one, two"``. Ansible cuts the value at the blank, and the run would follow half of it."""
     if CUT_OFF not in variables.extra or CUT_OFF in known.others:
         return
@@ -146,46 +142,16 @@ def _refuse_cut_value(variables: Variables, known: Known, is_our_playbook: bool)
         )
 
 
-def _asks_for_something(value: Any) -> bool:
-    """Whether a value asks for more than a playbook does that does not have the option."""
-    if is_blank(value) or value in ([], {}):
-        return False
-    return trimmed(value).lower() not in {*map(str, BOOLEANS_FALSE), "auto"}
-
-
-def _ignored(variables: Variables, known: Known, playbook: str) -> tuple[str, ...]:
+def _ignored(variables: Source, known: Known, playbook: str) -> tuple[str, ...]:
     """One sentence for each extra variable that a playbook which changes something would ignore."""
     fleet_role = trimmed(variables.value("fleet_role")) if playbook == "fleet" else ""
     followed = catalog.followed(playbook, fleet_role)
     if followed is None:
         return ()
     watched = (known.roles | known.words | set(DRY_RUN)) - followed - known.others - set(MASTER_NAME)
-    said = [name for name in variables.extra & watched if _asks_for_something(variables.value(name))]
+    said = [name for name in variables.extra & watched if asks_for_something(variables.value(name))]
     sentences = [
         f"{name} does not keep this playbook from changing anything; use --check" for name in DRY_RUN if name in said
     ]
     title = f"the playbook {playbook}" + (f" with fleet_role={fleet_role}" if fleet_role else "")
     return (*sentences, *not_followed(said, followed, known, title))
-
-
-def _unused_master_name(variables: Variables, playbook: str) -> tuple[str, ...]:
-    """A warning if a playbook that acts on all masters is given the name of one. A file that describes a site has it for other playbooks."""
-    followed = catalog.followed(playbook) or MASTER_NAME
-    return tuple(
-        f"The playbook {playbook} ignores {name}: it is not limited to one master."
-        for name in MASTER_NAME
-        if name in variables.extra and name not in followed
-    )
-
-
-def _unchecked_certificates(variables: Variables, given: Given) -> tuple[str, ...]:
-    """A warning if the inventory has ``validate_certs: false``. It counts, but may be meant for another program."""
-    name = given.spelled("redis_ha_validate_certs")
-    if name != "validate_certs" or name in variables.extra or variables.is_set_by_the_play(name):
-        return ()
-    if _asks_for_something(variables.value(name)):
-        return ()
-    return (
-        "Certificates are not checked, because the inventory sets validate_certs to false. If that is meant for another program, "
-        "give -e validate_certs=true.",
-    )

@@ -8,8 +8,8 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Mapping
+from dataclasses import dataclass
 from typing import Any, Callable
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
@@ -21,7 +21,8 @@ from ...module_utils._input import addresses
 from ...module_utils._input.lists import InputError, is_blank, names, require_entries, trimmed
 from ...module_utils._input.secrets import shown
 from ...module_utils._input.times import deadline_s, in_utc
-from .catalog import CONNECTION_VARIABLES, OF_EVERY_ROLE, RUNS, own_specs, specs
+from .catalog import OF_EVERY_ROLE, ROLES, own_specs, specs
+from .resolver import Found, OptionError, Resolver
 
 READ_LATE = frozenset(
     {"delegate_to", "run_once", "python_interpreter", "baseline", "services", "packages", "reboot_timeout"}
@@ -29,48 +30,6 @@ READ_LATE = frozenset(
 """Options that the tasks read when they need them: Ansible's own keywords, and what may depend on facts that are gathered later."""
 
 CHECK_ROLES = ("precheck", "postcheck")
-
-
-class OptionError(Exception):
-    """A variable cannot be used. The message names it."""
-
-
-@dataclass(frozen=True)
-class Given:
-    """What the operator has given.
-
-    Attributes:
-        value: The value of a variable, as if no extra variable were blank; ``None`` if it is not set. It raises :class:`OptionError` if the
-            variable is set but cannot be evaluated.
-        in_inventory: The same for the inventory alone.
-        extra: The extra variables that are not blank.
-        blank: The extra variables that are blank.
-        short_names: Variable -> the short name by which this playbook takes it.
-        began_s: When the role began, in seconds since 1970.
-    """
-
-    value: Callable[[str], Any]
-    in_inventory: Callable[[str], Any] = lambda _name: None
-    extra: Collection[str] = ()
-    blank: Collection[str] = ()
-    short_names: Mapping[str, str] = field(default_factory=dict)
-    began_s: float = 0.0
-
-    def spelled(self, variable: str) -> str:
-        """The name by which the operator has given a variable."""
-        short = self.short_names.get(variable, "")
-        return short if short and variable not in self.extra and not is_blank(self.value(short)) else variable
-
-    def is_extra(self, variable: str) -> bool:
-        """Whether a variable was given for this run, by either name."""
-        return self.spelled(variable) in self.extra
-
-    def of(self, variable: str) -> Any:
-        """The value of a variable. The files of the playbooks would take an undefined one for one that is not set, so their sources are read first."""
-        name = self.spelled(variable)
-        if name == variable and variable in self.short_names and (found := self.in_inventory(variable)) is not None:
-            return found
-        return self.value(name)
 
 
 def _names(value: Any) -> list[str]:
@@ -109,153 +68,137 @@ def _typed(value: Any, rules: Mapping[str, Any]) -> Any:
     return checked.validated_parameters["option"]
 
 
-def _convert(given: Given, name: str, value: Any, role: str, option: str) -> Any:
-    """The value of the variable ``name`` as the option of a role."""
-    rules = own_specs(role)[option]
-    if is_blank(value):
-        return rules.get("default", [] if rules["type"] == "list" else "")
-    try:
-        if option == "not_after":
-            return in_utc(deadline_s(value, given.began_s) or 0.0)
-        if reader := _READERS.get(f"{role}_{option}") or _READERS.get(option):
-            return reader(value)
-        typed = _typed(value, rules)
-        return _targets(typed) if option == "targets" else typed
-    except InputError as error:
-        raise OptionError(f"{name}={shown(value)}: {error}") from None
+@dataclass(frozen=True)
+class Reader:
+    """Reads the options of roles. Each method raises :class:`OptionError` for a variable that cannot be used.
 
-
-def _variable(given: Given, variable: str, role: str, option: str) -> Any:
-    """Read a variable. If it is given for this run by both of its names, they must agree."""
-    read = _convert(given, given.spelled(variable), given.of(variable), role, option)
-    short = given.short_names.get(variable, "")
-    if (
-        variable in given.extra
-        and short in given.extra
-        and read != _convert(given, short, given.value(short), role, option)
-    ):
-        raise OptionError(f"{short} and {variable} are one option, and have different values: give one of them")
-    return read
-
-
-def _option(given: Given, role: str, option: str) -> Any:
-    """Read one option of a role. What is given for this run goes before the inventory, even if the inventory uses the role's own name."""
-    own, shared = f"{role}_{option}", f"redis_ha_{option}"
-    if option not in OF_EVERY_ROLE:
-        return _variable(given, own, role, option)
-    # The default of the role's own variable leads to the shared one. Read first, the shared one has its own name in an error.
-    general = (
-        None
-        if own in given.extra and not given.is_extra(shared) and option != "waivers"
-        else _shared(given, role, option)
-    )
-    special = general if given.value(own) is None else _variable(given, own, role, option)
-    if option == "waivers":
-        return list(dict.fromkeys([*(general or ()), *(special or ())]))
-    # A survey answers every question, if only with its default. Such an answer does not beat the role's own variable.
-    is_said = given.is_extra(shared) and general != own_specs(role)[option].get("default")
-    if is_said and option == "master_name" and own in given.extra and general != special:
-        raise OptionError(f"{given.spelled(shared)} and {own} name different masters: give one of them")
-    return general if is_said and own not in given.extra else special
-
-
-def _shared(given: Given, role: str, option: str) -> Any:
-    """Read the variable that all roles share, unless the role's own variable makes it unnecessary."""
-    shared = f"redis_ha_{option}"
-    try:
-        return _variable(given, shared, role, option)
-    except OptionError:
-        if given.is_extra(shared) or not given.in_inventory(f"{role}_{option}"):
-            raise
-        return None
-
-
-def read_role(given: Given, role: str) -> dict[str, Any]:
-    """The options of a role, by their names without its prefix.
-
-    Raises:
-        OptionError: A variable cannot be used.
+    Attributes:
+        resolver: Finds the variables.
+        began_s: The moment from which durations count, in seconds since 1970.
     """
-    return {option: _option(given, role, option) for option in own_specs(role) if option not in READ_LATE}
+
+    resolver: Resolver
+    began_s: float = 0.0
+
+    def roles(self, role: str) -> dict[str, dict[str, Any]]:
+        """The options of a role as ``options``, and those of the roles that it runs by their names.
+
+        The role ``report`` reads its variables itself, because a title may be made of the result. It gets only those that a blank answer hides.
+        """
+        options = {option: self._option(role, option) for option in own_specs(role) if option not in READ_LATE}
+        self._check_read_late(role)
+        found = {inner: self._inherited(inner, role, options) for inner in ROLES[role].runs if inner in CHECK_ROLES}
+        if "precheck" in found:
+            # What is accepted before the move does not stop the move.
+            options["waivers"] = found["precheck"]["waivers"]
+            found["precheck"]["waivers"] = [*options["waivers"], *([DATA] if options.get("accept_loss") else [])]
+        hidden = [option for option in own_specs("report") if f"report_{option}" in self.resolver.variables.blank]
+        report = {option: self._variable(f"report_{option}", "report", option) for option in hidden}
+        return {**found, "options": options, "report": report}
+
+    def _option(self, role: str, option: str) -> Any:
+        """Read one option. The role's own variable beats the shared one, unless only the shared one is given for this run."""
+        own, shared, rules = f"{role}_{option}", f"redis_ha_{option}", own_specs(role)[option]
+        if option not in OF_EVERY_ROLE:
+            if rules.get("required") and self.resolver.find(own).value is None:
+                raise OptionError(f"{own} is required: give it with -e {own}=..., in a survey or in the inventory")
+            return self._variable(own, role, option)
+        if option == "waivers":
+            return list(dict.fromkeys([*self._variable(shared, role, option), *self._variable(own, role, option)]))
+        # A survey answers every question, if only with its default. Such an answer does not beat the role's own variable.
+        is_said = self.resolver.is_extra(shared) and self._variable(shared, role, option) != rules["default"]
+        is_own = self.resolver.is_extra(own) if is_said else self.resolver.find(own).value is not None
+        value = self._variable(own if is_own else shared, role, option)
+        if is_said and option == "master_name" and value != self._variable(shared, role, option):
+            raise OptionError(f"{self.resolver.find(shared).name} and {own} name different masters: give one of them")
+        return value
+
+    def _variable(self, variable: str, role: str, option: str) -> Any:
+        """Read a variable. If it is given for this run by both of its names, they must agree."""
+        read = self._converted(self.resolver.find(variable), role, option)
+        _refuse_two_values(self.resolver, variable, lambda found: self._converted(found, role, option))
+        return read
+
+    def _converted(self, found: Found, role: str, option: str) -> Any:
+        """A value as the option of a role."""
+        rules = own_specs(role)[option]
+        if is_blank(found.value):
+            return rules["default"]
+        try:
+            if option == "not_after":
+                return in_utc(deadline_s(found.value, self.began_s) or 0.0)
+            if reader := _READERS.get(f"{role}_{option}") or _READERS.get(option):
+                return reader(found.value)
+            typed = _typed(found.value, rules)
+            return _targets(typed) if option == "targets" else typed
+        except InputError as error:
+            raise OptionError(f"{found.name}={shown(found.value)}: {error}") from None
+
+    def _inherited(self, role: str, outer_role: str, outer: Mapping[str, Any]) -> dict[str, Any]:
+        """The options of a role that checks for another one. It checks the same master, and keeps the limits that the other one was given."""
+        options = {"master_name": outer["master_name"]}
+        for option in own_specs(role).keys() - READ_LATE - {"master_name"}:
+            options[option] = self._option(role, option)
+        for option in ("min_sentinels", "max_lag_bytes"):
+            if (
+                not self.resolver.is_extra(f"{role}_{option}")
+                and outer[option] != own_specs(outer_role)[option]["default"]
+            ):
+                options[option] = outer[option]
+        return {**options, "waivers": list(dict.fromkeys([*options["waivers"], *outer["waivers"]]))}
+
+    def _check_read_late(self, role: str) -> None:
+        """Refuse what the tasks would not follow of the options that they read themselves."""
+        variables = self.resolver.variables
+        for option in sorted(own_specs(role).keys() & READ_LATE):
+            own, shared = f"{role}_{option}", f"redis_ha_{option}"
+            if own in variables.blank and variables.all.get(own):
+                raise OptionError(_hides(own))
+            if (
+                shared in variables.extra
+                and own not in variables.extra
+                and variables.value(own) not in (None, variables.value(shared))
+            ):
+                raise OptionError(f"{shared} would not count, because {own} is set: give {own} instead")
+            if option in ("run_once", "reboot_timeout"):
+                self._option(role, option)
 
 
-def _inherited(given: Given, role: str, outer_role: str, outer: Mapping[str, Any]) -> dict[str, Any]:
-    """The options of a role that checks for another one. It checks the same master, and keeps the limits that the other one was given."""
-    options = {"master_name": outer["master_name"]}
-    for option in own_specs(role).keys() - READ_LATE - {"master_name"}:
-        options[option] = _option(given, role, option)
-    for option in ("min_sentinels", "max_lag_bytes"):
-        if f"{role}_{option}" not in given.extra and outer[option] != own_specs(outer_role)[option]["default"]:
-            options[option] = outer[option]
-    return {**options, "waivers": list(dict.fromkeys([*options["waivers"], *outer["waivers"]]))}
+def _hides(name: str) -> str:
+    return f"the extra variable {name} is blank, and would hide its value from elsewhere: leave it out"
 
 
-def read_roles(given: Given, role: str) -> dict[str, dict[str, Any]]:
-    """The options of a role as ``options``, and those of the roles that it runs by their names.
-
-    The role ``report`` reads its variables itself, because a title may be made of the result. It gets only those that a blank answer hides.
-
-    Raises:
-        OptionError: A variable cannot be used.
-    """
-    options = read_role(given, role)
-    _check_read_late(given, role)
-    found = {inner: _inherited(given, inner, role, options) for inner in RUNS.get(role, ()) if inner in CHECK_ROLES}
-    if "precheck" in found:
-        # What is accepted before the move does not stop the move.
-        options["waivers"] = found["precheck"]["waivers"]
-        found["precheck"]["waivers"] = [*options["waivers"], *([DATA] if options.get("accept_loss") else [])]
-    hidden = [option for option in own_specs("report") if f"report_{option}" in given.blank]
-    return {
-        **found,
-        "options": options,
-        "report": {option: _variable(given, f"report_{option}", "report", option) for option in hidden},
-    }
+def _refuse_two_values(resolver: Resolver, variable: str, read: Callable[[Found], Any]) -> None:
+    given = [
+        Found(name, resolver.variables.value(name))
+        for name in resolver.names(variable)
+        if name in resolver.variables.extra
+    ]
+    if len(given) > 1 and read(given[0]) != read(given[1]):
+        raise OptionError(f"{given[1].name} and {variable} are one option, and have different values: give one of them")
 
 
-def _check_read_late(given: Given, role: str) -> None:
-    """Refuse what the tasks would not follow of the options that they read themselves."""
-    for option in sorted(own_specs(role).keys() & READ_LATE):
-        own, shared = f"{role}_{option}", f"redis_ha_{option}"
-        _refuse_blank(given, own)
-        if shared in given.extra and own not in given.extra and given.value(own) not in (None, given.value(shared)):
-            raise OptionError(f"{shared} would not count, because {own} is set: give {own} instead")
-
-
-def _refuse_blank(given: Given, variable: str) -> None:
-    for name in (variable, given.short_names.get(variable, "")):
-        if name in given.blank and given.value(name):
-            raise OptionError(
-                f"the extra variable {name} is blank, and would hide its value from elsewhere: leave it out"
-            )
-
-
-def check_connection(given: Given, master_name: str = "") -> None:
+def check_connection(resolver: Resolver, master_name: str = "") -> None:
     """Check the options of the connection. They are not kept, because they have secrets.
 
     Raises:
         OptionError: One of them is undefined, is given twice, or the Sentinels cannot be read.
     """
-    values = {}
-    for option, variable in zip(CONNECTION, CONNECTION_VARIABLES):
-        _refuse_blank(given, variable)
-        values[option] = given.of(variable)
-        short = given.short_names.get(variable, "")
-        if variable in given.extra and short in given.extra and values[option] != given.value(short):
-            raise OptionError(f"{short} and {variable} are one option, and have different values: give one of them")
+    variables = resolver.variables
+    for option in CONNECTION:
+        name, value = resolver.find(f"redis_ha_{option}")
+        # Behind a blank extra variable, the lookup that hands the value to the modules finds only the inventory.
+        if value is not None and name in variables.blank and variables.raw(name) != variables.in_inventory(name):
+            raise OptionError(_hides(name))
+        _refuse_two_values(resolver, f"redis_ha_{option}", lambda found: found.value)
+    name, value = resolver.find("redis_ha_sentinels")
     try:
-        if values["sentinels"]:
-            # Whether TLS is on may depend on the environment of the module, so the module judges that.
-            addresses.sentinels(values["sentinels"], True, master_name)
+        # Whether TLS is on may depend on the environment of the module, so the module judges that.
+        addresses.sentinels(value or "", True, master_name)
     except InputError as error:
-        raise OptionError(f"{given.spelled('redis_ha_sentinels')}={shown(values['sentinels'])}: {error}") from None
+        raise OptionError(f"{name}={shown(value)}: {error}") from None
 
 
 def has_connection(role: str) -> bool:
     """Whether a role asks servers itself."""
-    return CONNECTION_VARIABLES[0] in specs(role)
-
-
-def is_secret(name: str) -> bool:
-    """Whether the value of a variable must not be shown."""
-    return bool(CONNECTION.get(name.removeprefix("redis_ha_"), {}).get("no_log"))
+    return "redis_ha_sentinels" in specs(role)

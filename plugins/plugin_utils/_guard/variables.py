@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The variables of a task as Ansible has them. This is the only file that reaches into Ansible's variable manager.
+"""The variables of a task as Ansible has them, evaluated strictly.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -9,16 +9,15 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import functools
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
-from typing import Any
+from collections.abc import Mapping
+from typing import Any, Callable
 
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 
 from ...module_utils._input.lists import is_blank
 from ...module_utils._input.secrets import has_credentials
-from .catalog import MODULE_OPTIONS, role_variables, short_names
-from .options import OptionError, is_secret
+from .catalog import all_names, own_templates
+from .resolver import OptionError, is_secret
 
 _OMITTED = "__omit_place_holder__"
 """How the value of ``omit`` begins, up to ansible-core 2.18."""
@@ -30,15 +29,44 @@ def evaluate(templar: Any, raw: Any) -> Any:
     Raises:
         AnsibleError: It cannot be evaluated.
     """
-    if raw is None:
-        return None
+    if raw is None or isinstance(raw, (bool, int, float)):
+        return raw
     # In a mapping, ansible-core 2.19 and later drop a value that is ``omit``. By itself it would be an error.
     value = templar.template({"value": raw}).get("value")
     return None if isinstance(value, str) and value.startswith(_OMITTED) else value
 
 
+def _from_ansible(task_vars: Mapping[str, Any]) -> tuple[frozenset[str], frozenset[str], Callable[..., Any]]:
+    """What no public interface of Ansible tells. This is the only function that uses its private attributes.
+
+    Returns:
+        The names of the extra variables; those of this collection among them that are blank; and a function that returns the variables of the host
+        without the blank ones, for the play and the task that it is given.
+    """
+    manager = task_vars["hostvars"]._variable_manager
+    host = manager._inventory.get_host(task_vars.get("inventory_hostname", "localhost"))
+    extra = manager._extra_vars
+    answered = {name: value for name, value in extra.items() if name not in all_names() or not is_blank(value)}
+
+    def without_blanks(**scope: Any) -> Any:
+        manager._extra_vars = answered
+        try:
+            return manager.get_vars(host=host, **scope)
+        finally:
+            manager._extra_vars = extra
+
+    return frozenset(answered), frozenset(extra.keys() - answered.keys()), without_blanks
+
+
 class Variables:
-    """Evaluates variables strictly, and as if no extra variable of this collection were blank. Use it through :func:`variables_of`.
+    """Evaluates variables as ``debug`` does, but as if no extra variable of this collection were blank.
+
+    AWX gives an unanswered question as a blank or null extra variable, which would beat the inventory.
+
+    Args:
+        templar: The templar of the plugin.
+        task_vars: The variables that Ansible has given to the plugin.
+        task: The task. A lookup does not know it, and so finds only the inventory behind a blank extra variable.
 
     Attributes:
         all: The variables of the task, not evaluated.
@@ -46,72 +74,63 @@ class Variables:
         blank: The names of the extra variables of this collection that are blank.
     """
 
-    def __init__(self, task: Any, templar: Any, task_vars: Mapping[str, Any], blank: frozenset[str]) -> None:
-        self._task = task
-        self._manager = task.get_variable_manager()
-        self._host_name = task_vars.get("inventory_hostname")
-        self.blank = blank
-        self.extra = frozenset(self._manager.extra_vars)
-        self.all = self._manager.get_vars(play=task.get_play(), host=self._host, task=task) if blank else task_vars
-        self._templar = templar.copy_with_new_env(available_variables=self.all) if blank else templar
+    def __init__(self, templar: Any, task_vars: Mapping[str, Any], task: Any = None) -> None:
+        self.extra, self.blank, self._without_blanks = _from_ansible(task_vars)
+        self.all, self._templar, self._task = task_vars, templar, task
+        if self.blank and task:
+            self.all = self._without_blanks(play=task.get_play(), task=task)
+            self._templar = templar.copy_with_new_env(available_variables=self.all)
         self._values: dict[str, Any] = {}
 
-    @property
-    def _host(self) -> Any:
-        return self._manager._inventory.get_host(self._host_name)
-
     @functools.cached_property
-    def _of_the_inventory(self) -> Mapping[str, Any]:
-        found: Mapping[str, Any] = self._manager.get_vars(host=self._host, include_hostvars=False)
+    def _inventory(self) -> Mapping[str, Any]:
+        found: Mapping[str, Any] = self._without_blanks()
         return found
 
+    def in_inventory(self, name: str) -> Any:
+        """A variable of the host without those of the play and its roles, not evaluated."""
+        return self._inventory.get(name)
+
+    def raw(self, name: str) -> Any:
+        """What the operator has set a variable to, not evaluated; ``None`` if nothing.
+
+        The inventory is looked at behind a null, and behind a template of the collection itself. It is not read through ``hostvars``, where
+        neither ``hostvars`` nor the variables of the play are defined.
+        """
+        if name not in self.all:
+            return None
+        raw = self.all[name]
+        is_own = name in own_templates() and isinstance(raw, str) and raw == own_templates()[name]
+        is_unanswered = name in self.blank and not self._task
+        return self.in_inventory(name) if raw is None or is_own or is_unanswered else raw
+
     def value(self, name: str) -> Any:
-        """The value of a variable; ``None`` if it is not set.
+        """The value that the operator has given to a variable; ``None`` if none.
 
         Raises:
             OptionError: It is set, but cannot be evaluated.
         """
         if name not in self._values:
-            self._values[name] = self._evaluated(name, self.all.get(name))
+            raw = self.raw(name)
+            try:
+                self._values[name] = evaluate(self._templar, raw)
+            except AnsibleError as error:
+                raise OptionError(_why_not(name, raw, error)) from None
         return self._values[name]
-
-    def in_inventory(self, name: str) -> Any:
-        """As :meth:`value`, without the variables of the play and its roles."""
-        return self._evaluated(name, self._of_the_inventory.get(name))
 
     def is_set_by_the_play(self, name: str) -> bool:
         """Whether the play sets a variable. ``import_playbook`` with ``vars`` adds to these."""
-        return name in self._task.get_play().get_vars()
-
-    def _evaluated(self, name: str, raw: Any) -> Any:
-        try:
-            return evaluate(self._templar, raw)
-        except AnsibleError as error:
-            raise OptionError(_why_not(name, raw, error)) from None
+        return bool(self._task) and self._task.get_play().get_vars().get(name) not in (None, own_templates().get(name))
 
 
 def _why_not(name: str, raw: Any, error: AnsibleError) -> str:
     """Why a variable has no value. Ansible's message may quote the template, so of a secret only the undefined name is taken from it."""
     text = " ".join(str(error).split())
+    if "recursive loop" in text.lower() or "maximum recursion" in text:
+        return f"{name} is set, but cannot be evaluated: it refers to itself, perhaps by the other name of the option"
     if isinstance(error, AnsibleUndefinedVariable) and " is undefined" in text:
         missing = text.partition(" is undefined")[0].rpartition(" ")[2]
         return f"{name} is set, but {missing} in it is undefined: define it, load its vault, or leave {name} out"
     return f"{name} is set, but cannot be evaluated" + (
         "" if is_secret(name) or has_credentials(raw) else f": {text.rstrip('.')}"
     )
-
-
-@contextmanager
-def variables_of(task: Any, templar: Any, task_vars: Mapping[str, Any]) -> Iterator[Variables]:
-    """The variables of a task. Within the block, Ansible does not know the blank extra variables of this collection.
-
-    AWX gives an unanswered question as a blank extra variable, which would beat the inventory. A task runs in a process of its own, so no other
-    task sees the change.
-    """
-    extra = task.get_variable_manager().extra_vars
-    ours = role_variables() | MODULE_OPTIONS | set(short_names().values())
-    blank = {name: extra.pop(name) for name in list(extra) if name in ours and is_blank(extra[name])}
-    try:
-        yield Variables(task, templar, task_vars, frozenset(blank))
-    finally:
-        extra.update(blank)

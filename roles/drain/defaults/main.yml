@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-drain_hosts: "{{ undef(hint='name the hosts to leave in drain_hosts') }}"
+# Generated. Edit meta/argument_specs.yml, and run make generate.
 drain_master_names: []
 drain_targets: {}
 drain_avoid: []
@@ -25,8 +25,6 @@ drain_report: true
 drain_set_stats: true
 drain_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 drain_run_once: "{{ redis_ha_run_once | default(true) }}"
-# A localhost that stands in the inventory would use the system's Python, which may lack redis-py.
 drain_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(
-       ansible_playbook_python if drain_delegate_to == 'localhost'
-       else hostvars[drain_delegate_to].ansible_python_interpreter | default('auto')) }}
+  {{ redis_ha_python_interpreter | default(ansible_playbook_python if drain_delegate_to == 'localhost' else
+  hostvars[drain_delegate_to].ansible_python_interpreter | default('auto')) }}

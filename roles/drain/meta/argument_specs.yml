@@ -25,24 +25,20 @@ argument_specs:
           - Names of the masters to move; a text separated by commas will do. If empty, every master that the Sentinels watch.
         type: list
         elements: str
-        default: []
       drain_targets:
         description:
           - The replica to promote, as C(host:port), by the name of the master. For masters that are not named here, one is chosen.
         type: dict
-        default: {}
       drain_avoid:
         description:
           - Hosts that get no master. Their own masters stay. A text separated by commas will do.
         type: list
         elements: str
-        default: []
       drain_prefer:
         description:
           - Hosts to go to first, in any order; a text separated by commas will do. A replica there that is not eligible is passed over, and a note says why.
         type: list
         elements: str
-        default: []
       drain_max_parallel:
         description:
           - How many masters are moved at once, at most.
@@ -79,7 +75,6 @@ argument_specs:
             As O(redis_ha.sentinel.drain#module:not_after) of the module: a time in UTC, or seconds from the start, after which writes are not stopped
             any more. Empty for no limit.
         type: str
-        default: ""
       drain_min_sentinels:
         description:
           - How many Sentinels must answer. V(0) stands for all that are known. If left out, the variable C(redis_ha_min_sentinels).
@@ -105,7 +100,6 @@ argument_specs:
           - Names of checks whose critical finding is accepted; a text separated by commas will do. Those of C(redis_ha_waivers) count, too.
         type: list
         elements: str
-        default: []
       drain_rewrite_config:
         description:
           - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
@@ -121,7 +115,6 @@ argument_specs:
         description:
           - File on the controller to which a line is added for each master that the run moves or fails to move. Empty for none.
         type: path
-        default: ""
       drain_report:
         description:
           - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) say where.

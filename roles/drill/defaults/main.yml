@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Generated. Edit meta/argument_specs.yml, and run make generate.
 drill_master_name: "{{ redis_ha_master_name }}"
 drill_allowed: false
 drill_expected_master: ""
@@ -23,8 +24,6 @@ drill_not_after: ""
 drill_set_stats: true
 drill_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 drill_run_once: "{{ redis_ha_run_once | default(true) }}"
-# A localhost that stands in the inventory would use the system's Python, which may lack redis-py.
 drill_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(
-       ansible_playbook_python if drill_delegate_to == 'localhost'
-       else hostvars[drill_delegate_to].ansible_python_interpreter | default('auto')) }}
+  {{ redis_ha_python_interpreter | default(ansible_playbook_python if drill_delegate_to == 'localhost' else
+  hostvars[drill_delegate_to].ansible_python_interpreter | default('auto')) }}

@@ -30,12 +30,10 @@ argument_specs:
         description:
           - The master that is stopped, as C(host:port). If another one is master, nothing is done.
         type: str
-        default: ""
       drill_host:
         description:
           - The host of the inventory on which that master runs. Empty to find it by its name, its C(ansible_host) or its C(redis_ha_address).
         type: str
-        default: ""
       drill_stop_command:
         description:
           - What stops or pauses the master, on its host. If left out, the processes of the service C(redis-server) are paused.
@@ -84,7 +82,6 @@ argument_specs:
           - The history that the role P(redis_ha.sentinel.failover#role) has written. The newest move of this master is shown beside the drill where none gave
             it back. A relative path begins in the folder in which Ansible was started. Empty for none.
         type: path
-        default: ""
       drill_report:
         description:
           - Whether to write a report with the role P(redis_ha.sentinel.report#role), once the master was stopped, however it ends. The variables of that
@@ -96,7 +93,6 @@ argument_specs:
           - Names of checks whose critical finding is accepted; a text separated by commas will do. Those of C(redis_ha_waivers) count, too.
         type: list
         elements: str
-        default: []
       drill_rewrite_config:
         description:
           - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
@@ -112,7 +108,6 @@ argument_specs:
         description:
           - The end of the window, in the forms of O(redis_ha.sentinel.failover#module:not_after). A duration counts from the start of the role.
         type: str
-        default: ""
       drill_set_stats:
         description:
           - Whether to export the result as C(redis_ha_drill) with M(ansible.builtin.set_stats), for the next node of a workflow.

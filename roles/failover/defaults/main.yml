@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Generated. Edit meta/argument_specs.yml, and run make generate.
 failover_master_name: "{{ redis_ha_master_name }}"
 failover_target: ""
 failover_avoid: []
@@ -29,8 +30,6 @@ failover_failure_tasks: ""
 failover_history_file: ""
 failover_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 failover_run_once: "{{ redis_ha_run_once | default(true) }}"
-# A localhost that stands in the inventory would use the system's Python, which may lack redis-py.
 failover_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(
-       ansible_playbook_python if failover_delegate_to == 'localhost'
-       else hostvars[failover_delegate_to].ansible_python_interpreter | default('auto')) }}
+  {{ redis_ha_python_interpreter | default(ansible_playbook_python if failover_delegate_to == 'localhost' else
+  hostvars[failover_delegate_to].ansible_python_interpreter | default('auto')) }}

@@ -24,24 +24,20 @@ argument_specs:
         description:
           - The replica to promote, as C(host:port), or as C(host) if one replica is there. Empty to leave the choice to the module.
         type: str
-        default: ""
       failover_avoid:
         description:
           - Hosts to leave; a text separated by commas will do. Acts only if the master is on one of them, and never promotes a replica on one of them.
         type: list
         elements: str
-        default: []
       failover_prefer:
         description:
           - Hosts to go to first, in any order; a text separated by commas will do. A replica there that is not eligible is passed over, and a note says why.
         type: list
         elements: str
-        default: []
       failover_expected_master:
         description:
           - The master that the caller believes to be there, as C(host:port). If another one is, nothing is done and the role fails. Empty for any.
         type: str
-        default: ""
       failover_strategy:
         description:
           - As O(redis_ha.sentinel.failover#module:strategy) of the module.
@@ -68,7 +64,6 @@ argument_specs:
             As O(redis_ha.sentinel.failover#module:not_after) of the module: a time, or a duration from the start of the role, after which writes are
             not stopped any more. Empty for no limit.
         type: str
-        default: ""
       failover_align:
         description:
           - Has no effect. It is accepted so that plays which set it keep working.
@@ -115,7 +110,6 @@ argument_specs:
           - Names of checks whose critical finding is accepted; a text separated by commas will do. Those of C(redis_ha_waivers) count, too.
         type: list
         elements: str
-        default: []
       failover_rewrite_config:
         description:
           - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
@@ -136,26 +130,22 @@ argument_specs:
         description:
           - File of tasks to run after the checks and before the move. If it fails, nothing is moved. Finds the plan in C(failover_plan).
         type: path
-        default: ""
       failover_after_tasks:
         description:
           - File of tasks to run when all has gone well and the report is written. Finds the result in C(failover_result) and the report in
             C(report_files).
         type: path
-        default: ""
       failover_failure_tasks:
         description:
           - File of tasks to run when anything has failed and the report is written. Finds what in C(failover_failure) (C(stage), C(task), C(msg)), the
             result in C(failover_result) and the report in C(report_files).
         type: path
-        default: ""
       failover_history_file:
         description:
           - File on the controller to which one line is added for each run, also for one that is refused, a JSON object;
             the playbook C(redis_ha.sentinel.history) shows it as a table.
             Its folder must exist. A relative path begins in the folder in which Ansible was started. Empty for none.
         type: path
-        default: ""
       failover_delegate_to:
         description:
           - >-

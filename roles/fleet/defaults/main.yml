@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-fleet_role: precheck
+# Generated. Edit meta/argument_specs.yml, and run make generate.
+fleet_role: "precheck"
 fleet_report: true
 fleet_set_stats: true

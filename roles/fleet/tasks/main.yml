@@ -29,13 +29,14 @@
   block:
     - name: Refuse a deployment that has no Sentinels of its own
       ansible.builtin.assert:
-        that: redis_ha_sentinels | default([]) | length > 0
-        fail_msg: "{{ inventory_hostname }} has no Sentinels of its own. Give it the variable redis_ha_sentinels, with no undefined variable in it."
+        that: "'sentinels' in lookup('redis_ha.sentinel.connection_options')"
+        fail_msg: "{{ inventory_hostname }} has no Sentinels of its own. Give it the variable redis_ha_sentinels."
         quiet: true
 
     - name: Run the role for it
       ansible.builtin.include_role:
-        name: redis_ha.sentinel.{{ fleet_role }}
+        name: redis_ha.sentinel.{{ __fleet_options.role }}
+        rolespec_validate: false # The first task checks the variables, and accepts a blank answer.
       vars:
         redis_ha_run_once: false
         report_run_once: false

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Generated. Edit meta/argument_specs.yml, and run make generate.
 move_back_targets: {}
 move_back_state_file: ""
 move_back_max_parallel: 4
@@ -15,8 +16,6 @@ move_back_history_file: ""
 move_back_report: true
 move_back_set_stats: true
 move_back_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
-# A localhost that stands in the inventory would use the system's Python, which may lack redis-py.
 move_back_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(
-       ansible_playbook_python if move_back_delegate_to == 'localhost'
-       else hostvars[move_back_delegate_to].ansible_python_interpreter | default('auto')) }}
+  {{ redis_ha_python_interpreter | default(ansible_playbook_python if move_back_delegate_to == 'localhost' else
+  hostvars[move_back_delegate_to].ansible_python_interpreter | default('auto')) }}

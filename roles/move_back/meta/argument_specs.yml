@@ -17,13 +17,11 @@ argument_specs:
         description:
           - Where each master is to be, as C(host:port), by its name.
         type: dict
-        default: {}
       move_back_state_file:
         description:
           - Where there are no O(move_back_targets), the file on the controller that the role P(redis_ha.sentinel.rolling#role) has written.
           - A relative path begins in the folder in which Ansible was started.
         type: path
-        default: ""
       move_back_max_parallel:
         description:
           - How many masters are moved at once, at most.
@@ -44,7 +42,6 @@ argument_specs:
           - Names of checks whose critical finding is accepted; a text separated by commas will do. Those of C(redis_ha_waivers) count, too.
         type: list
         elements: str
-        default: []
       move_back_rewrite_config:
         description:
           - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
@@ -60,12 +57,10 @@ argument_specs:
         description:
           - The end of the window, in the forms of O(redis_ha.sentinel.failover#module:not_after). A duration counts from the start of the role.
         type: str
-        default: ""
       move_back_history_file:
         description:
           - File on the controller to which a line is added for each master that the run moves or fails to move. Empty for none.
         type: path
-        default: ""
       move_back_report:
         description:
           - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) say where.

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Generated. Edit meta/argument_specs.yml, and run make generate.
 postcheck_master_name: "{{ redis_ha_master_name }}"
 postcheck_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
 postcheck_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
@@ -20,8 +21,6 @@ postcheck_marker_ttl: 60
 postcheck_marker_timeout: 10.0
 postcheck_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 postcheck_run_once: "{{ redis_ha_run_once | default(true) }}"
-# A localhost that stands in the inventory would use the system's Python, which may lack redis-py.
 postcheck_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(
-       ansible_playbook_python if postcheck_delegate_to == 'localhost'
-       else hostvars[postcheck_delegate_to].ansible_python_interpreter | default('auto')) }}
+  {{ redis_ha_python_interpreter | default(ansible_playbook_python if postcheck_delegate_to == 'localhost' else
+  hostvars[postcheck_delegate_to].ansible_python_interpreter | default('auto')) }}

@@ -49,14 +49,12 @@ argument_specs:
           - Replicas that are reported and not waited for, each as C(host:port). For example one that was down before.
         type: list
         elements: str
-        default: []
       postcheck_baseline:
         description:
           - >-
             The snapshot from before, for what only a comparison can tell: RV(redis_ha.sentinel.health_check#module:snapshot) of the pre-check.
           - Leave it empty if the master was not moved in between.
         type: dict
-        default: {}
       postcheck_max_link_silence:
         description:
           - How long a replica may have heard nothing from the master, in seconds.
@@ -78,7 +76,6 @@ argument_specs:
           - Names of checks whose failure is accepted; a text separated by commas will do. They are shown as waived.
         type: list
         elements: str
-        default: []
       postcheck_marker:
         description:
           - Whether to write a key with a short life on the new master and see it arrive on every replica.

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Generated. Edit meta/argument_specs.yml, and run make generate.
 precheck_master_name: "{{ redis_ha_master_name }}"
 precheck_min_fit_replicas: 1
 precheck_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
@@ -13,8 +14,6 @@ precheck_check_config_writable: false
 precheck_waivers: []
 precheck_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 precheck_run_once: "{{ redis_ha_run_once | default(true) }}"
-# A localhost that stands in the inventory would use the system's Python, which may lack redis-py.
 precheck_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(
-       ansible_playbook_python if precheck_delegate_to == 'localhost'
-       else hostvars[precheck_delegate_to].ansible_python_interpreter | default('auto')) }}
+  {{ redis_ha_python_interpreter | default(ansible_playbook_python if precheck_delegate_to == 'localhost' else
+  hostvars[precheck_delegate_to].ansible_python_interpreter | default('auto')) }}

@@ -60,7 +60,6 @@ argument_specs:
           - Those of C(redis_ha_waivers) count, too. What a move cannot do without, M(redis_ha.sentinel.failover) still demands.
         type: list
         elements: str
-        default: []
       precheck_delegate_to:
         description:
           - >-

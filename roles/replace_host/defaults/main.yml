@@ -2,8 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-replace_host_old: "{{ undef(hint='name the host that leaves in replace_host_old') }}"
-replace_host_new: "{{ undef(hint='name the host that takes its place in replace_host_new') }}"
+# Generated. Edit meta/argument_specs.yml, and run make generate.
 replace_host_ports: {}
 replace_host_stop_sentinel_tasks: ""
 replace_host_accept_loss: false
@@ -20,8 +19,6 @@ replace_host_report: true
 replace_host_set_stats: true
 replace_host_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 replace_host_run_once: "{{ redis_ha_run_once | default(true) }}"
-# A localhost that stands in the inventory would use the system's Python, which may lack redis-py.
 replace_host_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(
-       ansible_playbook_python if replace_host_delegate_to == 'localhost'
-       else hostvars[replace_host_delegate_to].ansible_python_interpreter | default('auto')) }}
+  {{ redis_ha_python_interpreter | default(ansible_playbook_python if replace_host_delegate_to == 'localhost' else
+  hostvars[replace_host_delegate_to].ansible_python_interpreter | default('auto')) }}

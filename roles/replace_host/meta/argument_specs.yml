@@ -28,13 +28,11 @@ argument_specs:
         description:
           - Leads from the name of a master to the port of its server on the new host. By default that is the port of the old node.
         type: dict
-        default: {}
       replace_host_stop_sentinel_tasks:
         description:
           - File of tasks that stop the Sentinel of the old host, once its nodes are detached. They run on the host of the play, so use C(delegate_to).
           - If empty, that Sentinel stays, and the result says so. Stop it yourself, and run again.
         type: path
-        default: ""
       replace_host_accept_loss:
         description:
           - Whether the new servers may hold data, which are then deleted. No move ever accepts a loss.
@@ -44,7 +42,6 @@ argument_specs:
         description:
           - A time in UTC, or a duration from the start. After it the run does not begin, and moves no master. Empty for no limit.
         type: str
-        default: ""
       replace_host_timeout:
         description:
           - How many seconds each new server may take to copy its master.
@@ -70,7 +67,6 @@ argument_specs:
           - Names of checks whose critical finding is accepted; a text separated by commas will do. Those of C(redis_ha_waivers) count, too.
         type: list
         elements: str
-        default: []
       replace_host_rewrite_config:
         description:
           - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
@@ -86,7 +82,6 @@ argument_specs:
         description:
           - File on the controller to which a line is added for each master that the run moves or fails to move. Empty for none.
         type: path
-        default: ""
       replace_host_report:
         description:
           - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) say where.

@@ -24,18 +24,15 @@ argument_specs:
         description:
           - What M(redis_ha.sentinel.health_check) returned before. Leave it out if nobody asked.
         type: dict
-        default: {}
       report_after:
         description:
           - What M(redis_ha.sentinel.health_check) returned after. Leave it out if nobody asked.
         type: dict
-        default: {}
       report_drill:
         description:
           - What the role P(redis_ha.sentinel.drill#role) left in C(drill_result). The report is then on that automatic failover. O(report_result) is the
             switchover that gave the master back, and is shown beside it.
         type: dict
-        default: {}
       report_master_name:
         description:
           - Name of the master, as Sentinel knows it.
@@ -45,23 +42,19 @@ argument_specs:
         description:
           - What went wrong around the failover, for example the message of a task of your own that spoke against it. Left empty if nothing did.
         type: str
-        default: ""
       report_title:
         description:
           - Title of the report, for example the number of the change. If empty, it is made of the master's name.
         type: str
-        default: ""
       report_operator:
         description:
           - Who ran it. If empty, it is the user of the automation controller (AWX) who started the job, else the user of the operating system
             who runs Ansible.
         type: str
-        default: ""
       report_job:
         description:
           - In which job it ran. If empty, it is the number and the template of the automation controller's job, where there is one.
         type: str
-        default: ""
       report_directory:
         description:
           - Folder on the controller for the files. It is made if it does not exist. Relative to the folder in which Ansible was started.
@@ -73,7 +66,6 @@ argument_specs:
             O(report_run_once) is false.
           - Whatever is not a letter, a digit, a dot, a dash or an underscore is replaced. An existing file of that name is overwritten.
         type: str
-        default: ""
       report_formats:
         description:
           - Which files to write.
@@ -106,22 +98,18 @@ argument_specs:
           - Names of the deployments that it is about. One without an entry is shown as not begun.
         type: list
         elements: str
-        default: []
       report_title:
         description:
           - Title of the report, for example the number of the change. If empty, a general one.
         type: str
-        default: ""
       report_operator:
         description:
           - Who ran it, as for the report on one failover.
         type: str
-        default: ""
       report_job:
         description:
           - In which job it ran, as for the report on one failover.
         type: str
-        default: ""
       report_directory:
         description:
           - Folder on the controller for the files. It is made if it does not exist.
@@ -131,7 +119,6 @@ argument_specs:
         description:
           - Name of the files, without an ending. If empty, C(fleet) and the time in UTC.
         type: str
-        default: ""
       report_formats:
         description:
           - Which files to write.

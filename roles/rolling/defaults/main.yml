@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Generated. Edit meta/argument_specs.yml, and run make generate.
 rolling_hosts: []
 rolling_serial: 1
 rolling_min_replicas: 1
@@ -31,8 +32,6 @@ rolling_report: true
 rolling_resume: false
 rolling_set_stats: true
 rolling_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
-# A localhost that stands in the inventory would use the system's Python, which may lack redis-py.
 rolling_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(
-       ansible_playbook_python if rolling_delegate_to == 'localhost'
-       else hostvars[rolling_delegate_to].ansible_python_interpreter | default('auto')) }}
+  {{ redis_ha_python_interpreter | default(ansible_playbook_python if rolling_delegate_to == 'localhost' else
+  hostvars[rolling_delegate_to].ansible_python_interpreter | default('auto')) }}

@@ -20,7 +20,6 @@ argument_specs:
           - Hosts and groups of the inventory; a text separated by commas will do. Empty for every host of the inventory that carries a server.
         type: list
         elements: str
-        default: []
       rolling_serial:
         description:
           - How many hosts may be away together, at most. Two that carry nodes of one master never are.
@@ -36,22 +35,18 @@ argument_specs:
           - What is done on each host. V(restart) restarts O(rolling_services), V(reboot) reboots the host, V(upgrade) brings the newest O(rolling_packages) and
             restarts; anything else is a file of tasks of your own. A relative name is looked for in the folder in which Ansible was started.
         type: str
-        default: ""
       rolling_before_tasks:
         description:
           - File of tasks to run on each host before its masters leave. If it fails, the host is left as it is.
         type: path
-        default: ""
       rolling_after_tasks:
         description:
           - File of tasks to run on each host when everything is back.
         type: path
-        default: ""
       rolling_failure_tasks:
         description:
           - File of tasks to run on each host at which it has stopped. Finds where and why in C(rolling_result) (C(stage), C(msg), C(done), C(left)).
         type: path
-        default: ""
       rolling_give_back:
         description:
           - Whether each master is moved back to where it was when all hosts are done.
@@ -127,7 +122,6 @@ argument_specs:
           - Names of checks whose failure is accepted; a text separated by commas will do.
         type: list
         elements: str
-        default: []
       rolling_rewrite_config:
         description:
           - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
@@ -144,12 +138,10 @@ argument_specs:
           - The end of the window, in the forms of O(redis_ha.sentinel.failover#module:not_after). A duration counts from the start of the role.
           - After it the host in hand is finished, no other one is begun, and the run fails. A later run goes on there.
         type: str
-        default: ""
       rolling_history_file:
         description:
           - File on the controller to which a line is added for each master that the run moves or fails to move. Empty for none.
         type: path
-        default: ""
       rolling_report:
         description:
           - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) say where.

@@ -13,7 +13,6 @@ PLAY = """
     redis_ha_sentinels: ["a:26379", "{{ second }}"]
     redis_ha_sentinel_username: !unsafe "{{ no template }}"
     redis_ha_redis_username: 2024-01-31
-    redis_ha_redis_password: "{{ not_defined }}"
     redis_ha_ca_certs: "{{ omit }}"
     redis_ha_client_key_file: ""
     redis_ha_address_map: {}
@@ -22,13 +21,18 @@ PLAY = """
     - name: Show them
       ansible.builtin.debug:
         msg: "{{ lookup('redis_ha.sentinel.connection_options') }}"
+    - name: No default stands in for what cannot be evaluated
+      ansible.builtin.debug:
+        msg: "{{ lookup('redis_ha.sentinel.connection_options') }}"
+      vars:
+        redis_ha_sentinels: "{{ not_defined }}"
 """
 
 
 def test_only_what_is_set_reaches_the_modules_and_text_stays_text(workspace, tmp_path):
     (tmp_path / "show.yml").write_text(PLAY)
     run = workspace.run("show.yml", {}, project=tmp_path)
-    assert run.succeeded, run.stdout
+    assert "redis_ha_sentinels is set, but 'not_defined' in it is undefined" in run.message
     assert run.result("Show them")["msg"] == {
         "sentinels": ["a:26379", "b:26379"],
         "sentinel_username": "{{ no template }}",

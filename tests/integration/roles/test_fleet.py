@@ -114,10 +114,7 @@ def test_slices_are_put_together_by_the_job_after_them_and_a_batch_in_which_one_
     # `lost` names no Sentinels. If the play did not refuse that, it would look for them on this machine.
     first = inventory(fleet, ("wiki",), **leave) + "lost redis_ha_master_name=mymaster\n" + inventory(fleet, ("shop",))
     stopped = run(workspace, first, fleet_serial="2,100%", fleet_role="drain")
-    assert (
-        stopped.message
-        == "lost has no Sentinels of its own. Give it the variable redis_ha_sentinels, with no undefined variable in it."
-    )
+    assert stopped.message == "lost has no Sentinels of its own. Give it the variable redis_ha_sentinels."
     said = stopped.result("Show what became of each deployment")["msg"]
     assert "1 switched. Failed: lost. Not begun: shop." in said[0]
 

@@ -10,6 +10,7 @@ import json
 import pytest
 
 from lab import Deployment
+from lab.playbooks import as_awx_writes
 
 pytestmark = pytest.mark.timeout(600)
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
@@ -53,14 +54,43 @@ def test_guards_that_are_made_of_hostvars_hold(site, workspace, tmp_path):
     address = "{{{{ hostvars['{}'].ansible_host }}}}".format
     guards = {
         "failover_expected_master": f"{address(ALIASES[host(wanted)])}:{wanted.port}",
-        "failover_avoid": address(ALIASES[host(avoided)]),
+        "failover_avoid": [address(ALIASES[host(avoided)])],
         "failover_target": address(ALIASES[host(wanted)]),
+        "redis_ha_sentinels": f"{address(ALIASES[host(site.sentinels[0])])}:{site.sentinels[0].port}",
     }
-    given = extra(tmp_path, sentinels=site.sentinel_addresses, master_name="shop", **QUICK)
+    given = extra(tmp_path, master_name="shop", **QUICK)
     status, output = play(workspace, "failover", inventory(workspace, tmp_path, **guards), given)
     assert f"shop: target {host(wanted)}; away from {host(avoided)}; expected {wanted.address}" in output
     assert status == 2, output
+    assert old.address in output, "the refusal names the real master"
     assert site.master("shop") is old
+
+
+BLANK_ANSWERS = {
+    "failover": ("precheck_waivers", "avoid", "confirm", "failover_timeout", "report_directory"),
+    "drain": ("drain_master_names", "drain_targets"),
+    "rolling_maintenance": ("rolling_hosts", "rolling_waivers"),
+}
+
+
+@pytest.mark.parametrize(
+    "playbook", ["failover", *(pytest.param(name, marks=pytest.mark.exhaustive) for name in list(BLANK_ANSWERS)[1:])]
+)
+def test_blank_answers_as_awx_writes_them_are_not_given(site, workspace, tmp_path, playbook):
+    """From ansible-core 2.19 on, Ansible reads `!unsafe ''` as null, and `!unsafe '0012345'` as a number."""
+    needed = {
+        "failover": {"master_name": "shop", "failover_precheck": "false"},
+        "drain": {"drain_hosts": HOSTS[0]},
+        "rolling_maintenance": {"rolling_maintenance_tasks": "restart"},
+    }
+    answers = {**dict.fromkeys(("sentinels", *BLANK_ANSWERS[playbook]), ""), "report_title": "0012345"}
+    (tmp_path / "answers.yml").write_text(as_awx_writes({**answers, **needed[playbook]}))
+    hosts = inventory(workspace, tmp_path, sentinels=site.sentinel_addresses, report_directory=str(tmp_path))
+    status, output = play(workspace, playbook, hosts, f"-e @{tmp_path}/answers.yml --check")
+    assert status == 0, output
+    (report,) = tmp_path.glob("*.md")
+    is_warned = "[WARNING]: report_title should be text, but Ansible has read it as a number, 5349." in output
+    assert is_warned != ("0012345" in report.read_text())
 
 
 HOOK = """

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.main import MASTER_NAME
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import DRY_RUN, RESERVED_BY_ANSIBLE
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.options import READ_LATE
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.warnings import MASTER_NAME
 
 from lab import Deployment
 from lab.adhoc import read_results
@@ -245,7 +245,7 @@ def test_each_option_that_a_playbook_does_not_follow_is_refused(workspace, playb
     everything = catalog.role_variables() | catalog.MODULE_OPTIONS | {*catalog.short_names().values(), *DRY_RUN}
     foreign = everything - catalog.followed(playbook, fleet_role) - RESERVED_BY_ANSIBLE.keys() - set(MASTER_NAME)
     rules = {name: rules for role in catalog.ROLES for name, rules in catalog.specs(role).items()}
-    # Ansible validates the variables of the playbook's own role first. These are the short names of other playbooks' variables.
+    # These are the short names of other playbooks' variables.
     rules |= {short: rules[name] for name, short in catalog.short_names().items() if name in rules}
     answers = {name: unusual("", {"type": "str", **rules.get(name, {}), "default": False}) for name in foreign}
     run = workspace.run(f"{playbook}.yml", {**answers, **needed(playbook, fleet_role)}, inventory=DEPLOYMENTS)
@@ -262,7 +262,7 @@ def test_each_option_that_a_playbook_follows_reaches_its_tasks(workspace, playbo
     """The guard returns the value, and a task of the role reads it from there."""
     role = fleet_role or catalog.CHANGING[playbook]
     short, followed = catalog.short_names(playbook), catalog.followed(playbook, fleet_role)
-    parts = {"options": role, **{inner: inner for inner in catalog.RUNS.get(role, ()) if inner.endswith("check")}}
+    parts = {"options": role, **{inner: inner for inner in catalog.ROLES[role].runs if inner.endswith("check")}}
     answers, wanted = {}, {}
     for part, owner in parts.items():
         for option, rules in catalog.own_specs(owner).items():

@@ -7,30 +7,35 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.main import Asked, GuardError, admit
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.options import OptionError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.request_line import understood
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.resolver import OptionError, Resolver
 
 UNDEFINED = object()
+NULL = "{{ none }}"
 ROLES = {"rolling_maintenance": "rolling"}
+
+
+def evaluated(raw):
+    return list(map(evaluated, raw)) if isinstance(raw, list) else None if raw == NULL else raw
 
 
 class Plain:
     """Variables without templates. tests/integration/roles/test_words.py has those of a real Ansible."""
 
-    def __init__(self, extra, inventory):
-        self.blank = frozenset(name for name, value in extra.items() if value == "")
+    def __init__(self, extra, inventory, play=None):
+        self.blank = frozenset(name for name, value in extra.items() if value in ("", None))
         self.extra = frozenset(extra) - self.blank
-        self.all = {**inventory, **{name: extra[name] for name in self.extra}}
+        self.play = play or {}
+        self.all = {**inventory, **self.play, **{name: extra[name] for name in self.extra}}
+        self.raw, self.in_inventory = self.all.get, inventory.get
 
     def value(self, name):
         if self.all.get(name) is UNDEFINED:
             raise OptionError(f"{name} is undefined")
-        return self.all.get(name)
-
-    in_inventory = value
+        return evaluated(self.all.get(name))
 
     def is_set_by_the_play(self, name):
-        return False
+        return name in self.play
 
 
 def admitted(playbook="failover", inventory=None, **extra):
@@ -135,7 +140,10 @@ def test_refusals(extra, said):
 
 
 def test_what_the_tasks_read_themselves_is_not_lost_either():
-    assert "sentinels is blank" in refusal(inventory={"sentinels": "a"}, sentinels="")
+    with pytest.raises(GuardError, match="sentinels is blank"):
+        admit(Plain({"sentinels": ""}, {}, {"sentinels": "a"}), Asked("failover", "failover"))
+    assert "failover_delegate_to is blank" in refusal(inventory={"failover_delegate_to": "a"}, failover_delegate_to="")
+    assert "failover_run_once='maybe': write true or false" in refusal(failover_run_once="maybe")
     assert "give failover_delegate_to instead" in refusal(
         inventory={"failover_delegate_to": "a"}, redis_ha_delegate_to="b"
     )
@@ -170,6 +178,68 @@ def test_a_playbook_for_all_masters_warns_of_the_name_of_one(playbook, name):
     (warning,) = admitted(playbook, **{name: "m"}).warnings
     assert warning == f"The playbook {playbook} ignores {name}: it is not limited to one master."
     assert admitted(playbook, {name: "m"}).warnings == ()
+
+
+@pytest.mark.parametrize(
+    ("extra", "inventory", "wanted"),
+    [
+        ({"failover_avoid": "own"}, {"avoid": "short"}, ["own"]),
+        ({"avoid": "short"}, {"failover_avoid": "own"}, ["short"]),
+        ({}, {"avoid": "short", "failover_avoid": "own"}, ["short"]),
+        ({"avoid": None}, {"avoid": None, "failover_avoid": "own"}, ["own"]),
+        ({"avoid": []}, {"failover_avoid": "own"}, []),
+    ],
+)
+def test_the_strongest_name_counts(extra, inventory, wanted):
+    assert options(inventory=inventory, **extra)["avoid"] == wanted
+
+
+def test_a_short_name_counts_only_in_a_playbook_of_the_collection():
+    assert admit(Plain({"avoid": "a"}, {}), Asked("failover")).roles["options"]["avoid"] == []
+
+
+def test_a_required_option_is_asked_for():
+    assert "drain_hosts is required: give it with -e drain_hosts=" in refusal("drain", drain_hosts=None)
+
+
+def test_only_a_master_name_for_this_run_limits_a_drain():
+    def masters(extra, inventory, play=None):
+        variables = Plain({"drain_hosts": "a", **extra}, inventory, play)
+        return admit(variables, Asked("drain", "drain")).roles["options"]["master_names"]
+
+    assert masters({}, {"master_name": "m", "redis_ha_master_name": "m"}) == []
+    assert masters({"master_name": "m"}, {}) == masters({"redis_ha_master_name": "m"}, {}) == ["m"]
+    assert masters({}, {}, {"master_name": "m"}) == ["m"]
+    assert "name different masters" in refusal("drain", drain_hosts="a", master_name="m", drain_master_names="n")
+
+
+def test_a_guard_whose_template_yields_null_gets_a_warning_and_a_literal_null_gets_none():
+    (warning,) = admitted(inventory={"failover_expected_master": NULL}).warnings
+    assert warning.startswith("The template of failover_expected_master yields null")
+    (warning,) = admitted(inventory={"failover_avoid": ["a", NULL]}).warnings
+    assert warning.startswith("A template in failover_avoid yields null")
+    assert admitted(inventory={"failover_avoid": None, "failover_target": NULL}, target="a:1").warnings == ()
+
+
+def test_a_number_where_text_belongs_gets_a_warning_that_shows_no_secret():
+    password, title = admitted(report_title=5349, redis_password=4711, not_after=600, min_sentinels=2).warnings
+    assert title.startswith("report_title should be text, but Ansible has read it as a number, 5349.")
+    assert password.startswith("redis_password should be text, but Ansible has read it as a number. ")
+
+
+def test_the_connection_has_what_is_set_and_in_a_playbook_the_switches_of_the_controller():
+    variables = Plain({"sentinels": "a"}, {"redis_ha_sentinels": "b", "redis_ha_redis_password": 4711})
+    assert Resolver(variables).connection({"REDIS_TLS": "yes"}) == {"sentinels": "b", "redis_password": "4711"}
+    assert Resolver(variables, "failover").connection({"REDIS_TLS": "yes"}) == {
+        "sentinels": "a",
+        "redis_password": "4711",
+        "connect_timeout": 3.0,
+        "tls": "yes",
+        "sentinel_tls": "yes",
+        "validate_certs": True,
+    }
+    everyone = Plain({"sentinels": "a"}, {"__redis_ha_all_sentinels": ["a", "b"]})
+    assert Resolver(everyone, "rolling_maintenance").connection({})["sentinels"] == ["a", "b"]
 
 
 def test_unchecked_certificates_of_the_inventory_get_a_warning():

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Writes the text that Ansible needs of the options of the connection, from their one definition.
+"""Writes the text that Ansible needs of the options of the connection and of the variables, from their one definition.
 
 A file takes part by a line ``# BEGIN generated: NAME`` and a line ``# END generated``. The lines between them are replaced, at the same indentation.
 """
@@ -12,13 +12,16 @@ import json
 import re
 import textwrap
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import OPTIONS, Option
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
 
 ROOT = Path(__file__).resolve().parents[2]
-FILES = ("plugins/doc_fragments/connection.py", "playbooks/vars/options.yml", "roles/*/meta/argument_specs.yml")
+FILES = ("plugins/doc_fragments/connection.py", "playbooks/*.yml", "roles/*/meta/argument_specs.yml")
 BLOCK = re.compile(r"^(( *)# BEGIN generated: ([^.\n]+).*\n)(?:.*\n)*?( *# END generated\n)", re.MULTILINE)
+LICENCE = "".join(Path(__file__).read_text().splitlines(keepends=True)[:2])
 WIDTH = 150
 """Leaves room for the indentation of a block within the 160 characters of a line."""
 
@@ -78,42 +81,42 @@ def _if_left_out(option: Option) -> list[str]:
     return [f"If left out{' or empty' * option.can_be_empty}, {', then '.join(sources)}."] if sources else []
 
 
-def playbook_variables() -> Iterator[str]:
-    """The variables by which a playbook takes each option by its short name."""
-    for name, option in OPTIONS.items():
-        yield f"redis_ha_{name}: >-"
-        yield f"  {{{{ {name} | default('')"
-        yield f"     | redis_ha.sentinel.unless_blank(hostvars[inventory_hostname].redis_ha_{name}"
-        yield f"     | default({_playbook_default(option)})) }}}}"
+def playbook_variables(playbook: str) -> Iterator[str]:
+    """The variables by which the hooks of a playbook read each option that has a short name."""
+    for variable, short in catalog.short_names(playbook).items():
+        yield f'{variable}: "{catalog.stand_in(variable)}" # -e {short}'
 
 
-def _playbook_default(option: Option) -> str:
-    if option.can_be_empty:
-        return {"list": "[]", "dict": "{}"}.get(option.type, "''")
-    if not option.environment:
-        return json.dumps(option.default)
-    # A switch cannot be left empty, and a module does not look up in the environment what it is given. So the playbook reads the environment.
-    default = f"redis_ha_{option.follows}" if option.follows else f"'{json.dumps(option.default)}'"
-    return f"lookup('ansible.builtin.env', '{option.environment}', default={default})"
+def role_defaults(role: str) -> str:
+    """The file of defaults of a role."""
+    lines = [LICENCE, "---", "# Generated. Edit meta/argument_specs.yml, and run make generate."]
+    for name, value in catalog.role_defaults(role).items():
+        line = f"{name}: {json.dumps(value)}"
+        lines += (
+            [line] if len(line) <= WIDTH else [f"{name}: >-", *(f"  {part}" for part in textwrap.wrap(value, WIDTH))]
+        )
+    return "\n".join(lines) + "\n"
 
 
 BLOCKS: dict[str, Callable[[], Iterator[str]]] = {
-    block.__name__.replace("_", " "): block
-    for block in (module_options, plugin_environment, role_variables, playbook_variables)
+    block.__name__.replace("_", " "): block for block in (module_options, plugin_environment, role_variables)
 }
 
 
-def _filled(found: re.Match[str]) -> str:
+def _filled(path: Path, found: re.Match[str]) -> str:
     begin, indent, name, end = found.groups()
-    return begin + "".join(f"{indent}{line}\n" for line in BLOCKS[name]()) + end
+    lines = playbook_variables(path.stem) if name == "playbook variables" else BLOCKS[name]()
+    return begin + "".join(f"{indent}{line}\n" for line in lines) + end
 
 
 def generated() -> dict[Path, str]:
     """Each file that has generated lines, with the text that it should have."""
     texts = {path: path.read_text() for pattern in FILES for path in sorted(ROOT.glob(pattern))}
-    return {path: BLOCK.sub(_filled, text) for path, text in texts.items() if BLOCK.search(text)}
+    blocks = {path: BLOCK.sub(partial(_filled, path), text) for path, text in texts.items() if BLOCK.search(text)}
+    return {**blocks, **{ROOT / f"roles/{role}/defaults/main.yml": role_defaults(role) for role in catalog.ROLES}}
 
 
 if __name__ == "__main__":
     for file, content in generated().items():
+        file.parent.mkdir(exist_ok=True)
         file.write_text(content)

@@ -1,0 +1,60 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Lookup plugin: a variable of a role, by whichever name it was given."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: variable
+short_description: '[INTERNAL] A variable of a role, by whichever name it was given'
+version_added: 0.1.0
+description:
+  - The playbooks define the variables of the roles with it, so that hooks and templates can read an option that was given by its short name.
+author:
+  - The redis_ha.sentinel authors (@redis-ha)
+extends_documentation_fragment:
+  - redis_ha.sentinel.internal
+options:
+  _terms:
+    description:
+      - The names of the variables.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Show the hosts to leave
+  ansible.builtin.debug:
+    msg: "{{ lookup('redis_ha.sentinel.variable', 'failover_avoid') }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: The value of each variable as it was given, or its default.
+  type: list
+  elements: raw
+"""
+
+import os
+from typing import Any
+
+from ansible.errors import AnsibleLookupError
+from ansible.plugins.lookup import LookupBase
+
+from ..plugin_utils._guard.resolver import OptionError, resolver_of
+from ..plugin_utils._guard.variables import Variables
+
+
+class LookupModule(LookupBase):
+    """Asks the resolver."""
+
+    def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
+        """The values of the variables."""
+        del options
+        try:
+            resolver = resolver_of(Variables(self._templar, variables))
+            return [resolver.or_default(str(name), os.environ) for name in terms]
+        except OptionError as error:
+            raise AnsibleLookupError(str(error)) from None

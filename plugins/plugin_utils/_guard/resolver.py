@@ -1,0 +1,115 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decides by which of its names the operator has given a variable. The first task of a role and the lookups all ask here.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any, NamedTuple, Protocol
+
+from ...module_utils._ansible.connection_options import CONNECTION, OPTIONS
+from ...module_utils._input.lists import is_blank
+from . import catalog
+
+ALL_SENTINELS = "__redis_ha_all_sentinels"
+"""The variable by which a playbook replaces the Sentinels that the operator has named with all that it has found."""
+
+
+class OptionError(Exception):
+    """A variable cannot be used. The message names it."""
+
+
+class Source(Protocol):
+    """The variables of a task. ``variables.Variables`` describes the members."""
+
+    all: Mapping[str, Any]
+    extra: frozenset[str]
+    blank: frozenset[str]
+
+    def raw(self, name: str) -> Any:
+        """A variable, not evaluated."""
+
+    def in_inventory(self, name: str) -> Any:
+        """A variable of the inventory, not evaluated."""
+
+    def value(self, name: str) -> Any:
+        """A variable, evaluated."""
+
+    def is_set_by_the_play(self, name: str) -> bool:
+        """Whether the play sets a variable."""
+
+
+class Found(NamedTuple):
+    """A value, and the name by which it was given. The value is ``None`` if it was not given."""
+
+    name: str
+    value: Any
+
+
+@dataclass(frozen=True)
+class Resolver:
+    """Finds the values of variables. Each method raises :class:`OptionError` for a variable that is set but cannot be evaluated.
+
+    Attributes:
+        variables: The variables of the task.
+        playbook: The playbook of this collection that runs; empty in any other play, where no short name counts.
+    """
+
+    variables: Source
+    playbook: str = ""
+
+    def names(self, variable: str) -> tuple[str, ...]:
+        """The names of a variable, the strongest first: its own as an extra variable, then the short one, then its own."""
+        short = catalog.short_names(self.playbook).get(variable) if self.playbook else None
+        if not short:
+            return (variable,)
+        return (variable, short) if variable in self.variables.extra else (short, variable)
+
+    def find(self, variable: str) -> Found:
+        """The value of the strongest name that is not blank. Weaker names are not evaluated."""
+        for name in self.names(variable):
+            if not is_blank(value := self.variables.value(name)):
+                return Found(name, value)
+        return Found(variable, None)
+
+    def is_extra(self, variable: str) -> bool:
+        """Whether a variable was given for this run, by either name."""
+        return any(name in self.variables.extra for name in self.names(variable))
+
+    def or_default(self, variable: str, environment: Mapping[str, str]) -> Any:
+        """The value of a variable, or its default. That of a switch of the connection comes from the controller's environment."""
+        if (value := self.find(variable).value) is not None:
+            return value
+        option = OPTIONS.get(variable.removeprefix("redis_ha_"))
+        if option and not option.can_be_empty and environment.get(option.environment):
+            return environment[option.environment]
+        if option and option.follows:
+            return self.or_default(f"redis_ha_{option.follows}", environment)
+        return catalog.defaults()[variable]
+
+    def connection(self, environment: Mapping[str, str]) -> dict[str, Any]:
+        """The options of the connection for a module. One that is left out is read by the module from its own environment."""
+        found = {}
+        for name, option in OPTIONS.items():
+            variable = f"redis_ha_{name}"
+            value = self.or_default(variable, environment) if self.playbook else self.find(variable).value
+            if value or not (value is None or option.can_be_empty):
+                # YAML reads a password such as 4711 or 2024-01-31 as a number or a date.
+                found[name] = str(value) if option.type in ("str", "path") else value
+        return {**found, "sentinels": everyone} if (everyone := self.variables.value(ALL_SENTINELS)) else found
+
+
+def resolver_of(variables: Source) -> Resolver:
+    """The resolver for the play that runs."""
+    playbook = variables.value("redis_ha_playbook")
+    return Resolver(variables, playbook if isinstance(playbook, str) and playbook in catalog.PLAYBOOKS else "")
+
+
+def is_secret(name: str) -> bool:
+    """Whether the value of a variable must not be shown."""
+    return bool(CONNECTION.get(name.removeprefix("redis_ha_"), {}).get("no_log"))

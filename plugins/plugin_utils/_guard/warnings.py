@@ -1,0 +1,106 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Warnings about values that are followed, but are probably not what the operator meant.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from datetime import date
+from typing import Any
+
+from ansible.module_utils.parsing.convert_bool import BOOLEANS_FALSE
+
+from ...module_utils._ansible.connection_options import CONNECTION
+from ...module_utils._input.lists import is_blank, is_sequence, trimmed
+from . import catalog
+from .resolver import Resolver, is_secret
+
+MASTER_NAME = ("master_name", "redis_ha_master_name")
+GUARDS = frozenset(
+    {"target", "avoid", "prefer", "expected_master", "not_after", "confirm", "hosts", "master_names", "sentinels"}
+)
+"""The options without which a run does more, or acts elsewhere, than the operator wanted."""
+
+
+def asks_for_something(value: Any) -> bool:
+    """Whether a value asks for more than a playbook does that does not have the option."""
+    if is_blank(value) or value in ([], {}):
+        return False
+    return trimmed(value).lower() not in {*map(str, BOOLEANS_FALSE), "auto"}
+
+
+def warnings_of(resolver: Resolver, role: str, connects: bool) -> tuple[str, ...]:
+    """The warnings for a role whose options have been read without an error.
+
+    Args:
+        resolver: Finds the variables.
+        role: The role; empty if there is none.
+        connects: Whether the options of the connection are used.
+    """
+    rules = {f"{role}_{option}": (option, it) for option, it in catalog.own_specs(role).items()} if role else {}
+    if connects:
+        rules |= {f"redis_ha_{option}": (option, it) for option, it in CONNECTION.items()}
+    guards = [variable for variable, (option, _rules) in rules.items() if option in GUARDS]
+    rules |= {f"redis_ha_{option}": (option, it) for option, it in rules.values() if option == "master_name"}
+    if role and "report" in catalog.ROLES[role].runs:
+        rules |= {f"report_{option}": (option, it) for option, it in catalog.own_specs("report").items()}
+    texts = [variable for variable, (option, it) in rules.items() if _is_text(option, it)]
+    return (
+        *(text for variable in guards for text in _empty_template(resolver, variable)),
+        *(text for variable in texts for text in _not_text(resolver, variable)),
+        *_unused_master_name(resolver),
+        *(_unchecked_certificates(resolver) if connects else ()),
+    )
+
+
+def _is_text(option: str, rules: Mapping[str, Any]) -> bool:
+    return option != "not_after" and (rules["type"] in ("str", "path") or rules.get("elements") == "str")
+
+
+def _empty_template(resolver: Resolver, variable: str) -> Iterator[str]:
+    """Up to ansible-core 2.18 a template turns null into an empty text, so both get the warning."""
+    for name in resolver.names(variable):
+        written, value = str(resolver.variables.raw(name)), resolver.variables.value(name)
+        # One role hands its options on to another as "{{ __ROLE_options.NAME }}".
+        is_template = ("{{" in written or "{%" in written) and "omit" not in written and "{{ __" not in written
+        if is_template and is_blank(value):
+            yield f"The template of {name} yields null or an empty text, so {name} counts as not given."
+        elif is_template and is_sequence(value) and any(map(is_blank, value)):
+            yield f"A template in {name} yields null or an empty text. That entry is ignored."
+        if not is_blank(value):
+            return
+
+
+def _not_text(resolver: Resolver, variable: str) -> Iterator[str]:
+    """YAML reads 0012345 as 5349. From ansible-core 2.19 on it does so even if AWX has quoted the value."""
+    given = ((name, resolver.variables.raw(name)) for name in resolver.names(variable))
+    name, raw = next(((name, raw) for name, raw in given if not is_blank(raw)), ("", None))
+    if isinstance(raw, (int, float, date)):
+        kind = "a boolean" if isinstance(raw, bool) else "a date" if isinstance(raw, date) else "a number"
+        yield (
+            f"{name} should be text, but Ansible has read it as {kind}{'' if is_secret(name) else f', {raw}'}. "
+            "If you wrote something else, quote it in YAML; in a survey of AWX, add a letter or use the inventory."
+        )
+
+
+def _unused_master_name(resolver: Resolver) -> Iterator[str]:
+    """A file that describes a site has the name of a master for other playbooks."""
+    followed = catalog.followed(resolver.playbook) or MASTER_NAME
+    for name in MASTER_NAME:
+        if name in resolver.variables.extra and name not in followed:
+            yield f"The playbook {resolver.playbook} ignores {name}: it is not limited to one master."
+
+
+def _unchecked_certificates(resolver: Resolver) -> Iterator[str]:
+    """``validate_certs: false`` in the inventory counts, but may be meant for another program."""
+    name, value = resolver.find("redis_ha_validate_certs")
+    is_explicit = name in resolver.variables.extra or resolver.variables.is_set_by_the_play(name)
+    if name == "validate_certs" and not is_explicit and not asks_for_something(value):
+        yield (
+            "Certificates are not checked, because the inventory sets validate_certs to false. If that is meant for another program, "
+            "give -e validate_certs=true."
+        )
