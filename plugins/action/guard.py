@@ -74,7 +74,7 @@ class ActionModule(ActionBase):
             result["msg"] = understood(request, usual)
             if not self._task.no_log:
                 show(self._display, result["msg"])
-        ended = {"changed": False, "check_mode": self._is_check_mode(task_vars), "began_s": asked.began_s}
+        ended = {"changed": False, "check_mode": asked.check_mode, "began_s": asked.began_s}
         return quiet({**result, **admitted.roles, **ended}, self._display.verbosity)
 
     def _asked(self, task_vars: dict[str, Any]) -> Asked:
@@ -86,6 +86,7 @@ class ActionModule(ActionBase):
             connection=boolean(args.get("connection", False)),
             waivers=listed(args.get("waivers")),
             began_s=float(self._templar.template(task_vars.get(BEGAN, 0.0)) or time.time()),
+            check_mode=self._is_check_mode(task_vars),
         )
 
     def _is_check_mode(self, variables: dict[str, Any]) -> bool:

@@ -16,6 +16,7 @@ from ...module_utils._input.lists import trimmed
 from ...module_utils._input.secrets import shown
 from .._common.text import listed
 from . import catalog
+from .approval import BOUND_ROLES, bind
 from .names import CUT_OFF, DRY_RUN, Known, examine, not_followed, refusal, unknown_waivers
 from .options import Reader, check_connection, has_connection
 from .resolver import OptionError, Resolver, Source, is_secret
@@ -47,6 +48,7 @@ class Asked:
     connection: bool = False
     waivers: tuple[str, ...] = ()
     began_s: float = 0.0
+    check_mode: bool = False
 
 
 @dataclass(frozen=True)
@@ -93,6 +95,8 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
     connects = asked.connection or bool(asked.role and has_connection(asked.role))
     if connects:
         check_connection(resolver, roles.get("options", {}).get("master_name", ""))
+    if asked.role in BOUND_ROLES:
+        roles |= bind(resolver, asked.role, roles["options"], asked.check_mode)
     return Admitted(roles, findings.warnings + warnings_of(resolver, asked.role, connects))
 
 

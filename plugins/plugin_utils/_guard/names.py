@@ -15,6 +15,7 @@ from dataclasses import dataclass, field
 
 from ...module_utils._checks.registry import CHECKS as DECLARED_CHECKS
 from .._common.variables import ARTIFACTS, DEPLOYMENT_ARTIFACT_PREFIX, INVENTORY_VARIABLES, ROLE_RESULTS
+from .approval import PLAN_PREFIX
 
 PREFIXES = (
     "redis_ha_",
@@ -140,7 +141,7 @@ def _examine_one(name: str, is_extra: bool, known: Known, found: _Found) -> None
         name in known.roles
         or name in known.plain
         or name in NOT_SET_BY_HAND
-        or name.startswith(DEPLOYMENT_ARTIFACT_PREFIX)
+        or name.startswith((DEPLOYMENT_ARTIFACT_PREFIX, PLAN_PREFIX))
     ):
         return
     if name in ROLE_RESULTS or INTERNAL.match(name):
