@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import shlex
+import shutil
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -19,8 +20,6 @@ NAME = "mymaster"
 DOWN_AFTER_MS = 120_000
 """So long that Sentinel does not move a dead master before the test has."""
 DEAD_PORT = 9
-SLOW_LOADING = ("key-load-delay 300000", "loading-process-events-interval-bytes 1024")
-"""A node needs 0.3 s for each key, and answers in between."""
 
 
 @dataclass
@@ -83,9 +82,10 @@ def write(
 ) -> set[str]:
     """Write keys, and wait until these replicas have them."""
     keys = {f"{prefix}:{number}" for number in range(count)}
-    with node.client() as client:
+    with node.client(60) as client, client.pipeline(transaction=False) as pipeline:
         for key in sorted(keys):
-            client.set(key, "x" * size)
+            pipeline.setrange(key, size - 1, "x")
+        pipeline.execute()
     for replica in reaching:
         deployment.wait_for(lambda it=replica: keys <= keys_of(it), 30, f"{replica} to have the keys")  # type: ignore[misc]
     return keys
@@ -102,9 +102,20 @@ def configure(process: Process, drop: Sequence[str] = (), add: Sequence[str] = (
     process.config_path.write_text("\n".join([*lines, *add, ""]))
 
 
-def delete_snapshot(node: Process) -> None:
+def _folder(node: Process) -> Path:
     (line,) = (it for it in node.config_path.read_text().splitlines() if it.startswith("dir "))
-    (Path(shlex.split(line)[1]) / "dump.rdb").unlink(missing_ok=True)
+    return Path(shlex.split(line)[1])
+
+
+def delete_snapshot(node: Process) -> None:
+    (_folder(node) / "dump.rdb").unlink(missing_ok=True)
+
+
+def write_append_only_file(node: Process, keys: Iterable[str]) -> None:
+    """Give a node that has ended a file with these keys, in the form that every version reads."""
+    shutil.rmtree(_folder(node) / "appendonlydir", ignore_errors=True)
+    commands = (f"*3\r\n$3\r\nSET\r\n${len(key)}\r\n{key}\r\n$1\r\n1\r\n" for key in keys)
+    (_folder(node) / "appendonly.aof").write_bytes("".join(commands).encode())
 
 
 def start_as(node: Process, master: Process | None) -> None:
@@ -132,14 +143,17 @@ def knows_histories(deployment: Deployment) -> bool:
 def master_loads_an_older_snapshot(deployment: Deployment) -> Broken:
     a, b, c = deployment.nodes()
     a.command("CONFIG", "SET", "rdbcompression", "no")
-    keys = write(deployment, a, "saved", [b, c], count=100, size=1100)
-    a.command("SAVE")
+    # A node that loads answers after so many bytes, and sleeps after each key. Before 7.0 the number of bytes is fixed.
+    count, size, delay_us = (3000, 1100, 50_000) if knows_histories(deployment) else (120, 2**21, 300_000)
+    keys = write(deployment, a, "saved", [b, c], count, size)
+    a.command("SAVE", timeout_s=60)
     keys |= write(deployment, a, "replicated", [b, c], count=500)
     cut_off(c)
     keys |= write(deployment, a, "last", [b])
     a.kill()
     c.command("REPLICAOF", a.host, a.port)
-    configure(a, add=SLOW_LOADING)
+    answering = ["loading-process-events-interval-bytes 1024"] if knows_histories(deployment) else []
+    configure(a, add=[f"key-load-delay {delay_us}", *answering])
     a.launch()
     deployment.wait_for(lambda: info(a)["loading"] == 1, 30, "the master to load")
     return Broken(b, keys, meanwhile=lambda: a.command("CONFIG", "SET", "key-load-delay", 0))

@@ -11,13 +11,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
 from .._checks.deployment_state import Situation, deployment_state
 from .._checks.markers import FENCE_MIN_REPLICAS, own_priority, without_override
 from .._model.address import CLOSED_PORT, Address
-from .._model.identity import ID_DIGITS, foreign_nodes
+from .._model.identity import ID_DIGITS, is_foreign
 from .._model.snapshot import NodeView, Snapshot
 from .history import Histories, replication_of
 
@@ -30,11 +30,13 @@ class Members:
         answering: The nodes of this deployment that answer.
         silent: Those that do not.
         strangers: The nodes that are left alone, each with the reason.
+        doubtful: Masters with an unrelated history beside a working master. Only the caller knows whether they are ours, and says so by naming them.
     """
 
     answering: tuple[NodeView, ...]
     silent: tuple[NodeView, ...]
     strangers: dict[Address, str]
+    doubtful: tuple[Address, ...]
 
 
 def followed(node: NodeView) -> Address | None:
@@ -72,11 +74,6 @@ def members_of(snapshot: Snapshot, named: Collection[Address]) -> Members:
     for group in _groups(snapshot):
         if why := _why_foreign(snapshot, group, known):
             strangers.update({node.address: why for node in group})
-    for node in _foreign_beside_a_working_master(snapshot):
-        if node.address in listed and snapshot.identity(node.address) not in given:
-            strangers.setdefault(
-                node.address, "it has another history than the working master; if it belongs here, name it in nodes"
-            )
     for node in snapshot.nodes:
         if node.address not in listed and follows_itself(snapshot, node) and own_priority(node) == 0:
             strangers[node.address] = "it was removed: it follows itself with priority 0, and no Sentinel lists it"
@@ -88,15 +85,15 @@ def members_of(snapshot: Snapshot, named: Collection[Address]) -> Members:
         if not node.reachable
         and (node.address in known or any(snapshot.same(followed(it), node.address) for it in answering))
     )
-    return Members(answering, silent, strangers)
+    return Members(answering, silent, strangers, _doubtful(snapshot, answering, given))
 
 
-def _foreign_beside_a_working_master(snapshot: Snapshot) -> tuple[NodeView, ...]:
-    """Where a master that has had replicas still takes writes, histories tell strangers apart as they do before a switchover."""
+def _doubtful(snapshot: Snapshot, answering: Iterable[NodeView], given: Collection[Address]) -> tuple[Address, ...]:
     master = snapshot.node(snapshot.master_address)
-    is_working = deployment_state(snapshot).situation == Situation.WORKING
-    foreign = foreign_nodes(snapshot) if is_working and master and not master.was_never_followed else ()
-    return tuple(node for node in foreign if not follows_itself(snapshot, node) and not is_marked(node))
+    if deployment_state(snapshot).situation != Situation.WORKING or master is None or master.was_never_followed:
+        return ()
+    unnamed = [it for it in answering if it.is_master and snapshot.identity(it.address) not in given]
+    return tuple(it.address for it in unnamed if is_foreign(snapshot, it.address) and not is_marked(it))
 
 
 def _groups(snapshot: Snapshot) -> list[list[NodeView]]:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from .._checks.access import access_check
+from .._checks.access import FORGET, access_check
 from .._checks.commands import command_checks, is_out_of_memory
 from .._checks.deployment_state import Situation, deployment_state
 from .._checks.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS, without_override
@@ -109,6 +109,12 @@ def require_known_nodes(snapshot: Snapshot, members: Members) -> None:
         raise refuse([access_check("node", it.address, it.error, it.error_code) for it in alive])
     if heard := why_still_alive(snapshot, members):
         raise failure("master_heard", heard)
+    if members.doubtful:
+        raise failure(
+            "foreign_node",
+            f"{joined(members.doubtful)} is a master with another history than the working master {snapshot.master_address}",
+            remedy=f"If it belongs to another deployment, {FORGET} at once: Sentinel would empty it. Otherwise rerun with it in nodes.",
+        )
     if members.strangers and not members.answering:
         reasons = "; ".join(f"{address} is left alone, because {why}" for address, why in members.strangers.items())
         raise failure("no_node", f"no node of {snapshot.master_name} answers: {reasons}")

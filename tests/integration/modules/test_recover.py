@@ -17,6 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.modules.recover import RETURN
 from lab import Deployment, Process, broken
 from lab.broken import NAME, STATES, Broken, entry, info, keys_of, patient_deployment, reported, write
 from lab.documented import mismatches
+from lab.mishaps import break_down, recover_and_judge
 from lab.modules import CHECKOUT, RunningModule, run_module
 from lab.tripwire import Tripwire
 
@@ -297,3 +298,88 @@ def test_a_lone_sentinel_is_told_and_gains_no_peer(spec: str) -> None:
         assert result["outcome"] == "switched", result
         assert_recovered(deployment, Broken(c, keys))
         assert entry(deployment.sentinels[0])["num-other-sentinels"] == "0"
+
+
+class Servers:
+    """Implements `lab.mishaps.Stage` on real servers."""
+
+    def __init__(self, deployment: Deployment) -> None:
+        self._deployment, self._nodes = deployment, deployment.nodes()
+        self._last: dict[int, set[str]] = {}
+
+    def address(self, node: int) -> str:
+        return self._nodes[node].address
+
+    def keys(self) -> dict[int, set[str]]:
+        return {number: keys_of(node) for number, node in enumerate(self._nodes) if node.alive}
+
+    def masters(self) -> list[int]:
+        return [number for number, role in enumerate(self._deployment.roles().values()) if role == "master"]
+
+    def reported(self) -> set[str]:
+        return {reported(it) for it in self._deployment.sentinels}
+
+    def write(self, node: int, key: str) -> None:
+        self._nodes[node].command("SET", key, 1)
+        self._settle()
+
+    def publish(self, node: int) -> None:
+        self._nodes[node].command("PUBLISH", "lab", "no write")
+
+    def save(self, node: int) -> None:
+        self._deployment.wait_for(lambda: not info(self._nodes[node])["rdb_bgsave_in_progress"], 30, "the last save")
+        self._nodes[node].command("SAVE")
+
+    def promote(self, node: int) -> None:
+        self._nodes[node].command("REPLICAOF", "NO", "ONE")
+        self._settle()
+
+    def follow(self, node: int, master: int | None) -> None:
+        self._release_replicas(node)
+        port = broken.DEAD_PORT if master is None else self._nodes[master].port
+        self._nodes[node].command("REPLICAOF", self._nodes[node].host, port)
+        self._settle()
+
+    def kill(self, node: int) -> None:
+        self._last[node] = keys_of(self._nodes[node])
+        self._nodes[node].kill()
+        self._release_replicas(node)
+
+    def start(self, node: int, as_master: bool, source: str) -> None:
+        process = self._nodes[node]
+        if source == "empty":
+            broken.delete_snapshot(process)
+        if source == "append-only":
+            broken.write_append_only_file(process, self._last[node])
+        role = [] if as_master else [f"replicaof {process.host} {broken.DEAD_PORT}"]
+        broken.configure(
+            process, ["replicaof", "appendonly"], [*role, f"appendonly {'yes' if source == 'append-only' else 'no'}"]
+        )
+        process.start()
+
+    def recover(self, **options: Any) -> dict[str, Any]:
+        return recover(self._deployment, **options)
+
+    def _release_replicas(self, node: int) -> None:
+        for other in living(self._nodes):
+            if info(other).get("master_port") == self._nodes[node].port:
+                broken.cut_off(other)
+
+    def _settle(self) -> None:
+        def have_caught_up() -> bool:
+            by_port = {node.port: (info(node), keys_of(node)) for node in living(self._nodes)}
+            pairs = [
+                (it, by_port[it[0]["master_port"]]) for it in by_port.values() if it[0].get("master_port") in by_port
+            ]
+            return all(own["master_link_status"] == "up" and keys == theirs for (own, keys), (_info, theirs) in pairs)
+
+        self._deployment.wait_for(have_caught_up, 60, "the replicas")
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("seed", range(50))
+def test_no_write_is_discarded_without_accept_loss_and_one_master_remains(seed: int) -> None:
+    with patient_deployment(VERSIONS[seed % len(VERSIONS)]) as deployment:
+        servers = Servers(deployment)
+        break_down(servers, seed)
+        recover_and_judge(servers, seed)

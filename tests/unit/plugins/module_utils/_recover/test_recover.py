@@ -1,0 +1,372 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whole recoveries in the model. tests/integration/modules/test_recover.py runs the same mishaps on real servers."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+from collections import Counter
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from unit.faults import Killed
+from unit.recovery_model import NODES, NOWHERE, SENTINELS, USUAL, Model, Node
+
+from lab.mishaps import break_down, recover_and_judge
+
+A, B, C = map(str, NODES)
+
+
+def broken(seed):
+    model = Model(modern=seed % 3 != 0)
+    break_down(model, seed)
+    return model
+
+
+def ending(result):
+    return result["outcome"], result["error"], result["changed"]
+
+
+def dead_master(modern=True):
+    """A is dead. C has both writes, and B only the first, which A has also saved."""
+    model = Model(modern)
+    model.write(0, "first")
+    model.save(0)
+    model.follow(1, None)
+    model.write(0, "second")
+    model.kill(0, replicas_wait=True)
+    return model
+
+
+def loading_master(modern=True):
+    model = dead_master(modern)
+    model.start(0, True, "snapshot", loading_s=5)
+    return model
+
+
+def empty_second_master():
+    model = Model()
+    model.write(0, "first")
+    model.kill(1)
+    model.start(1, True, "empty")
+    return model
+
+
+def once(model, word, action):
+    """Do something right before the first order with this word."""
+
+    def strike(_address, command):
+        if word in command:
+            model.before_order = lambda _address, _command: None
+            action()
+
+    model.before_order = strike
+
+
+@pytest.mark.parametrize("seeds", [range(100), pytest.param(range(100, 1000), marks=pytest.mark.exhaustive)], ids=str)
+def test_no_write_is_discarded_without_accept_loss_and_one_master_remains(seeds):
+    ends = Counter(recover_and_judge(broken(seed), seed) for seed in seeds)
+    assert ends["switched"] > len(seeds) / 3, "refusing everything would discard nothing, too"
+    assert ends["target_needed"] > len(seeds) / 10
+
+
+@pytest.mark.parametrize("seeds", [range(4), pytest.param(range(4, 150), marks=pytest.mark.exhaustive)], ids=str)
+def test_a_killed_run_is_finished_with_the_same_master(seeds):
+    for model in (loading_master(), loading_master(modern=False), *map(broken, seeds)):
+        options = {"nodes": NODES}
+        if model.recover(check_mode=True, **options).get("failed"):
+            options |= {"target": model.address((model.masters() or list(model.keys()))[0]), "accept_loss": True}
+        whole = copy.deepcopy(model)
+        whole.recover(**options)
+        for number in range(len(whole.orders)):
+            killed = copy.deepcopy(model)
+            killed.kill_the_module_at(number)
+            with contextlib.suppress(Killed):
+                killed.recover(**options)
+            assert len(killed.masters()) <= max(1, len(model.masters())) + (model.node(0).loads_until_s > model.time_s)
+            if killed.node(0).settings["replica-priority"] != "100":
+                killed.sleep(10)
+            result = killed.recover(**options)
+            assert not result.get("failed"), (whole.orders[: number + 1], result)
+            assert (killed.masters(), killed.keys(), killed.reported()) == (
+                whole.masters(),
+                whole.keys(),
+                whole.reported(),
+            )
+            assert all(node.settings == USUAL for node in killed.nodes.values())
+
+
+def test_the_order_of_the_steps():
+    model = loading_master()
+    result = model.recover()
+    steps = [order.replace(".0.0.", ".") for order in model.orders if "REPLICAOF" in order or "PUBLISH" in order]
+    assert [" ".join(step.split()[:3]) for step in steps] == [
+        *("10.2:6379 REPLICAOF 10.2", "10.3:6379 REPLICAOF 10.3", "10.3:6379 REPLICAOF NO"),
+        *(f"10.{number}:26379 PUBLISH __sentinel__:hello" for number in (1, 2, 3)),
+        *("10.2:6379 REPLICAOF 10.3", "10.1:6379 REPLICAOF 10.1", "10.1:6379 REPLICAOF 10.3"),
+    ]
+    assert [(row["role"], row["covered"]) for row in result["nodes"][:3]] == [
+        ("loading", False),
+        ("replica", True),
+        ("replica", True),
+    ]
+    assert result["notes"] == [f"{A} accepted no write after its restart"]
+    assert [node.file for node in model.nodes.values()] == [(NODES[2], USUAL), (NODES[2], USUAL), (None, USUAL)]
+    assert result["lossless"] is False
+
+
+def test_a_write_that_the_restarted_master_accepted_is_reported():
+    model = loading_master(modern=False)
+    model.events.append((model.time_s + 5, lambda: model.write(0, "by a script")))
+    result = model.recover()
+    assert result["outcome"] == "switched"
+    assert result["notes"] == [f"warning: {A} accepted 1 write after its restart, which the new master does not have"]
+
+
+@pytest.mark.parametrize("accept_loss", [False, True])
+def test_a_restarted_master_that_turns_out_to_have_more_keeps_it(accept_loss):
+    model = Model()
+    model.write(0, "first")
+    model.node(1).alive = model.node(2).alive = False
+    model.write(0, "saved, not replicated")
+    model.save(0)
+    model.node(1).alive = model.node(2).alive = True
+    model.kill(0, replicas_wait=True)
+    model.start(0, True, "snapshot", loading_s=5)
+    result = model.recover(accept_loss=accept_loss)
+    assert (result["outcome"], result["discarded"]) == (("switched", [A]) if accept_loss else ("incomplete", []))
+    assert ("saved, not replicated" in model.keys()[0]) is not accept_loss
+    assert model.masters() == [1]
+    if not accept_loss:
+        assert f"target={B} accept_loss=true" in result["remedy"]
+        assert model.recover(target=B, accept_loss=True)["discarded"] == [A]
+
+
+def test_after_a_power_cut_a_node_that_loads_is_not_given_up():
+    model = loading_master()
+    for node in (1, 2):
+        model.save(node)
+        model.kill(node)
+        model.start(node, False, "snapshot")
+        model.node(node).master = NODES[0]
+    result = model.recover()
+    assert ending(result) == ("refused", "target_needed", False)
+    assert f"{A} is still loading" in result["msg"]
+    assert model.recover(target=A)["error"] == "target_unfit"
+
+
+def test_the_writes_of_a_master_without_a_backlog_count():
+    model = dead_master()
+    model.save(1)
+    model.kill(1)
+    model.start(1, False, "snapshot")
+    model.promote(1)
+    model.write(1, "not counted")
+    assert "does not count its writes" in model.recover(target=C)["msg"]
+
+
+def test_a_writable_replica_may_have_writes_of_its_own():
+    model = dead_master()
+    model.node(1).settings["replica-read-only"] = "no"
+    assert "replica-read-only no" in model.recover(target=C)["msg"]
+
+
+def test_an_empty_node_wins_only_with_accept_loss():
+    model = dead_master()
+    for node in (1, 2):
+        model.kill(node)
+        model.start(node, False, "empty")
+    assert ending(model.recover()) == ("refused", "loss_not_accepted", False)
+    model.start(0, False, "snapshot")
+    assert model.recover(target=B)["error"] == "loss_not_accepted"
+    assert model.recover()["new_master"] == NODES[0].as_result()
+
+
+def test_priority_0_needs_a_target_and_no_accept_loss():
+    model = dead_master()
+    model.node(2).settings["replica-priority"] = "0"
+    result = model.recover()
+    assert (result["error"], f"target={C}," in result["remedy"]) == ("target_needed", True)
+    assert model.recover(target=NODES[2].host)["outcome"] == "switched"
+    assert model.recover()["outcome"] == "unchanged"
+    assert model.recover(target="10.0.0.77")["error"] == "target_unfit"
+
+
+def test_a_write_before_the_fence_is_not_discarded():
+    model = empty_second_master()
+    once(model, "CONFIG SET", lambda: model.write(1, "late"))
+    assert ending(model.recover()) == ("refused", "target_needed", False)
+    assert (model.masters(), model.keys()[1]) == ([0, 1], {"late"})
+    assert all(node.settings == USUAL for node in model.nodes.values())
+
+
+def test_a_write_that_slips_through_the_fence_is_not_discarded():
+    model = empty_second_master()
+    once(model, "REPLICAOF", lambda: model.write(1, "late"))
+    assert ending(model.recover()) == ("aborted", "target_needed", True)
+    assert (model.masters(), model.keys()[1]) == ([0, 1], {"late"})
+    assert all(node.settings == USUAL for node in model.nodes.values())
+
+
+def test_a_write_before_the_fence_may_change_the_choice():
+    model = Model()
+    model.write(0, "first")
+    for node in range(3):
+        model.save(node)
+        model.kill(node)
+    for node in range(3):
+        model.start(node, True, "snapshot")
+    assert model.recover(check_mode=True)["new_master"] == NODES[0].as_result()
+    once(model, "CONFIG SET", lambda: model.write(1, "late"))
+    assert model.recover()["new_master"] == NODES[1].as_result()
+    assert list(model.keys().values()) == [{"first", "late"}] * 3
+
+
+def test_a_node_that_dies_before_the_promotion_stops_the_run():
+    model = dead_master()
+    once(model, "REPLICAOF", lambda: model.kill(2))
+    assert ending(model.recover()) == ("aborted", "contact_lost", True)
+    assert model.masters() == []
+
+
+def test_nobody_copies_a_new_master_that_has_restarted():
+    model = dead_master()
+    once(model, "PUBLISH", lambda: (model.kill(2), model.start(2, True, "empty")))
+    result = model.recover()
+    assert (*ending(result), result["lossless"]) == ("incomplete", "recovery_unfinished", True, False)
+    assert model.keys()[1] == {"first"}
+    assert model.recover()["new_master"] == NODES[1].as_result()
+
+
+def test_a_replica_that_somebody_promotes_meanwhile_is_demoted_and_keeps_its_writes():
+    model = dead_master()
+    once(model, "PUBLISH", lambda: (model.promote(1), model.write(1, "late")))
+    assert model.recover()["outcome"] == "incomplete"
+    assert (model.masters(), model.keys()[1]) == ([2], {"first", "late"})
+
+
+def test_a_master_that_others_hear_is_not_replaced():
+    model = Model()
+    model.cut_off.add(NODES[0])
+    assert ending(model.recover(target=B, accept_loss=True)) == ("refused", "master_heard", False)
+    assert model.orders == []
+
+
+def test_a_minority_of_the_sentinels_needs_both_options():
+    model = dead_master()
+    model.sentinels[SENTINELS[0]].alive = model.sentinels[SENTINELS[1]].alive = False
+    for options in ({}, {"accept_loss": True}, {"min_sentinels": 1}, {"min_sentinels": 2, "accept_loss": True}):
+        assert ending(model.recover(**options)) == ("refused", "sentinels_missing", False)
+    result = model.recover(min_sentinels=1, accept_loss=True)
+    assert (result["outcome"], result["lossless"]) == ("switched", False)
+    assert {row["address"] for row in result["silent"]} == {A, str(NOWHERE)}
+
+
+def test_a_failover_that_makes_progress_is_waited_for():
+    model = dead_master()
+    leader = model.sentinels[SENTINELS[0]]
+    leader.failover_state = "wait_promotion"
+    assert ending(model.recover()) == ("refused", "failover_started", False)
+    model.events.append((model.time_s + 3, lambda: setattr(leader, "failover_state", "")))
+    assert model.recover()["outcome"] == "switched"
+
+
+def test_a_failover_that_begins_meanwhile_goes_first():
+    model = dead_master()
+    once(model, "REPLICAOF", lambda: setattr(model.sentinels[SENTINELS[0]], "failover_state", "select_slave"))
+    assert ending(model.recover()) == ("aborted", "failover_started", True)
+    assert model.masters() == []
+
+
+def test_a_leader_whose_new_master_has_died_is_led_back_to_the_old_one():
+    model = Model()
+    model.write(0, "first")
+    model.kill(1)
+    leader = model.sentinels[SENTINELS[0]]
+    leader.failover_state, leader.promoted = "reconf_slaves", NODES[1]
+    assert model.recover()["outcome"] == "switched"
+    assert (model.reported(), leader.failover_state) == ({A}, "")
+
+
+@pytest.mark.parametrize("count", [1, 3])
+def test_sentinels_that_were_reset_are_led_to_the_master_and_gain_no_made_up_peer(count):
+    model = Model()
+    model.write(0, "first")
+    model.promote(1)
+    model.follow(0, 1)
+    model.follow(2, 1)
+    model.sentinels = dict(list(model.sentinels.items())[:count])
+    for sentinel in model.sentinels.values():
+        sentinel.replicas, sentinel.peers = [], []
+    result = model.recover()
+    assert (result["lossless"], model.reported()) == (True, {B})
+    assert all(set(it.peers) <= model.sentinels.keys() - {address} for address, it in model.sentinels.items())
+    assert f"{A} CLIENT KILL TYPE normal" in model.orders
+
+
+def test_nodes_that_no_sentinel_lists_are_found_by_their_hosts():
+    model = dead_master()
+    for sentinel in model.sentinels.values():
+        sentinel.replicas = []
+    assert model.recover()["error"] == "no_node"
+    assert model.recover(nodes=[it.host for it in NODES])["new_master"] == NODES[2].as_result()
+
+
+@pytest.mark.parametrize("sign", ["another name", "other Sentinels", "removed"])
+def test_a_node_of_somebody_else_is_never_touched(sign):
+    model, address = dead_master(), Address("10.0.0.4", 6379)
+    stranger = model.nodes[address] = Node("f" * 40, "e" * 40, keys={"theirs"})
+    if sign == "another name":
+        model.sentinels[SENTINELS[0]].other_master = address
+    elif sign == "other Sentinels":
+        stranger.clients = "id=9 name=sentinel-abcdef12-pubsub flags=P"
+    else:
+        stranger.master, stranger.settings["replica-priority"] = address, "0"
+    result = model.recover(nodes=(address,), target=C, accept_loss=True)
+    assert (result["outcome"], result["discarded"]) == ("switched", [])
+    assert result["notes"][0].startswith(f"{address} is left alone")
+    assert not [order for order in model.orders if order.startswith(str(address))]
+
+
+def test_a_stranger_at_the_address_of_a_replica_is_left_alone_unless_it_is_named():
+    model = empty_second_master()
+    model.write(1, "theirs")
+    assert ending(model.recover(accept_loss=True, target=A)) == ("refused", "foreign_node", False)
+    assert model.recover(nodes=(NODES[1],))["error"] == "target_needed"
+
+
+@pytest.mark.parametrize(
+    ("command", "error"),
+    [("REPLICAOF", "node_not_permitted"), ("ROLE", "node_not_permitted"), ("PUBLISH", "sentinel_not_permitted")],
+)
+def test_a_missing_permission_is_found_before_the_first_change(command, error):
+    model = dead_master()
+    model.refused.add(command)
+    assert ending(model.recover()) == ("refused", error, False)
+    assert model.orders == []
+
+
+def test_no_file_is_rewritten_if_the_caller_forbids_it():
+    model = dead_master()
+    model.refused.add("CONFIG REWRITE")
+    assert model.recover(rewrite_config=False)["outcome"] == "switched"
+
+
+def test_a_role_that_cannot_be_saved_and_a_sentinel_that_cannot_be_told_are_left_to_do():
+    model = dead_master()
+    once(model, "NO ONE", lambda: (model.refused.add("CONFIG REWRITE"), model.cut_off.add(SENTINELS[0])))
+    result = model.recover()
+    assert ending(result) == ("incomplete", "recovery_unfinished", True)
+    assert f"{B} could not save its role" in result["msg"]
+    assert f"Sentinel {SENTINELS[0]} could not be told" in result["msg"]
+
+
+def test_a_master_that_loads_beyond_the_timeout_is_left_to_the_next_run():
+    model = dead_master(modern=False)
+    model.start(0, True, "snapshot", loading_s=30)
+    assert f"{A} is still loading" in model.recover()["msg"]
+    model.sleep(30)
+    assert model.recover()["outcome"] == "switched"
+    assert list(model.keys().values()) == [{"first", "second"}] * 3
