@@ -7,12 +7,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
+from ..plugin_utils._action.inventory_names import NamingAction
 from ..plugin_utils._common.display import quiet
 
 
-class ActionModule(ActionBase):
+class ActionModule(NamingAction):
     """Runs the module, which does the work."""
 
     TRANSFERS_FILES = False

@@ -8,13 +8,13 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible.plugins.action import ActionBase
 
+from ..plugin_utils._action.inventory_names import NamingAction
 from ..plugin_utils._common.display import quiet, show
 from ..plugin_utils._terminal.status import status_lines
 
 
-class ActionModule(ActionBase):
+class ActionModule(NamingAction):
     """Runs the module, which does the work."""
 
     TRANSFERS_FILES = False

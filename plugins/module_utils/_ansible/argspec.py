@@ -182,3 +182,6 @@ ADDRESS_OPTIONS = (
     "address_map",
 )
 """Options into which somebody may paste a URL with a password."""
+
+NAMING_OPTIONS = frozenset(ADDRESS_OPTIONS) - {"address_map"}
+"""Options that take names of the inventory."""

@@ -8,14 +8,17 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import os
 import signal
 import threading
 from typing import Any, Callable
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
+from .._client.options import ConnectionOptions
 from .._client.pool import ConnectionPool
 from .._client.redis_py import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, redis_py_to_install, redis_py_version
+from .._input.inventory_names import INVENTORY_VARIABLE, InventoryNames
 from .._input.secrets import MASK, has_credentials
 from .._model.errors import FailoverError, ServerError
 from .._model.notes import warnings_of
@@ -23,6 +26,7 @@ from .answers import BRIEF, Answer
 from .argspec import ADDRESS_OPTIONS
 from .connection_options import CONNECTION, CONNECTION_CONSTRAINTS
 from .read_connection import check_tls_files, connection_options, mask_of
+from .read_names import with_addresses
 from .read_options import blank_guards
 
 Run = Callable[[AnsibleModule, ConnectionPool], "dict[str, Any]"]
@@ -73,8 +77,7 @@ def run_module(
     for warning in blank_guards(module.params):
         module.warn(warning)
     try:
-        options = connection_options(module.params)
-        check_tls_files(options)
+        options = _read_connection(module)
         pool = ConnectionPool(options)
         try:
             result = run(module, pool)
@@ -103,6 +106,20 @@ def run_module(
     if result.get("failed"):
         module.fail_json(**result)
     module.exit_json(**result)
+
+
+def _read_connection(module: AnsibleModule) -> ConnectionOptions:
+    """Read the options of the connection, and replace the names of the inventory in all options.
+
+    Raises:
+        RefusedError: A value cannot be used.
+    """
+    options = connection_options(module.params)
+    check_tls_files(options)
+    if names := os.environ.get(INVENTORY_VARIABLE):
+        module.params.update(with_addresses(module.params, InventoryNames.from_text(names)))
+        return connection_options(module.params)
+    return options
 
 
 def _hide_pasted_passwords(module: AnsibleModule) -> None:

@@ -37,7 +37,8 @@ def require_known_hosts(snapshots: Collection[Snapshot], hosts: Sequence[str], o
                 "hosts_unknown",
                 CRITICAL,
                 f"{option}: no server is on {', '.join(hosts)}; the servers are on {', '.join(known)}",
-                "Name the host as Sentinel shows it. All addresses of a host may be given (ansible_all_ipv4_addresses): one of them must be among these.",
+                "Name the host as Sentinel shows it, or by its name in the inventory (-i), with one of these addresses as its ansible_host or "
+                "redis_ha_address.",
             )
         ]
     )

@@ -16,15 +16,15 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants
-from ansible.plugins.action import ActionBase
 
 from ...module_utils._client.progress_file import ENTRIES_FILE
 from .._common.display import quiet, show
+from .inventory_names import NamingAction
 from .progress import ProgressFormatter
 from .progress_printer import ProgressPrinter
 
 
-class LiveAction(ActionBase):
+class LiveAction(NamingAction):
     """Runs a module and prints its steps. A module itself cannot print while it runs."""
 
     TRANSFERS_FILES = False

@@ -12,12 +12,11 @@ import time
 from collections.abc import Mapping
 from typing import Any, Callable, Protocol
 
-from ansible.plugins.action import ActionBase
-
 from ...module_utils._client.clock import Clock
 from ...module_utils._client.polling import polling_loop
 from ...module_utils._wait.deadline import Verdict
 from .._common.display import show
+from .inventory_names import NamingAction
 
 
 class Wait(Protocol):
@@ -30,7 +29,7 @@ class Wait(Protocol):
         """Seconds since the first poll."""
 
 
-class PollingAction(ActionBase):
+class PollingAction(NamingAction):
     """Repeats a module and prints what it sees. A module itself cannot print while it runs.
 
     Attributes:

@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import json
+import socket
 
 import pytest
 
 from lab import Deployment
+from lab.adhoc import read_results
 from lab.playbooks import as_awx_writes
 
 pytestmark = pytest.mark.timeout(600)
@@ -168,3 +170,70 @@ def test_a_drain_that_is_limited_to_one_master_names_those_that_stay(workspace):
     assert "[WARNING]: Only shop is drained. These masters stay on the hosts: search." in " ".join(run.stdout.split())
     assert run.artifacts["redis_ha_drain"]["not_asked_for"] == ["search"]
     assert run.result("Keep the result")["not_asked_for"] == ["search"]
+
+
+def ad_hoc(workspace, module, options, more=""):
+    _status, output = workspace.type(f"ansible localhost -m redis_ha.sentinel.{module} -a '{options}' {more}")
+    assert read_results(output), output
+    return read_results(output)[0]
+
+
+def alias(process):
+    """A server by the name of its host in the inventory."""
+    return f"{ALIASES[host(process)]}:{process.port}"
+
+
+def test_a_playbook_takes_the_names_of_the_inventory(site, workspace, tmp_path):
+    old, (avoided, wanted) = site.master("search"), site.replicas("search")
+    given = {
+        "sentinels": alias(site.sentinels[0]),
+        "master_name": "search",
+        "expected_master": alias(old),
+        "avoid": f"{ALIASES[host(old)]},{ALIASES[host(avoided)]}",
+    }
+    status, output = play(workspace, "failover", inventory(workspace, tmp_path), extra(tmp_path, **given, **QUICK))
+    assert status == 0, output
+    assert site.master("search") is wanted
+    site.wait_ready()
+
+
+def test_an_ad_hoc_command_takes_hosts_and_groups_of_the_inventory(site, workspace, tmp_path):
+    """The inventory calls a host localhost. Its name leads to no server, and its redis_ha_address is made of hostvars."""
+    own = host(site.master("shop"))
+    hosts = inventory(workspace, tmp_path)
+    with (tmp_path / "hosts.ini").open("a") as file:
+        file.write(f"[leaving]\nlocalhost ansible_connection=local ansible_python_interpreter={workspace.python} ")
+        file.write(f"""redis_ha_address="{{{{ hostvars['{ALIASES[own]}'].ansible_host }}}}"\n""")
+    options = f"sentinels={alias(site.sentinels[1])} hosts=leaving master_name=shop"
+    result = ad_hoc(workspace, "cordon", options, f"{hosts} --check")
+    assert result["status"] == "CHANGED", result
+    assert [node["address"] for node in result["nodes"]] == [site.master("shop").address]
+
+
+@pytest.mark.exhaustive
+def test_a_name_that_leads_to_a_server_keeps_its_meaning(workspace, tmp_path):
+    with Deployment("redis-7.0", replicas=1, sentinels=1, host=("127.0.0.1", HOSTS[0])) as two:
+        if socket.getaddrinfo("localhost", None)[0][4][0] != "127.0.0.1":
+            pytest.skip("localhost is an IPv6 address here")
+        local = f"ansible_connection=local ansible_python_interpreter={workspace.python}"
+        (tmp_path / "hosts.ini").write_text(f"localhost ansible_host={HOSTS[0]} {local}\n")
+        options = f"sentinels=localhost:{two.sentinels[0].port} master_name=mymaster avoid=localhost"
+        result = ad_hoc(workspace, "failover", options, f"-i {tmp_path}/hosts.ini --check")
+        assert (result["outcome"], result["new_master"]["host"]) == ("planned", HOSTS[0])
+
+
+@pytest.mark.exhaustive
+def test_a_drain_and_its_failback_take_the_names_of_the_inventory(site, workspace, tmp_path):
+    old = {name: site.master(name) for name in NAMES}
+    left = host(old["shop"])
+    hosts = inventory(workspace, tmp_path, redis_ha_sentinels=[alias(it) for it in site.sentinels])
+    status, output = play(workspace, "drain", hosts, f"-e drain_hosts={ALIASES[left]}")
+    assert status == 0, output
+    assert left not in {host(site.master(name)) for name in NAMES}
+    site.wait_ready()
+    status, output = play(
+        workspace, "move_back", hosts, extra(tmp_path, move_back_targets={name: alias(old[name]) for name in NAMES})
+    )
+    assert status == 0, output
+    assert {name: site.master(name) for name in NAMES} == old
+    site.wait_ready()

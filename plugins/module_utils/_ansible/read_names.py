@@ -1,0 +1,79 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Replaces the names of the inventory in the options of a module. An option without such a name costs no question.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Mapping
+from contextlib import closing
+from typing import Any, Callable
+
+from .._client.options import ConnectionOptions
+from .._client.pool import ConnectionPool
+from .._client.snapshots import ask_sentinels, watched_masters
+from .._input.addresses import Entry
+from .._input.inventory_names import Evidence, InventoryNames, is_address
+from .._input.lists import trimmed
+from .._model.address import DEFAULT_SENTINEL_PORT, Address
+from .._model.errors import FailoverError, LinkError, ServerError
+from .argspec import NAMING_OPTIONS
+from .read_connection import connection_options
+
+
+def with_addresses(
+    params: Mapping[str, Any],
+    names: InventoryNames,
+    connect: Callable[[ConnectionOptions], ConnectionPool] = ConnectionPool,
+) -> dict[str, Any]:
+    """The options of a module, with addresses in place of the names of the inventory.
+
+    Raises:
+        RefusedError: An option of the connection cannot be used.
+    """
+    found = dict(params)
+    with closing(connect(connection_options(found))) as pool:
+        evidence = Evidence(functools.partial(_sentinel_answers, pool), functools.partial(_is_known, pool))
+        found["sentinels"] = names.replaced(found["sentinels"], evidence)
+    with closing(connect(connection_options(found))) as pool:
+        listed = functools.cache(lambda: _hosts_of_servers(pool, trimmed(found.get("master_name"))))
+        evidence = Evidence(lambda it: bool(_spellings(pool, it.host) & listed()), functools.partial(_is_known, pool))
+        for option in (found.keys() & NAMING_OPTIONS) - {"sentinels"}:
+            found[option] = names.replaced(found[option], evidence)
+    return found
+
+
+def _is_known(pool: ConnectionPool, host: str) -> bool:
+    is_mapped = any(key == host or key.startswith(f"{host}:") for key in pool.options.address_map)
+    return is_mapped or is_address(pool.resolve(host))
+
+
+def _sentinel_answers(pool: ConnectionPool, entry: Entry) -> bool:
+    """An error is an answer, too, except that of the network."""
+    if not _is_known(pool, entry.host):
+        return False
+    try:
+        pool.sentinel(Address(entry.host, entry.port or DEFAULT_SENTINEL_PORT)).query("INFO", "server")
+    except ServerError as error:
+        return getattr(error, "code", "") != LinkError.code
+    return True
+
+
+def _spellings(pool: ConnectionPool, host: str) -> set[str]:
+    return {host.lower(), pool.resolve(pool.options.reachable_host(host))}
+
+
+def _hosts_of_servers(pool: ConnectionPool, master_name: str) -> set[str]:
+    """The hosts of all servers that the Sentinels list, by name and by IP address. The run itself reports why Sentinels cannot be asked."""
+    try:
+        of_each = ask_sentinels(pool, [master_name] if master_name else watched_masters(pool))
+    except FailoverError:
+        return set()
+    views = [view for views in of_each.values() for view in views if view.reachable]
+    servers = {entry.address for view in views for entry in (*view.replicas, *view.peers)}
+    servers |= {address for view in views for address in (view.address, view.current) if address}
+    return {host for address in servers for host in (address.host.lower(), pool.endpoint(address).host)}

@@ -1,0 +1,74 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a name of the inventory means in the options of a module."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.read_names import with_addresses
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._input.inventory_names import Evidence, InventoryNames
+from unit.builders import L0, NAME, OM, S
+from unit.fake_connection import FakePool
+from unit.world import World
+
+NAMES = InventoryNames(
+    {"a": ["10.0.0.1"], "b": ["10.9.0.2", "10.0.0.2"], "six": ["2001:db8::1"], "in-dns": ["10.0.0.2"]},
+    {"both": ["a", "b", "10.0.0.3"], "service": ["a"]},
+)
+
+
+def replaced(value, servers=("10.0.0.1", "10.0.0.2"), dns=()):
+    return NAMES.replaced(value, Evidence(lambda entry: entry.host in servers, dns.__contains__))
+
+
+@pytest.mark.parametrize(
+    ("value", "meant"),
+    [
+        ("a", "10.0.0.1"),
+        ("a 6379", "10.0.0.1:6379"),
+        (["b:7", "other"], ["10.0.0.2:7", "other"]),
+        (["both:26380", "a:26380"], ["10.0.0.1:26380", "10.0.0.2:26380", "10.0.0.3:26380"]),
+        (["six", "six:7"], ["[2001:db8::1]", "[2001:db8::1]:7"]),
+        ({"a": "b"}, {"a": "10.0.0.2"}),
+        ([{"host": "a", "port": 7}], ["10.0.0.1:7"]),
+        (["rediss+sentinel://a:7/shop"], ["rediss+sentinel://10.0.0.1:7/shop"]),
+    ],
+)
+def test_a_name_becomes_the_address_that_has_a_server(value, meant):
+    assert replaced(value) == meant
+
+
+@pytest.mark.parametrize("value", [None, "", [], "other 7", "a/24", "redis://:secret@a:7", ","])
+def test_any_other_value_is_left_to_its_reader(value):
+    assert replaced(value) is value
+
+
+def test_a_name_that_works_by_itself_keeps_its_meaning():
+    assert replaced("in-dns", servers=("in-dns", "10.0.0.2")) == "in-dns"
+    assert replaced("service", servers=("service", "10.0.0.1")) == "service"
+    assert replaced("in-dns:7", servers=(), dns=("in-dns",)) == "in-dns:7", "a server that is yet to be attached"
+    assert replaced("in-dns", dns=("in-dns",)) == "10.0.0.2", "DNS leads to another network"
+
+
+def test_the_names_survive_the_environment():
+    assert InventoryNames.from_text(NAMES.as_text()) == NAMES
+
+
+def options(names, dns, **given):
+    class Pool(FakePool):
+        def resolve(self, host):
+            return dns.get(host, host)
+
+    world = World()
+    params = {**{name: rules.get("default") for name, rules in CONNECTION.items()}, **given}
+    return with_addresses(params, InventoryNames(names), lambda it: Pool(world, it.sentinels))
+
+
+@pytest.mark.parametrize("master_name", [NAME, None])
+def test_the_sentinels_tell_which_address_is_meant(master_name):
+    names = {"watch": [L0.host], "old": ["203.0.113.9", OM.host], "next": [OM.host]}
+    given = {"sentinels": [f"watch:{L0.port}"], "avoid": ["old"], "target": "next", "master_name": master_name}
+    found = options(names, {"next": S.host, "old": "203.0.113.9"}, **given)
+    assert (found["sentinels"], found["avoid"], found["target"]) == ([str(L0)], [OM.host], "next")

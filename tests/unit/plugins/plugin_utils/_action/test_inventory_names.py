@@ -1,0 +1,69 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which names of the inventory an action plugin hands to its module."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+
+import pytest
+from ansible.errors import AnsibleUndefinedVariable
+from ansible_collections.redis_ha.sentinel.plugins.action import health_check
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._input.inventory_names import INVENTORY_VARIABLE
+from unit.actions import Started
+
+HOSTS = {
+    "a": {"ansible_host": "10.9.0.1", "redis_ha_address": "10.0.0.1"},
+    "b": {"ansible_host": "10.0.0.2"},
+    "bare": {},
+    "10.0.0.4": {"ansible_host": "10.9.0.4"},
+    "broken": {"ansible_host": "10.0.0.5", "redis_ha_address": "{{ facts }}"},
+}
+GROUPS = {"all": list(HOSTS), "nodes": ["b", "bare", "10.0.0.4"], "empty": [], "a": ["b"]}
+
+
+def template(value):
+    if "{{" in value:
+        raise AnsibleUndefinedVariable
+    return value
+
+
+def handed(**args):
+    """The environment of the module, and the warnings."""
+    task = Started(health_check.ActionModule, args, lambda it: {"environment": it.environment or []})
+    warnings = []
+    task.terminal.warning = warnings.append
+    task.plugin._templar = SimpleNamespace(copy_with_new_env=lambda **_: SimpleNamespace(template=template))
+    result = task.run(groups=GROUPS, hostvars=SimpleNamespace(raw_get=HOSTS.get))
+    return [it[INVENTORY_VARIABLE] for it in result["environment"]], warnings
+
+
+@pytest.fixture(autouse=True)
+def _no_sentinels_in_the_environment(monkeypatch):
+    monkeypatch.delenv("REDIS_SENTINELS", raising=False)
+
+
+@pytest.mark.parametrize(
+    ("args", "wanted"),
+    [
+        ({"sentinels": "a:26379"}, ["a=10.0.0.1,10.9.0.1"]),
+        ({"avoid": ["nodes"]}, ["b=10.0.0.2 @nodes=b,bare,10.0.0.4"]),
+        ({"targets": {"shop": "b:7"}}, ["b=10.0.0.2"]),
+        ({"targets": "shop=b:7"}, ["b=10.0.0.2"]),
+        ({"avoid": "bare empty 10.0.0.4 other", "master_name": "a"}, []),
+    ],
+)
+def test_only_the_names_that_the_options_use_are_handed_over(args, wanted):
+    assert handed(**args) == (wanted, [])
+
+
+def test_the_environment_may_name_the_sentinels(monkeypatch):
+    monkeypatch.setenv("REDIS_SENTINELS", "b")
+    assert handed() == (["b=10.0.0.2"], [])
+
+
+def test_an_address_that_cannot_be_evaluated_gets_a_warning():
+    environment, (warning,) = handed(avoid="broken")
+    assert environment == ["broken=10.0.0.5"]
+    assert warning.startswith("redis_ha_address of the host broken is undefined")
