@@ -127,6 +127,22 @@ healthy:
   returned: success
   type: bool
   sample: true
+state:
+  description: The state of the deployment.
+  returned: success
+  type: dict
+  contains:
+    name:
+      description:
+        - V(working), V(refusing_writes), V(failing_over), V(failover_stuck), V(master_unreachable), V(master_dead), V(master_loading),
+          V(no_master), V(sentinels_wrong), V(two_masters) or V(unknown).
+      type: str
+    detail:
+      description: What is wrong with the deployment as a whole. Empty if nothing is.
+      type: str
+    remedy:
+      description: What to do about that. Empty if the checks have the remedy.
+      type: str
 checks:
   description: Every check of the phase. A check that looks at each replica, or finds several problems, appears several times.
   returned: success
@@ -217,6 +233,7 @@ from ..module_utils._checks.baseline import Baseline, parse_baseline, unmasked
 from ..module_utils._checks.commands import PROBED_COMMANDS
 from ..module_utils._checks.config_files import role_changers
 from ..module_utils._checks.context import BEFORE, CheckContext, ProbeResults, Thresholds
+from ..module_utils._checks.diagnosis import state_result
 from ..module_utils._checks.result import Check
 from ..module_utils._client.clock import Clock
 from ..module_utils._client.polling import polling_loop
@@ -283,6 +300,7 @@ def _result(checks: list[Check], snapshot: Snapshot, clock: Clock) -> dict[str, 
     taken_at = datetime.fromtimestamp(clock.wall_s(), timezone.utc)
     return {
         "healthy": is_healthy(checks),
+        "state": state_result(snapshot),
         "checks": [{"differences": [], **check.as_result()} for check in checks],
         "snapshot": {
             "format": BASELINE_FORMAT,

@@ -73,6 +73,9 @@ masters:
     status:
       description: The worst status of its checks.
       type: str
+    state:
+      description: The state of the deployment, as in RV(redis_ha.sentinel.health_check#module:state).
+      type: dict
     master:
       description: The address that all Sentinels report. Null if they disagree.
       type: str

@@ -89,12 +89,15 @@ missing:
     remedy:
       description: What to do if it stays so.
       type: str
+    silent:
+      description: Whether the server does not answer.
+      type: bool
   sample: []
 mark:
   description: A text that changes with any progress.
   returned: always
   type: str
-  sample: "shop: 192.0.2.22:6379 loads its data"
+  sample: "shop 192.0.2.22:6379 loading None 2097152"
 waited_ms:
   description: Milliseconds from the first poll to the last.
   returned: always

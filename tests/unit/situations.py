@@ -18,7 +18,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context 
     Thresholds,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check, critical
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import findings
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
@@ -176,7 +176,7 @@ class Case:
 
     def found(self) -> list[Check]:
         """The findings of the check that are not ok. If nothing is wrong, the findings that are ok."""
-        checks = [check for check in examine(self.context, self.phase) if check.name == self.name]
+        checks = [check for check in findings(self.context, self.phase) if check.name == self.name]
         return [check for check in checks if check.status != "ok"] or checks
 
     def verify(self) -> None:

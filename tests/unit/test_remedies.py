@@ -39,7 +39,7 @@ DANGEROUS = {
     r"SENTINEL REMOVE": r"applications|which of these nodes is the master|at the address of the others",
     r"FAILOVER ABORT": r"Wait for it to end|wait",
     # The replicas copy what a dead master had saved, if it comes back as a master.
-    r"\b[Mm]aster\b.*\b[Ss]tart (it|the master)\b": r"do not start it yet|start it as a replica",
+    r"\b[Mm]aster\b.*\b[Ss]tart (it|the master)\b": r"[Dd]o not start it yet|start it as a replica",
     r"replica-read-only no\b(?!: )": r"says replica-read-only no|has replica-read-only no",
     r"\b(FLUSHALL|FLUSHDB|SHUTDOWN|DEBUG)\b": r"never",
 }
@@ -134,7 +134,7 @@ def told_of_a_dead_master(*flags: str) -> Iterator[str]:
 @pytest.mark.parametrize("flags", [(), ("s_down", "o_down")], ids=["not yet noticed", "down"])
 def test_nobody_is_told_to_start_a_dead_master(flags: tuple[str, ...]) -> None:
     remedies = [remedy for remedy in told_of_a_dead_master(*flags) if remedy]
-    assert sum("do not start it yet" in remedy for remedy in remedies) >= 5
+    assert sum("do not start it yet" in remedy.lower() for remedy in remedies) >= 5
     assert [remedy for remedy in remedies if re.search(r"\b[Ss]tart it\b(?! yet)", remedy)] == []
 
 

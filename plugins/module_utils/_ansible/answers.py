@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from typing import Any, Callable, NamedTuple
 
 from .._model.address import Address
+from .._model.notes import warnings_of
 
 Result = Mapping[str, Any]
 
@@ -71,7 +72,8 @@ def _moved(result: Result, params: Result) -> str:
     if result["outcome"] == "switched":
         return f"{name} was moved from {old} to {new}{_pause(result)}{loss[result['lossless']]}"
     repaired = "; what an earlier run had left was restored" if result["repaired"] else ""
-    return f"{name} stays on {_at(result['new_master'] or result['old_master'])}{repaired}{loss[result['lossless']]}"
+    first = "".join(f"{text.partition('. ')[0]}. " for text in warnings_of(result)[:1])
+    return f"{first}{name} stays on {_at(result['new_master'] or result['old_master'])}{repaired}{loss[result['lossless']]}"
 
 
 def _planned(plan: Result, name: str, old: str, new: str) -> str:
@@ -111,7 +113,8 @@ def _health(result: Result, params: Result) -> str:
     }
     found = "; ".join(f"{status}: {_some(names[status])}" for status in ("critical", "warning") if names[status])
     state = "healthy" if result["healthy"] else "not healthy"
-    return f"{params['master_name']} is {state}; {found or _counted(len(names['ok']), 'check') + ' passed'}"
+    first = f"{result['state']['detail']}. " if result["state"]["detail"] else ""
+    return f"{first}{params['master_name']} is {state}; {found or _counted(len(names['ok']), 'check') + ' passed'}"
 
 
 def _brief_health(result: Result) -> dict[str, Any]:
@@ -141,6 +144,8 @@ def _marked(result: Result, _params: Result) -> str:
 def _replicas(result: Result, params: Result) -> str:
     name = params["master_name"]
     if not result["settled"]:
+        if first := next((it for it in result["unsettled"] if it["name"] == "master_settled"), None):
+            return f"{first['detail']}. {name} has not settled"
         return f"{name} has not settled: {_some([check['detail'] for check in result['unsettled']])}"
     return f"{name} has settled: every replica that is not excused is in sync, and the Sentinels agree"
 
@@ -148,7 +153,8 @@ def _replicas(result: Result, params: Result) -> str:
 def _servers(result: Result, _params: Result) -> str:
     if result["settled"]:
         return "Every server is there, in sync, and seen by every Sentinel"
-    return f"Not every server is back: {_counted(len(result['missing']), 'finding')} under missing"
+    first = next((f"{it['detail']}. " for it in result["missing"] if it["master_name"] and not it["server"]), "")
+    return f"{first}Not every server is back: {_counted(len(result['missing']), 'finding')} under missing"
 
 
 def _watched(result: Result, params: Result) -> str:

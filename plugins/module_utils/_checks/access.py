@@ -13,6 +13,7 @@ from dataclasses import replace
 from .._model.address import Address
 from .._model.snapshot import Snapshot
 from .context import CheckContext
+from .node_state import Condition, heard_by, node_state
 from .result import CRITICAL, WARNING, Check, counted, finding, ok
 from .spec import CheckSpec
 
@@ -54,6 +55,9 @@ DEAD_MASTER = (
 
 FORGET = "run redis_ha.sentinel.forget with its address in servers"
 """How to let the Sentinels forget a server that is gone for good. The module refuses whenever a reset would do harm."""
+
+_REACH_IT = "Make it reachable; behind NAT or a container network set address_map."
+_START_IT = f"Start it. If it is gone for good, let the Sentinels forget it: {FORGET}."
 
 FORGET_REPLACED = (
     "Let the Sentinels forget the old run ids of those that came back: run redis_ha.sentinel.forget, without servers."
@@ -98,14 +102,16 @@ def may_be_master(snapshot: Snapshot, address: Address) -> bool:
 def node_check(snapshot: Snapshot, address: Address, error: str, error_code: str) -> Check:
     """The failed check for a node that could not be asked. A dead master must not be started as another node may be."""
     check = access_check("node", address, error, error_code)
-    if check.name != "node_unreachable" or "protected mode" in error or not may_be_master(snapshot, address):
+    if check.name != "node_unreachable" or "protected mode" in error:
         return check
-    return replace(check, remedy=f"Make it reachable; behind NAT or a container network set address_map. {DEAD_MASTER}")
+    if may_be_master(snapshot, address):
+        return replace(check, remedy=f"{_REACH_IT} {DEAD_MASTER}")
+    return replace(check, remedy=_REACH_IT if heard_by(snapshot, address) else _START_IT)
 
 
 @CheckSpec(
     "nodes_reachable",
-    "Every node answers. A warning for one that did not answer in the baseline either.",
+    "Every node answers. One that did not answer in the baseline either is a warning, or ok if other servers hear it.",
     after=150,
     may_recover=True,
 )
@@ -115,7 +121,12 @@ def check_nodes_reachable(context: CheckContext) -> list[Check]:
         if not node.reachable:
             before = context.before(node.address)
             check = node_check(context.snapshot, node.address, node.error, node.error_code)
-            if before is not None and not before.reachable:
+            state = node_state(context.snapshot, node.address, context.thresholds.max_lag_bytes)
+            was_silent = before is not None and not before.reachable
+            is_heard = state.condition == Condition.UNREACHABLE and not may_be_master(context.snapshot, node.address)
+            if state.in_sync or (was_silent and is_heard):
+                checks.append(ok(f"{node.address} {state.cause}"))
+            elif was_silent:
                 checks.append(finding(WARNING, f"{check.detail} (as in the baseline)", check.remedy))
             else:
                 checks.append(check)

@@ -103,7 +103,7 @@ def _situation(
     snapshot: Snapshot, masters: tuple[Address, ...], reported: tuple[Address, ...]
 ) -> tuple[Situation, str]:
     if not reported:
-        return Situation.UNKNOWN, f"No Sentinel that answers knows {snapshot.master_name}"
+        return Situation.UNKNOWN, f"No Sentinel that answers knows a master named {snapshot.master_name!r}"
     states = [node_state(snapshot, address) for address in reported]
     unseen = [it.address for it in states if it.condition in (Condition.UNREACHABLE, Condition.NO_ACCESS)]
     if len(masters) > 1:
@@ -115,7 +115,7 @@ def _situation(
     if masters and len(reported) == 1 and snapshot.same(masters[0], reported[0]):
         why = why_writes_fail(snapshot.node(masters[0]))
         if why:
-            return Situation.REFUSING_WRITES, f"The master {masters[0]} refuses every write: {why}"
+            return Situation.REFUSING_WRITES, f"The master {masters[0]} refuses writes: {why}"
         return Situation.WORKING, f"{masters[0]} takes writes"
     if unseen:
         cause = next(it.cause for it in states if it.address == unseen[0])

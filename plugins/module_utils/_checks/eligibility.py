@@ -11,10 +11,13 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from .._model.address import Address
+from .._model.error_table import ERRORS
 from .._model.identity import foreign_nodes, unlisted_replicas
-from .._model.replies import NEVER_MS, MasterEntry, ReplicaEntry, Replication
-from .._model.snapshot import NodeView, Snapshot, lag_bytes
+from .._model.replies import NEVER_MS, MasterEntry, ReplicaEntry
+from .._model.snapshot import NodeView, Snapshot
 from .markers import is_cordoned, without_override
+from .node_remedies import node_remedy
+from .node_state import WITHOUT_LINK, Condition, is_loading, node_state, why_cannot_save
 
 SENTINEL_INFO_MAX_AGE_MS = 30_000
 """Sentinel promotes no replica whose last INFO is older than this: three periods of 10 s (``sentinelSelectSlave``)."""
@@ -31,6 +34,19 @@ NEARLY_FULL = 0.9
 
 SENTINEL_PING_MAX_AGE_MS = 5_000
 """Sentinel promotes no replica whose last valid PONG is older than this: five periods of 1 s (``sentinelSelectSlave``)."""
+
+_CODES = {
+    Condition.SECOND_MASTER: "target_is_master",
+    Condition.FOLLOWS_ANOTHER: "target_chained",
+    Condition.LOADING: "target_loading",
+    Condition.WAITING_FOR_SNAPSHOT: "target_syncing",
+    Condition.SYNCING: "target_syncing",
+    Condition.BEHIND: "target_lagging",
+    **dict.fromkeys(WITHOUT_LINK, "target_link_down"),
+}
+"""The conditions that rule a replica out, each with its error code."""
+
+_SHOWN_AS = {**_CODES, Condition.CANNOT_SAVE: REFUSES_WRITES, Condition.DEAD: "target_down"}
 
 
 @dataclass(frozen=True)
@@ -64,16 +80,24 @@ class Eligibility:
 
     @property
     def in_sync(self) -> bool:
-        """Whether it has every write of the master, or will have it in a moment."""
+        """Whether a move can wait for it: nothing speaks against it, or only what concerns its time as a master."""
         return not self.sentinel_reasons and all(code in (REFUSES_WRITES, CORDONED) for code, _text in self.own_reasons)
 
     @property
     def reasons(self) -> tuple[tuple[str, str], ...]:
-        return self.sentinel_reasons + self.own_reasons
+        # A replica that cannot save answers PING with an error. That Sentinel sees it down is only a symptom.
+        refuses = any(code == REFUSES_WRITES for code, _text in self.own_reasons)
+        return tuple(it for it in self.sentinel_reasons if not (refuses and it[0] == "target_down")) + self.own_reasons
 
     @property
     def why_not(self) -> str:
         return "; ".join(text for _code, text in self.reasons)
+
+
+def reason_remedy(snapshot: Snapshot, address: Address, code: str, max_lag_bytes: int) -> str:
+    """What to do about one reason against a replica. If the reason is the state of the node, it is the remedy of that state."""
+    state = node_state(snapshot, address, max_lag_bytes)
+    return node_remedy(snapshot, state) if _SHOWN_AS.get(state.condition) == code else ERRORS[code].remedy
 
 
 def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]:
@@ -122,6 +146,9 @@ def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Eligibi
         text = f"while the Sentinels see the master down they want an INFO of the last {SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS} ms, and get one every 10 s"
         by_sentinel.setdefault("target_stale", text)
     own, lag_bytes = _own_reasons(snapshot, node, max_lag_bytes)
+    if any(code == "target_link_down" for code, _text in own):
+        # The node knows the cause, and Sentinel only the duration.
+        by_sentinel.pop("target_link_down", None)
     if is_cordoned(snapshot, address):
         own.insert(0, (CORDONED, "it is cordoned"))
     priority = node.replication.priority if node and node.replication and node.replication.priority >= 0 else None
@@ -168,22 +195,15 @@ def _own_reasons(snapshot: Snapshot, node: NodeView | None, max_lag_bytes: int) 
     reasons = []
     if replication.priority == 0:
         reasons.append(("target_never_promoted", "its replica-priority is 0: it is never to be promoted"))
-    if replication.is_master:
-        return [*reasons, ("target_is_master", "it says that it is a master itself")], -1
-    if not snapshot.same(replication.master, snapshot.master_address):
-        reasons.append(("target_chained", f"it follows {replication.master}, not the master"))
-    if node.info.get("loading", "0") != "0":
-        reasons.append(("target_loading", "it is loading its data"))
-    reasons += _link_reasons(replication, snapshot.node(snapshot.master_address))
-    reasons += _size_reasons(node, snapshot.node(snapshot.master_address))
-    reasons += _refusal_reasons(node, snapshot.node(snapshot.master_address))
-    reasons += [
-        ("target_lagging", text) for address, text in snapshot.stuck.items() if snapshot.same(address, node.address)
-    ]
-    behind_bytes = lag_bytes(snapshot, replication)
-    if behind_bytes is not None and behind_bytes > max_lag_bytes:
-        reasons.append(("target_lagging", f"it is {behind_bytes} bytes behind the master, {max_lag_bytes} are allowed"))
-    return reasons, -1 if behind_bytes is None else behind_bytes
+    state = node_state(snapshot, node.address, max_lag_bytes)
+    master = snapshot.node(snapshot.master_address)
+    # Without a working master every link is down. That says nothing about the replica.
+    is_orphan = master is not None and (not master.is_master or is_loading(master))
+    if state.condition in _CODES and not (is_orphan and state.condition in WITHOUT_LINK):
+        reasons.append((_CODES[state.condition], f"it {state.cause}"))
+    if not replication.is_master:
+        reasons += _size_reasons(node, master) + _refusal_reasons(node, master)
+    return reasons, -1 if state.lag_bytes is None else state.lag_bytes
 
 
 def _size_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str, str]]:
@@ -207,12 +227,7 @@ def _refusal_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str,
     """Why a replica would refuse writes as soon as it is a master, although it takes all of them from its master."""
     if master is None or not master.reachable:
         return []  # Such a master is better than none.
-    found = []
-    saves = node.config.get("save", "by default") != "" and node.config.get("stop-writes-on-bgsave-error") != "no"
-    if saves and node.info.get("rdb_last_bgsave_status", "ok") != "ok":
-        found.append("its last BGSAVE has failed")
-    if node.info.get("aof_enabled") == "1" and node.info.get("aof_last_write_status", "ok") != "ok":
-        found.append("it cannot write its append-only file")
+    found = [why] if (why := why_cannot_save(node)) else []
     limit, used = node.number("maxmemory"), master.info.get("used_memory", "")
     if limit and used.isdigit() and int(used) > NEARLY_FULL * limit and evicts_less(node, master):
         found.append("its memory is nearly full, and its maxmemory-policy is noeviction")
@@ -233,11 +248,3 @@ def skipped_writes(node: NodeView | None) -> str:
     """
     number = node.info.get("unexpected_error_replies", "0") if node is not None else "0"
     return "" if number == "0" else f"it could not run commands of its master ({number} so far), and skipped them"
-
-
-def _link_reasons(replication: Replication, master: NodeView | None) -> list[tuple[str, str]]:
-    if replication.sync_in_progress:
-        return [("target_syncing", "it is in the middle of a full synchronisation")]
-    if not replication.link_up and (master is None or master.is_master):
-        return [("target_link_down", "its link to the master is down")]
-    return []

@@ -12,13 +12,13 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from .._model.address import Address
-from .._model.error_table import ERRORS
 from .._model.identity import own_nodes
 from .._model.replies import NEVER_MS
 from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
-from .access import access_check
+from .access import node_check
 from .context import CheckContext, once_per_context
-from .eligibility import Eligibility, assess_replicas, evicts_less, skipped_writes
+from .eligibility import Eligibility, assess_replicas, evicts_less, reason_remedy, skipped_writes
+from .node_state import node_state
 from .replicas import check_replicas_exist, replica_entries
 from .result import CRITICAL, WARNING, Check, Status, counted, critical, finding, joined, ok
 from .spec import CheckSpec
@@ -64,7 +64,7 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
         return [ok(count)]
     reasons = "; ".join(f"{replica.address}: {_texts(replica.reasons)}" for replica in ineligible)
     remedies = dict.fromkeys(
-        _replica_remedy(replica.address, code) for replica in ineligible for code, _text in replica.reasons
+        _replica_remedy(context, replica.address, code) for replica in ineligible for code, _text in replica.reasons
     )
     detail = f"{count}, {wanted} {'is' if wanted == 1 else 'are'} wanted" + (f" ({reasons})" if reasons else "")
     return [finding(CRITICAL, detail, " ".join(remedies) or "Attach more replicas, or lower min_fit_replicas.")]
@@ -82,7 +82,7 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
 def check_each_replica(context: CheckContext) -> list[Check]:
     if critical(check_replicas_exist(context.snapshot)):
         return []
-    return [replica.as_check() for replica in assess(context)]
+    return [replica.as_check(context) for replica in assess(context)]
 
 
 @dataclass(frozen=True)
@@ -109,18 +109,23 @@ class ReplicaHealth:
     def eligible(self) -> bool:
         return not self.reasons
 
-    def as_check(self) -> Check:
-        if {code for code, _text in self.reasons} == {"target_never_promoted"}:
+    def as_check(self, context: CheckContext) -> Check:
+        state = node_state(context.snapshot, self.address, context.thresholds.max_lag_bytes)
+        codes = {code for code, _text in self.reasons} - ({"node_unreachable"} if state.in_sync else set())
+        if codes == {"target_never_promoted"}:
             # The operator wants that. What would only matter after a promotion does not count.
             faults = [it for it in self.reservations if it[0] in _FAULTS_OF_ANY_REPLICA]
             text = f"replica {self.address} is in sync, and has replica-priority 0, so it is never promoted"
-            return self._check(WARNING, f"{text}; {_texts(faults)}", faults) if faults else ok(text)
+            return self._check(context, WARNING, f"{text}; {_texts(faults)}", faults) if faults else ok(text)
         if self.reasons:
             reasons = self.reasons + self.reservations
-            return self._check(WARNING, f"replica {self.address} is not eligible: {_texts(reasons)}", reasons)
+            return self._check(context, WARNING, f"replica {self.address} is not eligible: {_texts(reasons)}", reasons)
         if self.reservations:
             return self._check(
-                WARNING, f"replica {self.address} is eligible, but: {_texts(self.reservations)}", self.reservations
+                context,
+                WARNING,
+                f"replica {self.address} is eligible, but: {_texts(self.reservations)}",
+                self.reservations,
             )
         lag = "lag not known" if self.eligibility.lag_bytes < 0 else f"{self.eligibility.lag_bytes} bytes behind"
         facts = (
@@ -128,8 +133,8 @@ class ReplicaHealth:
         )
         return ok(f"replica {self.address} is eligible: {facts}")
 
-    def _check(self, status: Status, detail: str, reasons: Sequence[tuple[str, str]]) -> Check:
-        remedies = dict.fromkeys(_replica_remedy(self.address, code) for code, _text in reasons)
+    def _check(self, context: CheckContext, status: Status, detail: str, reasons: Sequence[tuple[str, str]]) -> Check:
+        remedies = dict.fromkeys(_replica_remedy(context, self.address, code) for code, _text in reasons)
         return finding(status, detail, " ".join(remedies))
 
 
@@ -137,10 +142,12 @@ def _texts(reasons: Iterable[tuple[str, str]]) -> str:
     return "; ".join(text for _code, text in reasons)
 
 
-def _replica_remedy(address: Address, code: str) -> str:
+def _replica_remedy(context: CheckContext, address: Address, code: str) -> str:
     if code.startswith("node_"):
-        return access_check("node", address, "", code[len("node_") :]).remedy
-    return _HEALTH_REMEDIES.get(code) or ERRORS[code].remedy
+        return node_check(context.snapshot, address, "", code[len("node_") :]).remedy
+    return _HEALTH_REMEDIES.get(code) or reason_remedy(
+        context.snapshot, address, code, context.thresholds.max_lag_bytes
+    )
 
 
 @once_per_context
@@ -165,8 +172,8 @@ def _assess(context: CheckContext, eligibility: Eligibility) -> ReplicaHealth:
     if any(not entry.announced for entry in rows.values()):
         reservations.append(("unannounced", "it says replica-announced no: applications do not see it"))
     if node is None or not node.reachable:
-        error, code = (node.error, node.error_code) if node else ("nobody asked it", "unreachable")
-        reasons.append((f"node_{code}", f"it cannot be asked: {error}"))
+        code = node.error_code if node else "unreachable"
+        reasons.append((f"node_{code}", f"it {node_state(context.snapshot, eligibility.address).cause}"))
     else:
         reasons += _probed_reasons(context, node)
         reservations += _reservations(context, node)

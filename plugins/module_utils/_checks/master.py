@@ -8,24 +8,29 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from .._model.address import Address
-from .._model.identity import NO_REPLID, holds_data, own_nodes, written_apart
+from .._model.identity import NO_REPLID, holds_data, own_nodes
 from .._model.snapshot import NodeView, Snapshot
 from .access import CONNECTIONS_TO_A_NODE, access_check, node_check
 from .context import CheckContext
-from .node_state import node_state
+from .deployment_state import Situation, deployment_state
+from .node_remedies import FIX_THE_DISK, node_remedy
+from .node_state import Condition, is_loading, node_state, why_cannot_save
 from .result import CRITICAL, Check, counted, finding, joined, ok, refusal
 from .spec import CheckSpec
 
 MINIMUM_SERVER = (6, 0, 0)
+FIRST_TO_CRASH_ON_DISK_ERRORS = (7, 0, 0)
 
 
 @CheckSpec(
     "master_role",
-    "The master answers, is the only one, runs 6.0 or later, is in no `FAILOVER`, and would be read-only once demoted. No other node has"
+    "The master answers, is not loading, is the only one, runs 6.0 or later, is in no `FAILOVER`, and would be read-only once demoted. No other node has"
     " data that it may lack.",
     before=150,
-    codes=("last_copy", "master_is_replica"),
+    codes=("last_copy", "master_is_replica", "master_loading", "two_masters"),
     may_recover=True,
     disturbed_by_failover=True,
     only_for_fence=True,
@@ -44,22 +49,8 @@ def check_master_node(snapshot: Snapshot) -> list[Check]:
         return [node_check(snapshot, address, node.error, node.error_code)]
     checks = []
     replication = node.replication
-    if node.role is None or replication is None or not node.is_master:
-        following = f" of {node.role.master}" if node.role and node.role.master else ""
-        detail = f"the Sentinels report {address}, but it says it is a replica{following}"
-        remedy = (
-            "Look at it with topology_info. If a failover was interrupted, run redis_ha.sentinel.failover as soon as "
-            "the node that it follows can be asked: the run finishes that failover."
-        )
-        if has_restarted_as_replica(snapshot, node):
-            detail += ". It has restarted, and may have come back without its data"
-            remedy = (
-                "Do not make it a master again: the others would copy its data. To promote one of the others at once, run with strategy=plain and "
-                "accept_loss=true. If none of them can be promoted any more, send REPLICAOF NO ONE to the one with the greatest offset, and run again. "
-                "If nobody does anything, Sentinel promotes one 20 to 30 s after down-after-milliseconds, if that is at least 4000."
-            )
-        checks.append(refusal("master_is_replica", detail, remedy))
-        return checks
+    if replication is None or not node.is_master or is_loading(node):
+        return [_not_a_working_master(snapshot, address, node)]
     if node.compatible_version < MINIMUM_SERVER:
         checks.append(
             refusal(
@@ -88,6 +79,19 @@ def check_master_node(snapshot: Snapshot) -> list[Check]:
     return checks or [ok(f"{address} is a master")]
 
 
+def _not_a_working_master(snapshot: Snapshot, address: Address, node: NodeView) -> Check:
+    if node.is_master:
+        state = node_state(snapshot, address)
+        return refusal(
+            "master_loading", f"the master {address} has restarted and {state.cause}", node_remedy(snapshot, state)
+        )
+    followed = node.role.master if node.role else None
+    detail = f"the Sentinels report {address}, which is a replica of {followed}"
+    if has_restarted_as_replica(snapshot, node):
+        detail += ". It has restarted, and may have come back without its data"
+    return refusal("master_is_replica", detail, f"If a switchover was interrupted, rerun it once {followed} answers.")
+
+
 def has_restarted_as_replica(snapshot: Snapshot, master: NodeView) -> bool:
     """Whether the node that the Sentinels report was a master, and came back as a replica of one of its own replicas.
 
@@ -106,35 +110,20 @@ def has_restarted_as_replica(snapshot: Snapshot, master: NodeView) -> bool:
 
 def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
     """The failed check for each further master of this deployment. A master of another deployment fails ``foreign_node`` instead."""
-    checks = []
-    for other in own_nodes(snapshot):
-        if not other.is_master or other.replication is None or snapshot.same(other.address, master.address):
-            continue
-        text = f"the Sentinels report {master.address}, but {other.address} says it is a master, too"
-        apart = written_apart(master.replication, other.replication)
-        if apart == 0:
-            text += f"; it has the same history, and has taken no write since {master.address} took over"
-            remedy = "It came back as a master. Sentinel makes it a replica within about 20 s, and nothing is lost: wait, and look again with topology_info."
-        elif apart is not None:
-            text += f"; it has the same history, and {apart} bytes were written to it since {master.address} took over"
-            remedy = (
-                "It came back, or was cut off. Sentinel makes it a replica within about 20 s, and then the writes that only it has are lost. If they may "
-                "matter, stop it now and save its data, before anything else."
-            )
-        elif other.replication.attached or holds_data(other):
-            text += "; it may hold writes that the other master lacks"
-            remedy = (
-                "Sentinel makes it a replica within about 20 s, and then the writes that only it has are lost. If they may matter, stop it now and save its "
-                "data, before anything else. Then look again with topology_info."
-            )
-        else:
-            text += "; it holds no data"
-            remedy = (
-                "It was started without replicaof, and holds no data. Sentinel makes it a replica within about 20 s: wait, and look again with "
-                "topology_info."
-            )
-        checks.append(refusal("two_masters", text, remedy))
-    return checks
+    states = (
+        node_state(snapshot, it.address)
+        for it in own_nodes(snapshot)
+        if it.is_master and not snapshot.same(it.address, master.address)
+    )
+    # A master that is loading becomes a second one in a moment.
+    return [
+        refusal(
+            "two_masters",
+            f"{it.address} {it.cause}" + (" as a second master" if it.condition == Condition.LOADING else ""),
+            node_remedy(snapshot, replace(it, condition=Condition.SECOND_MASTER)),
+        )
+        for it in states
+    ]
 
 
 def check_promoted_replicas(snapshot: Snapshot) -> list[Check]:
@@ -212,30 +201,42 @@ def expected_mismatch(text: str, expected: Address | None, remedy: str = "") -> 
     may_recover=True,
 )
 def check_one_master(context: CheckContext) -> list[Check]:
-    masters = [node.address for node in context.nodes if node.is_master]
-    named = context.snapshot.master_address
+    state = deployment_state(context.snapshot)
+    masters, named = state.masters, context.snapshot.master_address
     if len(masters) == 1 and context.snapshot.same(masters[0], named):
         return [ok(f"{masters[0]} is the only master among {counted(len(context.nodes), 'node')}")]
-    if not masters:
-        return [
-            finding(
-                CRITICAL,
-                f"no node says that it is a master; the Sentinels report {named or 'different ones'}",
-                "Run redis_ha.sentinel.failover again: it finishes what was interrupted. Sentinel itself takes much longer.",
-            )
-        ]
-    if len(masters) == 1:
-        return [
-            finding(
-                CRITICAL,
-                f"{masters[0]} says that it is the master; the Sentinels report {named or 'different ones'}",
-                "Wait ten seconds and look again. If they still differ, run redis_ha.sentinel.failover with expected_master.",
-            )
-        ]
-    return [
-        finding(
-            CRITICAL,
-            f"{joined(masters)} all say that they are masters; the Sentinels report {named or 'different ones'}",
-            "Sentinel demotes those that it does not name within about 20 s: wait and look again. What is written to them meanwhile is lost.",
-        )
-    ]
+    if state.situation == Situation.FAILING_OVER:
+        return [finding(CRITICAL, f"{state.headline}; masters: {joined(masters) or 'none'}", "Wait for its end.")]
+    remedy = "Check again in ten seconds. If it stays so, run redis_ha.sentinel.failover again: it finishes an interrupted switchover."
+    if state.situation == Situation.MASTER_UNREACHABLE and (node := context.snapshot.node(named)) and node.error:
+        remedy = node_check(context.snapshot, node.address, node.error, node.error_code).remedy
+    return [finding(CRITICAL, state.headline, remedy)]
+
+
+@CheckSpec(
+    "master_writable",
+    "No failed save stops writes (`-MISCONF`). A move away is allowed.",
+    before=155,
+    after=165,
+    statuses=(CRITICAL,),
+)
+def check_master_writable(context: CheckContext) -> list[Check]:
+    master = context.master
+    if master is None or not master.is_master:
+        return []
+    if why := why_cannot_save(master):
+        return [finding(CRITICAL, f"the master {master.address} refuses writes: {why}", FIX_THE_DISK)]
+    return [ok(f"{master.address} has no failed save that stops writes")]
+
+
+def crash_after_demotion(snapshot: Snapshot) -> str:
+    """Say that the master will crash as a replica because it cannot save; empty if it will not."""
+    master = snapshot.node(snapshot.master_address)
+    if master is None or not why_cannot_save(master) or master.compatible_version < FIRST_TO_CRASH_ON_DISK_ERRORS:
+        return ""
+    if master.setting("replica-ignore-disk-write-errors") == "yes":
+        return ""
+    return (
+        f"{master.address} cannot save, so as a replica it will crash on the first replicated write. To prevent that, fix its disk, or send it"
+        " CONFIG SET replica-ignore-disk-write-errors yes"
+    )

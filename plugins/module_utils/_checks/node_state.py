@@ -13,8 +13,9 @@ from dataclasses import dataclass, replace
 from .._model.address import Address
 from .._model.identity import is_foreign, written_apart
 from .._model.replies import AttachedReplica, Replication
-from .._model.snapshot import NodeView, Snapshot, lag_bytes
+from .._model.snapshot import NodeView, Snapshot, lag_bytes, once_per_snapshot
 from .._model.text_enum import TextEnum
+from .._model.versions import can_copy
 
 DEFAULT_MAX_LAG_BYTES = 10 * 1024 * 1024
 DEAD_AFTER_MS = 3_000
@@ -109,7 +110,8 @@ def node_state(
     """
     node = snapshot.node(address) or NodeView(address, error="nobody asked it", error_code="unreachable")
     if is_foreign(snapshot, address):
-        return NodeState(node.address, Condition.FOREIGN, "belongs to another deployment")
+        restarted = "has restarted from its own files, or " if node.is_master and node.was_never_followed else ""
+        return NodeState(node.address, Condition.FOREIGN, f"{restarted}belongs to another deployment")
     if node.replication is None:
         return _silent(snapshot, node, max_lag_bytes)
     if is_loading(node) or node.info.get("async_loading") == "1":
@@ -148,14 +150,23 @@ def heard_by(snapshot: Snapshot, address: Address) -> str:
     for sentinel, age_ms, flags in _pings(snapshot, address):
         if age_ms < DEAD_AFTER_MS and not flags & {"s_down", "o_down", "disconnected"}:
             return f"Sentinel {sentinel}"
-    since_ms = silence_ms(snapshot, address)
+    return _heard_by_nodes(snapshot).get(snapshot.identity(address), "")
+
+
+@once_per_snapshot
+def _heard_by_nodes(snapshot: Snapshot) -> dict[Address, str]:
+    """For each node that another node hears, by its identity: that other node."""
+    found = {}
     for node in snapshot.nodes:
-        attached = _attached(snapshot, node, address)
-        if attached is not None and 1000 * attached.lag_s < DEAD_AFTER_MS:
-            return f"node {node.address}"
-        if _hears_its_master(node, since_ms) and node.replication and snapshot.same(node.replication.master, address):
-            return f"replica {node.address}"
-    return ""
+        link = node.replication
+        if link is None:
+            continue
+        for line in link.attached:
+            if line.state == "online" and 1000 * line.lag_s < DEAD_AFTER_MS:
+                found[snapshot.identity(line.address)] = f"node {node.address}"
+        if link.master is not None and _hears_its_master(node, silence_ms(snapshot, link.master)):
+            found[snapshot.identity(link.master)] = f"replica {node.address}"
+    return found
 
 
 def _pings(snapshot: Snapshot, address: Address) -> list[tuple[Address, int, frozenset[str]]]:
@@ -184,7 +195,7 @@ def _attached(snapshot: Snapshot, master: NodeView | None, address: Address) -> 
 
 
 def _silent(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState:
-    if node.error_code != "unreachable" or "protected mode" in node.error:
+    if node.error_code not in ("", "unreachable") or "protected mode" in node.error:
         return NodeState(node.address, Condition.NO_ACCESS, f"cannot be asked: {node.error}")
     witness = heard_by(snapshot, node.address)
     if not witness:
@@ -237,11 +248,11 @@ def _replica(
     snapshot: Snapshot, node: NodeView, replication: Replication, max_lag_bytes: int, later: Replication | None
 ) -> NodeState:
     followed = snapshot.node(replication.master)
-    if not replication.link_up:
+    if replication.sync_in_progress or not replication.link_up:
         state = _unlinked(snapshot, node, replication, followed)
     else:
         state = _linked(snapshot, node, replication, followed, max_lag_bytes, later)
-    if not snapshot.same(replication.master, snapshot.master_address):
+    if snapshot.master_address is not None and not snapshot.same(replication.master, snapshot.master_address):
         # What it copies from the other node is progress all the same.
         whom = "itself" if snapshot.same(replication.master, node.address) else replication.master
         cause = f"follows {whom}, not the master" + ("" if state.in_sync else f", and {state.cause}")
@@ -283,7 +294,7 @@ def _why_behind(
     if later is not None and later.applied_offset < master.offset and later.applied_offset <= replica.applied_offset:
         return f"stands still at offset {later.applied_offset}, the master was at {master.offset}"
     seen = (text for address, text in snapshot.stuck.items() if snapshot.same(address, node.address))
-    return next((f"does not keep up: {text}" for text in seen), "")
+    return next((f"does not keep up ({text})" for text in seen), "")
 
 
 def _unlinked(snapshot: Snapshot, node: NodeView, replication: Replication, master: NodeView | None) -> NodeState:
@@ -293,7 +304,7 @@ def _unlinked(snapshot: Snapshot, node: NodeView, replication: Replication, mast
     if master is not None and master.is_master and not is_loading(master):
         if master.password_set and node.master_auth_set is False and node.setting("tls-replication") != "yes":
             return NodeState(address, Condition.CANNOT_LOG_IN, f"{no_link}: it needs a password, and has no masterauth")
-        if node.older_than(master):
+        if not can_copy(node, master):
             versions = (
                 f"{node.product} {node.dotted_version} cannot read the data of {master.product} {master.dotted_version}"
             )
@@ -338,7 +349,7 @@ def _number(node: NodeView, name: str) -> int | None:
 
 def _amount(received: int | None, total: int | None) -> str:
     if received is None:
-        return "no byte yet"
+        return "0 bytes"
     return (
         f"{received:,} of {total:,} bytes ({min(100, 100 * received // total)} %)" if total else f"{received:,} bytes"
     )

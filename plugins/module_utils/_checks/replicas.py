@@ -14,9 +14,10 @@ from .._model.address import Address
 from .._model.identity import unlisted_replicas
 from .._model.replies import ReplicaEntry
 from .._model.snapshot import Snapshot, once_per_snapshot
-from .access import FORGET
 from .context import CheckContext
 from .eligibility import Eligibility, assess_replicas
+from .node_remedies import node_remedy
+from .node_state import Condition, node_state
 from .result import WARNING, Check, counted, finding, joined, ok, refusal
 from .spec import CheckSpec
 
@@ -74,15 +75,10 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
                     "Wait ten seconds: Sentinel reads its replicas off the master's INFO. If that does not help, that replica is not attached to the master.",
                 )
             )
-        node = snapshot.node(shown)
-        if (node is None or not node.reachable) and all(entry.down for entry in rows.values()):
-            checks.append(
-                finding(
-                    WARNING,
-                    f"replica {shown} is dead, and the Sentinels still list it",
-                    f"Start it. If it is gone for good, let the Sentinels forget it: {FORGET}.",
-                )
-            )
+        state = node_state(snapshot, shown)
+        if state.condition == Condition.DEAD and all(entry.down for entry in rows.values()):
+            detail = f"replica {shown} is dead, and the Sentinels still list it"
+            checks.append(finding(WARNING, detail, node_remedy(snapshot, state)))
     checks += _unlisted(context, entries)
     count = sum(not snapshot.same(identity, snapshot.master_address) for identity in entries)
     return checks or [ok(f"every Sentinel lists the same {counted(count, 'replica')}")]

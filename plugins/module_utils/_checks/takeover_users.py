@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from itertools import groupby
 
 from .._model.profile import User
 from .difference import Difference, Pair, Weight, shown
@@ -131,16 +130,15 @@ def _in_order(rules: Iterable[str]) -> tuple[str, ...]:
 
     Between two categories, rules for different commands do not affect each other. A subcommand keeps its place before or after its command.
     """
-    ordered: list[str] = []
-    for is_category, group in groupby(rules, key=lambda rule: rule[1:2] == "@"):
-        rules_for: Counter[str] = Counter()
-        keyed = []
-        for rule in group:
-            command, _bar, subcommand = rule[1:].partition("|")
-            rules_for[command] += not subcommand
-            keyed.append((("", 0, "") if is_category else (command, rules_for[command], subcommand), rule))
-        ordered += [rule for _key, rule in sorted(keyed, key=lambda it: it[0])]
-    return tuple(ordered)
+    seen: Counter[str] = Counter()
+    keyed = []
+    for rule in rules:
+        command, _bar, subcommand = rule[1:].partition("|")
+        name = "@" if command.startswith("@") else command
+        seen[name] += not subcommand
+        # A category sorts before the commands that follow it.
+        keyed.append(((seen["@"], name != "@", name, seen[name], subcommand), rule))
+    return tuple(rule for _key, rule in sorted(keyed))
 
 
 def _selector_in_order(rule: str) -> str:

@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from .._checks.context import AFTER, CheckContext, Forecast, once_per_context
+from .._checks.diagnosis import diagnosed_checks
 from .._checks.registry import CHECKS, in_phase
 from .._checks.result import CRITICAL, OK, WARNING, Check
 from .._model.errors import RefusedError
@@ -21,6 +22,11 @@ from .._plan.plan import Action, Plan
 
 
 def examine(context: CheckContext, phase: str) -> list[Check]:
+    """The findings of a phase, led by the state of the deployment if that is not one working master."""
+    return diagnosed_checks(context.snapshot, findings(context, phase))
+
+
+def findings(context: CheckContext, phase: str) -> list[Check]:
     """The findings of every check of a phase, ``before`` or ``after``. Each has the name of its check, so that a role can waive it."""
     found: list[Check] = []
     forecast = Forecast() if phase == AFTER else _forecast(planned(context))

@@ -155,13 +155,17 @@ SECTIONS = (
                 "The reported master is a replica. It may have [restarted without its data](troubleshooting.md#the-master-came-back-without-its-data).",
                 "If not, run again once the node that it follows answers.",
             ),
+            "master_loading": Row(
+                "The master has restarted. The replicas will copy its older data.",
+                "Follow `remedy` at once.",
+            ),
             "last_copy": Row(
                 "A node follows itself, and has data that the master may lack.",
                 "At once: `SAVE` on it, and copy its dump file. Then follow `remedy`.",
             ),
             "two_masters": Row(
                 "A second node is a master. Sentinel will demote it.",
-                "If it may have writes of its own, stop it and save them. Otherwise wait.",
+                "Follow `remedy` at once.",
             ),
             "other_names": Row(
                 "A server is monitored under [another name](design.md#a-master-with-several-names-is-not-moved), or by an unknown Sentinel.",
@@ -218,7 +222,7 @@ SECTIONS = (
             "no_suitable_replica": Row("No replica is eligible.", "Fix what `msg` names."),
             "target_down": Row(
                 "Sentinel sees the replica down.",
-                "Start it, or fix its network, and wait until Sentinel sees it again.",
+                "Fix the network between it and Sentinel, or start it.",
             ),
             "target_never_promoted": Row(
                 "Its priority is 0.", "Set its `replica-priority` to more than 0, or name another target."
@@ -234,16 +238,14 @@ SECTIONS = (
             ),
             "target_is_master": Row(
                 "It is a master itself.",
-                "Look with `topology_info`.",
-                "Look at the deployment with topology_info: two nodes say that they are masters.",
+                "See `two_masters`.",
             ),
             "target_chained": Row(
                 "It follows another replica.",
                 "Let it follow the master.",
-                "Let it follow the master directly (Sentinel does so after failover-timeout), or name another target.",
             ),
-            "target_loading": Row("It is loading.", "Wait until it has loaded its data."),
-            "target_syncing": Row("It is in a full synchronisation.", "Wait until its synchronisation has ended."),
+            "target_loading": Row("It is loading.", "Wait."),
+            "target_syncing": Row("It is in a full synchronisation.", "Wait."),
             "target_too_small": Row(
                 "The master's data do not fit into it.", "Raise its `maxmemory` to at least the master's."
             ),
@@ -252,7 +254,7 @@ SECTIONS = (
                 "Fix its disk, or its `maxmemory-policy`.",
                 "Look at its log and its disk, and let BGSAVE succeed on it. Or give it the maxmemory-policy of the master.",
             ),
-            "target_lagging": Row("It is too far behind.", "Wait until it has caught up, or raise `max_lag_bytes`."),
+            "target_lagging": Row("It is too far behind.", "Wait, or raise `max_lag_bytes`."),
             "target_not_catching_up": Row(
                 "Before the write pause, it does not catch up within `catch_up_timeout`.",
                 "Wait, or raise that option.",

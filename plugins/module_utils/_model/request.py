@@ -11,7 +11,7 @@ from __future__ import annotations
 import base64
 import re
 import shlex
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from .address import Address
@@ -92,5 +92,17 @@ def way_back(request: Request, sentinels: Sequence[Address], old_master: Address
         **({} if request.rewrite_config else {"rewrite_config": "false"}),
         **({"waivers": ",".join(request.waivers)} if request.waivers else {}),
     }
+    return _ad_hoc("failover", words)
+
+
+def command(module: str, sentinels: Sequence[Address], master_name: str, **options: object) -> str:
+    """The complete command that runs a module for a master. Options without a value are left out."""
+    given = {name: value for name, value in options.items() if value}
+    return _ad_hoc(
+        module, {"sentinels": ",".join(map(str, sentinels)), "master_name": _as_option(master_name), **given}
+    )
+
+
+def _ad_hoc(module: str, words: Mapping[str, object]) -> str:
     options = " ".join(f"{name}={value}" for name, value in words.items())
-    return f"ansible localhost -m redis_ha.sentinel.failover -a {shlex.quote(options)}"
+    return f"ansible localhost -m redis_ha.sentinel.{module} -a {shlex.quote(options)}"

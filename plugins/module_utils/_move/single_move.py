@@ -13,6 +13,7 @@ import traceback
 from dataclasses import replace
 from typing import Any, Callable
 
+from .._checks.node_state import is_loading
 from .._model.address import Address
 from .._model.errors import FailoverError, ServerError, failure
 from .._model.outcome import Outcome
@@ -62,7 +63,7 @@ def _fault(error: Exception) -> str:
 
 def _carry_out(run: Run, plan: Plan) -> None:
     node = run.snapshot.node(plan.old_master)
-    if (plan.action != Action.NOTHING or plan.repairs) and node is not None and node.reachable:
+    if (plan.action != Action.NOTHING or plan.repairs) and node is not None and node.reachable and not is_loading(node):
         lock(run, plan)
     # A failover with a timeout that an interrupted run has lowered would soon be given up.
     repair(run, [it for it in plan.repairs if it.on_sentinel])

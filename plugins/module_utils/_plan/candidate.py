@@ -14,14 +14,13 @@ from functools import cached_property
 
 from .._checks.commands import is_asked
 from .._checks.difference import Weight, described
-from .._checks.eligibility import Eligibility, assess_replicas, skipped_writes
+from .._checks.eligibility import Eligibility, assess_replicas, reason_remedy, skipped_writes
 from .._checks.hosts import require_known_hosts
 from .._checks.permissions import check_failover_permitted
 from .._checks.replicas import hidden_check
 from .._checks.result import Check, critical, refusal, refuse
 from .._checks.takeover import Comparison, compare
 from .._model.address import Address
-from .._model.error_table import ERRORS
 from .._model.identity import known_replicas
 from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot
@@ -181,18 +180,20 @@ def _choose(
         raise refuse([hidden_check(eligibility, "is shown by no Sentinel, so none can be told to promote it")])
     suited, notes = best_suited(snapshot, request, allowed, compared)
     if not suited:
-        raise refuse(_why_nobody(request, allowed, compared))
+        raise refuse(_why_nobody(snapshot, request, allowed, compared))
     return suited[0], notes
 
 
-def _why_nobody(request: Request, allowed: list[Eligibility], compared: Mapping[Address, Comparison]) -> list[Check]:
+def _why_nobody(
+    snapshot: Snapshot, request: Request, allowed: list[Eligibility], compared: Mapping[Address, Comparison]
+) -> list[Check]:
     """Why none of these replicas is promoted. The one that lacks the least comes first."""
     differing = sorted((compared[it.address] for it in allowed if it.eligible), key=lambda it: it.harm)
     return [check for it in differing for check in obstacles(request, it)] + [
         refusal(
             "no_suitable_replica",
             f"{it.address} cannot be promoted: {it.why_not}",
-            ERRORS[it.reasons[0][0]].remedy,
+            reason_remedy(snapshot, it.address, it.reasons[0][0], request.max_lag_bytes),
         )
         for it in allowed
         if not it.eligible
@@ -225,7 +226,12 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
     if named.hidden:
         raise refuse([hidden_check([named], "is shown by no Sentinel, so none can be told to promote it")])
     if not named.eligible:
-        raise refuse([refusal(code, f"{named.address}: {text}") for code, text in named.reasons])
+        raise refuse(
+            [
+                refusal(code, f"{named.address}: {text}", reason_remedy(snapshot, target, code, request.max_lag_bytes))
+                for code, text in named.reasons
+            ]
+        )
     return named
 
 

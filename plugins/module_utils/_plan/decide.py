@@ -11,13 +11,16 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
+from .._checks.deployment_state import Situation, deployment_state
+from .._checks.diagnosis import diagnose, diagnosed
 from .._checks.master import (
     check_last_copies,
     check_master_node,
     check_promoted_replicas,
-    check_second_masters,
+    crash_after_demotion,
     expected_mismatch,
 )
+from .._checks.node_state import is_loading
 from .._checks.registry import unmet
 from .._checks.replicas import check_replicas_exist
 from .._checks.result import Check, critical, refusal, refuse
@@ -29,7 +32,7 @@ from .._checks.sentinels import (
 )
 from .._checks.spec import Required
 from .._model.address import Address
-from .._model.errors import failure
+from .._model.errors import RefusedError, failure
 from .._model.notes import warning
 from .._model.request import Request
 from .._model.snapshot import Snapshot
@@ -49,11 +52,14 @@ def decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addres
         unsubscribed: Sentinels that send us no events.
 
     Raises:
-        RefusedError: Something speaks against the move; the error names every reason.
+        RefusedError: Something speaks against the move; the error has every reason in ``seen``.
     """
-    if request.rewrite_config:
-        return _decide(snapshot, request, unsubscribed)
-    return replace(_decide(_without_need_to_rewrite(snapshot), request, unsubscribed), rewrites=False)
+    try:
+        if request.rewrite_config:
+            return _decide(snapshot, request, unsubscribed)
+        return replace(_decide(_without_need_to_rewrite(snapshot), request, unsubscribed), rewrites=False)
+    except RefusedError as refused:
+        raise diagnosed(snapshot, refused, request) from None
 
 
 def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Address]) -> Plan:
@@ -80,19 +86,20 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
     stays = _plan_to_stay(snapshot, request, old_master, repairs, notes)
     if stays is not None:
         _require_master_role(snapshot, old_master)
-        return replace(stays, notes=(*stays.notes, *_doubts(snapshot, old_master)))
+        return replace(stays, notes=(*stays.notes, *_doubts(snapshot, request, old_master, repairs)))
     _require_time(request)
     lossy = request.strategy == Strategy.PLAIN or is_down(snapshot)
     if not lossy:
         # The further checks judge what a move would lead to. They would only hide these reasons.
-        _require_master_role(snapshot, old_master)
+        _require_master_role(snapshot, old_master, may_load=False)
         _require(check_last_copies(snapshot))
     elif not request.accept_loss:
         _require(check_promoted_replicas(snapshot))
     hard = [Required.TO_MOVE] if lossy else [Required.TO_MOVE, Required.FOR_NO_LOSS]
     _require(unmet(snapshot, *hard))
     plan = plan_move(choose_move(snapshot, request, old_master, unsubscribed), repairs)
-    return replace(plan, notes=(*notes, *plan.notes))
+    crash = crash_after_demotion(snapshot)
+    return replace(plan, notes=(*notes, *([warning(crash)] if crash else []), *plan.notes))
 
 
 def _without_need_to_rewrite(snapshot: Snapshot) -> Snapshot:
@@ -163,26 +170,27 @@ def _plan_to_stay(
     return None
 
 
-def _require_master_role(snapshot: Snapshot, named: Address) -> None:
+def _require_master_role(snapshot: Snapshot, named: Address, may_load: bool = True) -> None:
     """Require that a node that is to stay the master is a master. A node that cannot be asked passes.
 
     Raises:
-        RefusedError: The node says that it is a replica.
+        RefusedError: The node says that it is a replica, or is loading.
     """
     node = snapshot.node(named)
-    if node is not None and node.role is not None and not node.is_master:
+    if node is not None and node.role is not None and (not node.is_master or (is_loading(node) and not may_load)):
         _require(check_master_node(snapshot))
 
 
-def _doubts(snapshot: Snapshot, named: Address) -> list[str]:
-    """What the caller should know about a master that stays: it does not answer, another node is a master, too, or it may lack data."""
-    node = snapshot.node(named)
-    if node is None:
-        return []
-    if not node.reachable:
+def _doubts(snapshot: Snapshot, request: Request, named: Address, repairs: Sequence[Repair]) -> list[str]:
+    """What the caller should know about a master that stays: it is not the one working master, or it may lack data."""
+    node, found = snapshot.node(named), diagnose(snapshot, replace(request, target=None, avoid=()))
+    doubts = [warning(f"{check.detail}. {check.remedy}") for check in check_last_copies(snapshot)]
+    is_lifted = deployment_state(snapshot).situation == Situation.REFUSING_WRITES and any(map(is_fence, repairs))
+    if found is not None and not is_lifted:
+        return [warning(f"{found.headline}. {found.remedy}".strip()), *doubts]
+    if node is not None and not node.reachable:
         return [f"the Sentinels report {named}, but it could not be asked: {node.error}"]
-    found = (*check_last_copies(snapshot), *check_second_masters(snapshot, node))
-    return [f"{check.detail}. {check.remedy}" for check in found]
+    return doubts
 
 
 def _require_time(request: Request) -> None:

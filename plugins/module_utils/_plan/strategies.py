@@ -20,6 +20,7 @@ from .._checks.commands import (
     command_checks,
     may,
 )
+from .._checks.deployment_state import Situation, deployment_state
 from .._checks.master import MINIMUM_SERVER, check_connections, check_master_node
 from .._checks.min_replicas import check_writes_after
 from .._checks.node_state import DEAD_AFTER_MS
@@ -315,7 +316,9 @@ def _require_acceptance(move: Move) -> None:
         RefusedError: The caller does not accept a loss, and the master may be alive.
     """
     snapshot, request = move.snapshot, move.request
-    if request.accept_loss or is_down(snapshot):
+    # A master that is loading acknowledges nothing, and waiting would lose more.
+    is_loading = deployment_state(snapshot).situation == Situation.MASTER_LOADING
+    if request.accept_loss or is_down(snapshot) or is_loading:
         return
     node, address = snapshot.node(snapshot.master_address), snapshot.master_address
     heard_ms = min((v.master.last_ok_ping_ms for v in snapshot.monitoring_sentinels if v.master), default=0)

@@ -13,14 +13,16 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from .._checks.context import CheckContext
+from .._checks.diagnosis import diagnose, state_result
 from .._checks.markers import is_cordoned
+from .._checks.node_state import node_state
 from .._checks.permissions import FOR_COORDINATED, sentinel_user_check
 from .._checks.replication_login import failed_logins
 from .._checks.result import CRITICAL, OK, WARNING, Check, counted, refuse
 from .._info.output import deployment_view
 from .._model.errors import RefusedError
 from .._model.identity import known_replicas, own_nodes
-from .._model.snapshot import Snapshot, lag_bytes
+from .._model.snapshot import Snapshot
 from .._model.strategy import Strategy
 from .._plan.plan import Action, Plan
 
@@ -52,6 +54,8 @@ class Examined(NamedTuple):
 def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str) -> dict[str, Any]:
     """The result of ``status_info``. ``is_named`` says that the caller has asked for one master by its name."""
     unwell = [name for status in (CRITICAL, WARNING) for name, it in examined.items() if it.status == status]
+    # A master that takes no writes comes before one that only could not be moved.
+    unwell.sort(key=lambda name: (examined[name].status != CRITICAL, not diagnose(examined[name].situation.snapshot)))
     detailed = list(examined) if is_named else unwell[:MOST_DETAILED]
     masters = {
         name: {**_row(it), "details": _details(it) if name in detailed else None} for name, it in examined.items()
@@ -63,31 +67,37 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
         headline += f"; {counted(cordoned, 'node')} cordoned"
     if unwell:
         worst = examined[unwell[0]].findings[0]
-        headline += f"; the worst is {unwell[0]}, {worst.name}: {worst.detail.rstrip('.')}"
+        headline = _with_the_worst(headline, unwell[0], masters[unwell[0]]["state"], worst)
     # Monitoring must not call Sentinels well that have lost their configuration.
     status = next((it for it in WORST_FIRST if counts[it]), CRITICAL)
     result = {"changed": False, "status": str(status), "masters": masters, "msg": f"{headline}."}
     if status not in FAILS[fail_on]:
         return result
-    remedy = worst.remedy if unwell else "Name the Sentinels that watch your masters, or let these watch them."
+    remedy = "Name the Sentinels that watch your masters, or let these watch them."
+    if unwell:
+        remedy = masters[unwell[0]]["state"]["remedy"] or worst.remedy
     return {**result, "failed": True, "error": "not_well", "remedy": remedy}
+
+
+def _with_the_worst(counts: str, name: str, state: Mapping[str, str], worst: Check) -> str:
+    if state["detail"]:
+        return f"{state['detail']}. {counts}; the worst is {name}"
+    return f"{counts}; the worst is {name}, {worst.name}: {worst.detail.rstrip('.')}"
 
 
 def _row(examined: Examined) -> dict[str, Any]:
     snapshot = examined.situation.snapshot
     master = snapshot.master_address
     replicas = known_replicas(snapshot, [master] if master else [])
-    views = [node.replication for address in replicas if (node := snapshot.node(address)) and node.replication]
-    lags = [(view, lag) for view in views if (lag := lag_bytes(snapshot, view)) is not None]
+    states = [node_state(snapshot, it, examined.situation.thresholds.max_lag_bytes) for it in replicas]
     plan = _move(examined)
     return {
         "status": str(examined.status),
+        "state": state_result(snapshot),
         "master": str(master) if master else None,
         "replicas": len(replicas),
-        "replicas_in_sync": sum(
-            view.link_up and lag <= examined.situation.thresholds.max_lag_bytes for view, lag in lags
-        ),
-        "largest_lag_bytes": max((lag for _view, lag in lags), default=None),
+        "replicas_in_sync": sum(it.in_sync for it in states),
+        "largest_lag_bytes": max((it.lag_bytes for it in states if it.lag_bytes is not None), default=None),
         "sentinels": len(snapshot.sentinels),
         "sentinels_agreeing": _agreeing(snapshot),
         "would_promote": str(plan.new_master) if isinstance(plan, Plan) and plan.action == Action.MOVE else None,

@@ -23,7 +23,7 @@ class Verdict(TextEnum):
     TIMED_OUT = "timed_out"
 
 
-_WHY: dict[str, str] = {Verdict.STALLED: "nothing has changed for too long", Verdict.TIMED_OUT: "the time is over"}
+_WHY: dict[str, str] = {Verdict.STALLED: "nothing has changed for too long", Verdict.TIMED_OUT: "timed out"}
 
 
 class Deadline:
@@ -59,7 +59,7 @@ class Deadline:
 
 
 def in_vain(
-    verdict: str, errors: Mapping[str, str], left: str, remedies: Iterable[str | None], waited_s: float
+    verdict: str, errors: Mapping[str, str], left: str, remedies: Iterable[str | None], waited_s: float, state: str = ""
 ) -> dict[str, Any]:
     """The further fields of a result if the wait was given up.
 
@@ -69,11 +69,13 @@ def in_vain(
         left: What is still missing.
         remedies: What helps, for each thing that is missing.
         waited_s: How long the wait lasted.
+        state: The state of the deployment, if it is not one working master. It stands for all that is missing.
     """
     remedy = " ".join(dict.fromkeys(filter(None, remedies)))
+    gave_up = f"Gave up after {waited_s:.0f} s: {_WHY[verdict]}"
     return {
         "failed": True,
-        "msg": f"Gave up after {waited_s:.0f} s: {_WHY[verdict]}. Still missing: {left}. {remedy}".rstrip(),
+        "msg": (f"{state}. {gave_up}. {remedy}" if state else f"{gave_up}. Still missing: {left}. {remedy}").rstrip(),
         "error": errors[verdict],
         "remedy": remedy,
     }

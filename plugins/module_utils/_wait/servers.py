@@ -13,13 +13,16 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .._checks.access import DEAD_MASTER, may_be_master
+from .._checks.node_remedies import node_remedy
+from .._checks.node_state import SILENT as SILENT_NODE
+from .._checks.node_state import Condition, node_state
 from .._checks.sentinels import CALLED_DOWN
 from .._model.address import Address
 from .._model.errors import LinkError
-from .._model.replies import ReplicaEntry, Replication
-from .._model.snapshot import NodeView, SentinelView, Snapshot, lag_bytes
+from .._model.replies import ReplicaEntry
+from .._model.snapshot import SentinelView, Snapshot
 from .deadline import Deadline, Verdict, in_vain
+from .replicas import unsettled_master
 
 ERRORS: dict[str, str] = {Verdict.STALLED: "servers_stalled", Verdict.TIMED_OUT: "servers_timeout"}
 
@@ -27,7 +30,6 @@ SHOWN = 3
 """How many of the missing things one line shows."""
 
 SILENT = "Start it, or make it reachable. What the maintenance did to it is the first thing to look at."
-SILENT_MASTER = f"Make it reachable. {DEAD_MASTER}"
 TIME = "It needs nothing but time. If it stays so, read its log and the master's."
 AGREE = "The Sentinels level that out by themselves within half a minute. If they do not, look with topology_info."
 
@@ -51,6 +53,7 @@ class Missing:
     server: str
     detail: str
     remedy: str
+    is_silent: bool = False
 
     def as_result(self) -> dict[str, Any]:
         return {
@@ -58,6 +61,7 @@ class Missing:
             "server": self.server or None,
             "detail": self.detail,
             "remedy": self.remedy,
+            "silent": self.is_silent,
         }
 
     @property
@@ -75,7 +79,7 @@ def everything(snapshot: Snapshot) -> Expected:
 
 def no_sentinel(error: LinkError) -> Missing:
     """What is missing as long as none of the named Sentinels can be asked. The error is that of one of them."""
-    return Missing("", error.address, f"is a Sentinel that does not answer ({error.message})", SILENT)
+    return Missing("", error.address, f"is a Sentinel that does not answer ({error.message})", SILENT, True)
 
 
 def missing(snapshot: Snapshot, expected: Expected, max_lag_bytes: int) -> list[Missing]:
@@ -87,43 +91,30 @@ def missing(snapshot: Snapshot, expected: Expected, max_lag_bytes: int) -> list[
         max_lag_bytes: How far behind the master a replica may be.
     """
     name = snapshot.master_name
-    rows = []
-    if snapshot.master_address is None:
-        rows.append(Missing(name, "", "the Sentinels do not report one master", AGREE))
+    rows = [
+        Missing(name, "", it.detail, it.remedy) for it in unsettled_master(snapshot, _unexpected(snapshot, expected))
+    ]
     for address in expected.nodes:
-        detail, remedy = _of_node(snapshot, snapshot.node(address), address, max_lag_bytes)
-        rows += [Missing(name, str(address), detail, remedy)] if detail else []
+        rows += _of_node(snapshot, address, max_lag_bytes)
     for address in expected.sentinels:
         detail, remedy = _of_sentinel(snapshot, expected, address)
-        rows += [Missing(name, str(address), detail, remedy)] if detail else []
+        rows += [Missing(name, str(address), detail, remedy, remedy == SILENT)] if detail else []
     return rows
 
 
-def _of_node(snapshot: Snapshot, node: NodeView | None, address: Address, max_lag_bytes: int) -> tuple[str, str]:
-    """What is missing at a node, and what helps; two empty texts if all is well."""
-    if node is None:
-        return "is listed by no Sentinel", TIME
-    if not node.reachable or node.replication is None:
-        silent = SILENT_MASTER if may_be_master(snapshot, address) else SILENT
-        return f"does not answer ({node.error})", silent
-    if node.info.get("loading", "0") != "0":
-        return "loads its data", TIME
-    if snapshot.same(address, snapshot.master_address):
-        return ("", "") if node.replication.is_master else ("is named as master and is none yet", AGREE)
-    return _of_replica(snapshot, node.replication, max_lag_bytes)
+def _unexpected(snapshot: Snapshot, expected: Expected) -> list[Address]:
+    return [node.address for node in snapshot.nodes if not _among(snapshot, node.address, expected.nodes)]
 
 
-def _of_replica(snapshot: Snapshot, replication: Replication, max_lag_bytes: int) -> tuple[str, str]:
-    if replication.is_master:
-        return "says that it is a master", AGREE
-    if not snapshot.same(replication.master, snapshot.master_address):
-        return f"follows {replication.master}", AGREE
-    if replication.sync_in_progress:
-        return f"is in a full synchronisation, {max(0, replication.sync_read_bytes):,} bytes received", TIME
-    if not replication.link_up:
-        return "has no link to its master", TIME
-    behind = lag_bytes(snapshot, replication) or 0
-    return (f"is {behind:,} bytes behind", TIME) if behind > max_lag_bytes else ("", "")
+def _of_node(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> list[Missing]:
+    """What is missing at a node."""
+    name = snapshot.master_name
+    if snapshot.node(address) is None:
+        return [Missing(name, str(address), "is listed by no Sentinel", TIME)]
+    state = node_state(snapshot, address, max_lag_bytes)
+    if state.in_sync or state.condition in (Condition.MASTER, Condition.CANNOT_SAVE):
+        return []
+    return [Missing(name, str(address), state.cause, node_remedy(snapshot, state), state.condition in SILENT_NODE)]
 
 
 def _of_sentinel(snapshot: Snapshot, expected: Expected, address: Address) -> tuple[str, str]:
@@ -167,14 +158,17 @@ def _among(snapshot: Snapshot, address: Address, others: Iterable[Address]) -> b
 
 
 def progress_token(snapshots: Mapping[str, Snapshot], rows: Iterable[Missing]) -> str:
-    """A text that changes whenever something moves."""
-    received = [
-        node.replication.sync_read_bytes
-        for snapshot in snapshots.values()
+    """A text that changes whenever something moves, and not with time alone."""
+    # Only nodes that are missing count, so any lag counts.
+    nodes = {
+        (name, str(node.address)): node_state(snapshot, node.address, 0).progress
+        for name, snapshot in snapshots.items()
         for node in snapshot.nodes
-        if node.replication is not None and node.replication.sync_in_progress
-    ]
-    return f"{received} " + " | ".join(row.sentence for row in rows)
+    }
+    return " | ".join(
+        f"{row.master_name} {row.server} {nodes.get((row.master_name, row.server), row.server and row.detail)}"
+        for row in rows
+    )
 
 
 # ---- how long it is worth waiting, and what is told meanwhile ------------------------------------------------------------
@@ -221,11 +215,11 @@ def short(rows: Iterable[Mapping[str, Any]]) -> str:
 
 
 def causes_first(rows: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    """Sort what is missing. Servers that do not answer come first, and each server comes once before any comes again for another master."""
+    """Sort what is missing: the state of a deployment, then servers that do not answer. Each comes once before any comes again for another master."""
     named: Counter[str] = Counter()
     ranked = []
     for row in rows:
-        ranked.append((row.get("remedy") not in (SILENT, SILENT_MASTER), named[row["server"] or ""], row))
+        ranked.append(((bool(row["server"]), not row.get("silent")), named[row["server"] or ""], row))
         named[row["server"] or ""] += bool(row["server"])
     return [row for _late, _times, row in sorted(ranked, key=lambda it: it[:2])]
 
@@ -233,4 +227,9 @@ def causes_first(rows: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
 def gave_up(verdict: str, result: Mapping[str, Any], waited_s: float) -> dict[str, Any]:
     """The further fields of a result if the wait was given up."""
     missing_rows = causes_first(result["missing"])
+    if missing_rows and not missing_rows[0]["server"]:
+        first = missing_rows[0]
+        return in_vain(
+            verdict, ERRORS, "", [first["remedy"]], waited_s, state=f"{first['master_name']}: {first['detail']}"
+        )
     return in_vain(verdict, ERRORS, short(missing_rows), (row["remedy"] for row in missing_rows), waited_s)

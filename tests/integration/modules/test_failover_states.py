@@ -201,7 +201,7 @@ def test_a_master_that_comes_back_empty_as_a_replica_does_not_overwrite_the_othe
         result = fail_over(deployment)
         assert (result["outcome"], result["error"]) == ("refused", "master_is_replica"), result["msg"]
         assert "may have come back without its data" in result["msg"]
-        assert "run with strategy=plain and accept_loss=true" in result["remedy"]
+        assert "-m redis_ha.sentinel.recover" in result["remedy"]
         assert fail_over(deployment, strategy="plain", accept_loss=True)["outcome"] == "switched"
         deployment.wait_ready()
         assert deployment.master() is not crashed

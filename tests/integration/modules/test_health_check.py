@@ -338,7 +338,7 @@ def test_a_replica_is_stopped(sick: Deployment) -> None:
         assert wrong(result) == {"fit_replicas": "critical", "replica": "warning", "known_replicas": "warning"}
         assert f"1 of 2 replicas is eligible, 2 are wanted ({replica.address}: " in told(result, "fit_replicas")
         assert f"replica {replica.address} is not eligible: " in told(result, "replica")
-        assert "it cannot be asked: Connection refused" in told(result, "replica")
+        assert "it does not answer (Connection refused)" in told(result, "replica")
         assert "Start it" in told(result, "replica")
         assert f"replica {replica.address} is dead, and the Sentinels still list it" in told(result, "known_replicas")
         result = look_at(sick, "after")
@@ -382,12 +382,12 @@ def test_a_replica_cannot_log_in_to_the_master(sick: Deployment) -> None:
         sick.wait_for(lambda: info(replica)["master_link_status"] == "down", 5, "its link to break")
         result = look_at(sick, min_fit_replicas=2)
         assert {"replica", "fit_replicas", "replication_login"} <= wrong(result).keys()
-        assert "its link to the master is down" in told(result, "replica")
-        assert "Fix its replication: look at masterauth" in told(result, "replica")
+        assert "it has no link to" in told(result, "replica")
+        assert "masterauth" in told(result, "replica")
         assert f"{replica.address} (a replica) could not follow a new master" in told(result, "replication_login")
         result = look_at(sick, "after")
         assert wrong(result)["replica_follows"] == "critical"
-        assert f"{replica.address} has no link to the master" in told(result, "replica_follows")
+        assert f"{replica.address} has no link to" in told(result, "replica_follows")
 
 
 def test_a_replica_follows_nobody(sick: Deployment) -> None:
@@ -416,7 +416,7 @@ def test_a_replica_is_chained(sick: Deployment) -> None:
         assert f"it follows {one.address}, not the master" in told(result, "replica")
         result = look_at(sick, "after")
         assert {"replica_follows": "critical", "no_chain": "critical"}.items() <= wrong(result).items()
-        assert f"{other.address} is chained: it follows {one.address}" in told(result, "replica_follows")
+        assert f"{other.address} follows {one.address}, not the master" in told(result, "replica_follows")
         assert f"{other.address} is chained behind the replica {one.address}" in told(result, "no_chain")
     finally:
         other.command("REPLICAOF", master.host, str(master.port))
@@ -709,7 +709,7 @@ def test_a_failover_goes_on_and_leaves_two_masters_for_a_while() -> None:
         )
         result = look(deployment, "after", baseline=before["snapshot"])
         assert {"one_master": "critical", "old_master": "critical"}.items() <= wrong(result).items()
-        assert "all say that they are masters" in told(result, "one_master")
+        assert "Two nodes take writes" in told(result, "one_master")
         assert f"the old master {old.address} still says that it is a master" in told(result, "old_master")
 
 

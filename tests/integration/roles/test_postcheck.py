@@ -96,14 +96,11 @@ def test_a_replica_that_has_not_come_in_time_is_named_with_what_to_do(
         assert run.status == "failed"
         assert waited["error"] == "replicas_timeout"
         assert re.match(
-            rf"Gave up after \d+ s: the time is over\. Still missing: replica {re.escape(away.address)} cannot be asked: ",
+            rf"Gave up after \d+ s: timed out\. Still missing: replica {re.escape(away.address)} does not answer ",
             waited["msg"],
         )
         told = " ".join(run.message.split())
-        assert (
-            f"FAILED replica_in_sync: replica {away.address} cannot be asked: Connection refused What to do: Start it"
-            in told
-        )
+        assert f"FAILED replica_in_sync: replica {away.address} does not answer (Connection refused)" in told
         assert f"FAILED nodes_reachable: node {away.address}: Connection refused What to do: Start it" in told
     finally:
         away.start()

@@ -22,7 +22,9 @@ remedies:
   sentinels_missing: >-
     Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let Sentinel forget it
     (run redis_ha.sentinel.forget with its address in servers), or set min_sentinels to accept that fewer answer.
-  target_down: Start it, or fix its network, and wait until Sentinel sees it again.
+  target_down: Fix the network between it and Sentinel, or start it.
+  dead: "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers."
+  heard: Make it reachable; behind NAT or a container network set address_map.
   master_seen: "The others reach it, so this Sentinel is cut off: fix its network, or its auth-user and auth-pass (SENTINEL SET)."
   no_quorum: >-
     Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels could not heal a failure.

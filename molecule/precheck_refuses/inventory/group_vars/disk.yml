@@ -53,5 +53,6 @@ states:
       FAILED master_seen: Sentinel {{ sentinels[2] }} sees the master {{ nodes[0] }} as s_down
       What to do: {{ remedies.master_seen }}
       FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted
-      ({{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); its link to the master is down)
-      What to do: {{ remedies.target_down }} Fix its replication: look at masterauth, the network and its log.
+      ({{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it has no link to {{ nodes[0] }})
+      What to do: {{ remedies.target_down }}
+      Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is blocked.

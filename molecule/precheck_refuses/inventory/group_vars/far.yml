@@ -15,8 +15,8 @@ states:
       FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are wanted; Sentinel {{ sentinels[2] }}: no connection in time
       What to do: {{ remedies.sentinels_missing }}
       FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted ({{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave);
-      it cannot be asked: no connection in time)
-      What to do: {{ remedies.target_down }} {{ remedies.unreachable }}
+      it does not answer (no connection in time))
+      What to do: {{ remedies.dead }}
   - name: a host is cut off from the others
     broken:
       far-3: >-
@@ -59,4 +59,4 @@ states:
       FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is wanted
       ({{ nodes[1] }}: it is N bytes behind the master, 100000 are allowed;
       {{ nodes[2] }}: it is N bytes behind the master, 100000 are allowed)
-      What to do: Wait until it has caught up, or raise max_lag_bytes.
+      What to do: Wait until it has caught up, or raise max_lag_bytes. If it stands still, look for a pause (CLIENT UNPAUSE) or a slow command.

@@ -19,17 +19,18 @@ states:
       FAILED quorum: {{ no_quorum | format(sentinels[0]) }}
       What to do: {{ remedies.no_quorum }}
       FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is wanted
-      ({{ nodes[1] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it cannot be asked: no connection in time;
-      {{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it cannot be asked: no connection in time)
-      What to do: {{ remedies.target_down }} {{ remedies.unreachable }}
+      ({{ nodes[1] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it does not answer (no connection in time);
+      {{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it does not answer (no connection in time))
+      What to do: {{ remedies.dead }}
   - name: the controller does not reach a replica, the Sentinels do
     broken:
       lost-3: "{{ dropped | format(peer=controller_address, only='-p tcp -m multiport --ports 6379') }}"
     min_fit_replicas: 2
     said: >-
       mymaster is not fit to be moved: 1 of N checks failed.
-      FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted ({{ nodes[2] }}: it cannot be asked: no connection in time)
-      What to do: {{ remedies.unreachable }}
+      FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted
+      ({{ nodes[2] }}: it cannot be reached from here (no connection in time), but another server hears it)
+      What to do: {{ remedies.heard }}
   - name: the controller reaches no Sentinel
     broken:
       lost-1: &no_sentinel "{{ dropped | format(peer=controller_address, only='-p tcp -m multiport --ports 26379') }}"

@@ -14,18 +14,20 @@ states:
     address_map: {}
     said: >-
       mymaster is not fit to be moved: 2 of N checks failed.
-      FAILED master_role: node unresolved-1:6379: the name cannot be resolved: Name or service not known
+      FAILED master_role: The master unresolved-1:6379 cannot be reached from here
+      (the name cannot be resolved: Name or service not known), but another server hears it
       What to do: {{ remedies.master_unreachable }}
       FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is wanted
-      (unresolved-2:6379: it cannot be asked: the name cannot be resolved: Name or service not known;
-      unresolved-3:6379: it cannot be asked: the name cannot be resolved: Name or service not known)
-      What to do: {{ remedies.unreachable }}
+      (unresolved-2:6379: it cannot be reached from here (the name cannot be resolved: Name or service not known), but another server hears it;
+      unresolved-3:6379: it cannot be reached from here (the name cannot be resolved: Name or service not known), but another server hears it)
+      What to do: {{ remedies.heard }}
   - name: the controller does not reach the master, the Sentinels do
     broken:
       unresolved-1: "{{ dropped | format(peer=controller_address, only='-p tcp -m multiport --ports 6379') }}"
     said: >-
       mymaster is not fit to be moved: 1 of N checks failed.
-      FAILED master_role: node unresolved-1:6379: no connection in time
+      FAILED master_role: The master unresolved-1:6379 cannot be reached from here
+      (no connection in time), but another server hears it
       What to do: {{ remedies.master_unreachable }}
   - name: the controller does not reach a Sentinel, the others do
     broken:

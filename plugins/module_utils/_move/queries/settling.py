@@ -10,12 +10,14 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from ..._checks.node_state import DEAD_AFTER_MS
+from ..._checks.node_remedies import when_repointed
+from ..._checks.node_state import DEAD_AFTER_MS, Condition, is_loading, node_state
 from ..._checks.sentinels import unresolved
 from ..._model.address import Address
 from ..._model.errors import ServerError
 from ..._model.identity import is_name
 from ..._model.replies import MasterEntry, Replication, parse_info
+from ..._model.snapshot import NodeView
 from ..context import Run
 from ..record import why_two_masters
 from ..values import SentinelPoll
@@ -39,11 +41,12 @@ class NodeStates:
         states: For each node what is missing, or an empty text if it follows.
         dead: Nodes that did not answer the last time, and unasked nodes that the Sentinels see down.
         behind: Nodes that follow another node than the new master.
-        unasked: Nodes that cannot be asked from here, in a move that Sentinel makes. What the Sentinels show of them counts.
+        unasked: Nodes that cannot be asked from here. What the Sentinels show of them counts.
         demoted: The answer of the new master, if it says that it is a replica.
         silent_since_s: Since when the new master does not answer, in monotonic seconds. ``None`` if it answers.
         heard_of: Whether a Sentinel has heard the new master since.
         masters: Nodes that say that they are masters.
+        left_to_sentinel: Unasked nodes that nobody has told to follow. They are not waited for.
     """
 
     wanted: tuple[Address, ...]
@@ -58,10 +61,15 @@ class NodeStates:
     silent_since_s: float | None = None
     heard_of: bool = False
     masters: set[Address] = field(default_factory=set)
+    left_to_sentinel: tuple[Address, ...] = ()
+
+    @property
+    def excused(self) -> tuple[Address, ...]:
+        return (*self.ignored, *self.left_to_sentinel)
 
     def unsettled(self, master: Address) -> dict[Address, str]:
         """What is still missing at each node, including the new master."""
-        lacking = {address: text for address, text in self.states.items() if text and address not in self.ignored}
+        lacking = {address: text for address, text in self.states.items() if text and address not in self.excused}
         if self.silent_since_s is not None and not self.heard_of:
             return {master: "it does not answer, and no Sentinel has heard it since", **lacking}
         return lacking if self.demoted is None else {master: f"it is a replica of {self.demoted.master}", **lacking}
@@ -158,6 +166,21 @@ def _why_it_stays(run: Run, entry: MasterEntry, master: Address, epoch: int) -> 
     return f", though it has heard of epoch {epoch}: {unresolved(master.host)}"
 
 
+def is_out_of_reach(run: Run, address: Address) -> bool:
+    """Whether a replica was attached and heard by others when the run began, and only this host could not reach it."""
+    state = node_state(run.snapshot, address)
+    return state.condition == Condition.UNREACHABLE and state.lag_bytes is not None
+
+
+def is_loading_now(run: Run, address: Address) -> bool:
+    """Whether a node says that it is loading its data."""
+    try:
+        info = parse_info(run.pool.node(address).query("INFO", timeout_s=1.0))
+    except ServerError:
+        return False
+    return is_loading(NodeView(address, info=info))
+
+
 def was_down(run: Run, address: Address) -> bool:
     """Whether a node was down before the run: it did not answer the module, and a Sentinel saw it down."""
     snapshot = run.snapshot
@@ -185,6 +208,12 @@ def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
     for address in waiting.ignored:
         if waiting.states.get(address):
             run.note(f"{address} was down before and is not waited for")
+    for address in waiting.left_to_sentinel:
+        if waiting.states.get(address):
+            run.note(
+                f"{address} cannot be reached from here and is not waited for. Sentinel repoints it {when_repointed(run.snapshot)}; until then it"
+                " replicates through the old master"
+            )
     partial = full is not None and full <= len(waiting.syncing)
     for address in waiting.wanted:
         missing = waiting.states.get(address, "")
@@ -195,7 +224,7 @@ def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
                 "following": not missing,
                 "detail": missing or f"follows {master}",
                 "resync": "unknown" if missing else resync,
-                "excused": address in waiting.ignored,
+                "excused": address in waiting.excused,
             }
         )
 

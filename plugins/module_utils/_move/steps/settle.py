@@ -40,7 +40,16 @@ from ..faults.split_brain import (
 from ..queries.crashes import has_restarted, why_data_are_in_doubt
 from ..queries.outage import notice_stuck_leader
 from ..queries.sentinels import DEAD_SERVER_WAIT_S, SENTINEL_POLL_S, STAYS_WAIT_S, is_reported, poll_sentinels, stays
-from ..queries.settling import NodeStates, notice_silence, poll_nodes, record_replicas, unsettled_sentinels, was_down
+from ..queries.settling import (
+    NodeStates,
+    is_loading_now,
+    is_out_of_reach,
+    notice_silence,
+    poll_nodes,
+    record_replicas,
+    unsettled_sentinels,
+    was_down,
+)
 from ..values import SentinelPoll
 
 RESOLVE_WITHIN_S = STAYS_WAIT_S + RESOLVE_FOR_S
@@ -148,12 +157,19 @@ def _waiting(run: Run, plan: Plan, master: Address) -> _Settling:
             if address and not run.snapshot.same(address, master)
         )
     )
-    asked = tuple(it for it in (master, *wanted) if plan.strategy == Strategy.FENCED or is_asked(run.snapshot, it))
+    remote = tuple(it for it in wanted if is_out_of_reach(run, it))
+    asked = tuple(
+        it
+        for it in (master, *wanted)
+        if it not in remote and (plan.strategy == Strategy.FENCED or is_asked(run.snapshot, it))
+    )
     return _Settling(
         wanted,
         asked,
         ignored=tuple(address for address in wanted if was_down(run, address)),
         unasked=tuple(address for address in wanted if address not in asked),
+        # If Sentinel leads the failover to its end, it tells every replica at once.
+        left_to_sentinel=remote if run.record.promotion == PromotedBy.MODULE else (),
     )
 
 
@@ -290,7 +306,8 @@ def _repoint_unled_replicas(run: Run, plan: Plan, master: Address, waiting: _Set
     if stays_master and (run.record.promotion == PromotedBy.MODULE or nobody_leads):
         strays = waiting.masters - {master} if run.record.split_was_resolved else set()
         for address in waiting.behind | strays:
-            if waiting.orders_sent[address] < MOST_ORDERS:
+            # A node that is loading refuses the order. It is told when it has finished.
+            if waiting.orders_sent[address] < MOST_ORDERS and not is_loading_now(run, address):
                 waiting.orders_sent[address] += 1
                 let_follow_anew(run, plan, address, master)
     is_back = {master, plan.old_master} <= waiting.masters and not run.same_now(master, plan.old_master)

@@ -18,6 +18,7 @@ STAYS = {**MOVED, "outcome": "unchanged", "new_master": ONE, "lossless": None}
 PLANNED = {**MOVED, "outcome": "planned"}
 MOVE = {"action": "move", "strategy": "fenced", "expected_write_stop_ms": 50}
 FINE, WARNED, BAD = ({"name": it[0], "status": it} for it in ("ok", "warning", "critical"))
+WORKING = {"name": "working", "detail": "", "remedy": ""}
 LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief": True}
 
 
@@ -47,11 +48,15 @@ LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief"
             "A run for m would join: L leads.",
         ),
         (answers.OF_FAILOVER, {**MOVED, "failed": True, "msg": "As it was"}, "As it was"),
-        (answers.OF_HEALTH, {"healthy": True, "checks": [FINE, FINE]}, "m is healthy; 1 check passed."),
         (
             answers.OF_HEALTH,
-            {"healthy": False, "checks": [FINE, WARNED, BAD]},
-            "m is not healthy; critical: c; warning: w.",
+            {"healthy": True, "state": WORKING, "checks": [FINE, FINE]},
+            "m is healthy; 1 check passed.",
+        ),
+        (
+            answers.OF_HEALTH,
+            {"healthy": False, "state": {"detail": "Two nodes take writes"}, "checks": [FINE, WARNED, BAD]},
+            "Two nodes take writes. m is not healthy; critical: c; warning: w.",
         ),
         (
             answers.OF_TOPOLOGY,
@@ -64,8 +69,21 @@ LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief"
             {"master": TWO, "arrived": True, "replicas": [{}]},
             "A key that was written on b:2 has arrived on 1 replica.",
         ),
-        (answers.OF_REPLICAS, {"settled": False, "unsettled": [{"detail": "r loads"}]}, "m has not settled: r loads."),
-        (answers.OF_SERVERS, {"settled": False, "missing": [{}]}, "Not every server is back: 1 finding under missing."),
+        (
+            answers.OF_REPLICAS,
+            {"settled": False, "unsettled": [{"name": "r", "detail": "r loads"}]},
+            "m has not settled: r loads.",
+        ),
+        (
+            answers.OF_REPLICAS,
+            {"settled": False, "unsettled": [{"name": "master_settled", "detail": "Dead"}]},
+            "Dead. m has not settled.",
+        ),
+        (
+            answers.OF_SERVERS,
+            {"settled": False, "missing": [{"master_name": "m", "server": None, "detail": "Dead"}]},
+            "Dead. Not every server is back: 1 finding under missing.",
+        ),
         (
             answers.OF_WATCH,
             {**MOVED, "write_gap_ms": 7},
@@ -94,6 +112,8 @@ def test_a_brief_drain_leaves_out_only_masters_that_nothing_is_said_about() -> N
 
 
 def test_a_brief_check_keeps_what_is_not_ok() -> None:
-    short = answers.OF_HEALTH.of({"healthy": False, "checks": [FINE, WARNED, BAD], "snapshot": {}}, SHORT)
+    short = answers.OF_HEALTH.of(
+        {"healthy": False, "state": WORKING, "checks": [FINE, WARNED, BAD], "snapshot": {}}, SHORT
+    )
     assert (short["checks"], "snapshot" in short) == ([WARNED, BAD], False)
     assert answers.OF_HEALTH.of({"msg": "m", "error": "e", "phase": "check"}, SHORT)["error"] == "e"

@@ -14,6 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from unit.builders import (
     R,
     S,
+    replica_entry,
 )
 from unit.situations import (
     BASELINE,
@@ -22,6 +23,7 @@ from unit.situations import (
     case_after,
     nodes_after,
     unreachable,
+    views_after,
 )
 
 
@@ -33,20 +35,39 @@ def baseline_without(address: Address) -> Baseline:
     )
 
 
+SEEN_DOWN = views_after(replicas=(replica_entry(S, master=R, flags=frozenset({"slave", "s_down"})),))
+
 CASES = [
     case_after(id="all", name="nodes_reachable", context=after(), status="ok", details=("all 3 nodes answer",)),
     case_after(
         id="one does not",
         name="nodes_reachable",
+        context=after(SEEN_DOWN, nodes_after(unreachable(S))),
+        status="critical",
+        details=("node 10.0.0.3:6379: Connection refused",),
+        remedy="Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers.",
+    ),
+    case_after(
+        id="one is heard by others",
+        name="nodes_reachable",
         context=after(nodes=nodes_after(unreachable(S))),
         status="critical",
         details=("node 10.0.0.3:6379: Connection refused",),
-        remedy="Start it, or make it reachable; behind NAT or a container network set address_map.",
+        remedy="Make it reachable; behind NAT or a container network set address_map.",
+    ),
+    case_after(
+        id="one is heard by others, as before",
+        name="nodes_reachable",
+        context=after(nodes=nodes_after(unreachable(S)), baseline=baseline_without(S)),
+        status="ok",
+        details=(
+            "10.0.0.3:6379 cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 hears it",
+        ),
     ),
     case_after(
         id="one did not before",
         name="nodes_reachable",
-        context=after(nodes=nodes_after(unreachable(S)), baseline=baseline_without(S)),
+        context=after(SEEN_DOWN, nodes_after(unreachable(S)), baseline=baseline_without(S)),
         status="warning",
         details=("node 10.0.0.3:6379: Connection refused (as in the baseline)",),
     ),

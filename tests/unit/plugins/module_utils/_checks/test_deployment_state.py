@@ -24,12 +24,12 @@ SITUATIONS: dict[str, tuple[Snapshot, str, str]] = {
     "cannot save": (
         snapshot_with(master_node(info={"rdb_last_bgsave_status": "err"})),
         "refusing_writes",
-        f"The master {OM} refuses every write: its last BGSAVE has failed",
+        f"The master {OM} refuses writes: its last BGSAVE has failed",
     ),
     "too few replicas": (
         snapshot_with(master_node(link={"good_replicas": 2}, config=settings(min_replicas_to_write="3"))),
         "refusing_writes",
-        f"The master {OM} refuses every write: 2 of the 3 replicas",
+        f"The master {OM} refuses writes: 2 of the 3 replicas",
     ),
     "failover": (
         snapshot(with_view(1, master=master_entry(flags=frozenset({"master", "failover_in_progress"})))),
@@ -86,7 +86,11 @@ SITUATIONS: dict[str, tuple[Snapshot, str, str]] = {
         "working",
         f"{OM} takes writes",
     ),
-    "no Sentinel": (snapshot(map(dead, views()), []), "unknown", "No Sentinel that answers knows mymaster"),
+    "no Sentinel": (
+        snapshot(map(dead, views()), []),
+        "unknown",
+        "No Sentinel that answers knows a master named 'mymaster'",
+    ),
 }
 
 

@@ -44,9 +44,8 @@ CASES = [
     Case("both are eligible", "replica", before(), "ok", BOTH_ELIGIBLE, ""),
     ineligible(
         "stopped",
-        "Sentinel 10.0.0.1:26379 sees it down (s_down,slave); it cannot be asked: Connection refused",
-        "Start it, or fix its network, and wait until Sentinel sees it again. Start it, or make it reachable; behind NAT or a container network set "
-        "address_map.",
+        "Sentinel 10.0.0.1:26379 sees it down (s_down,slave); it does not answer (Connection refused)",
+        "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers.",
         sentinels=views(replicas=(replica_entry(R, flags=frozenset({"slave", "s_down"})), replica_entry(S))),
         nodes=nodes(unreachable(R)),
     ),
@@ -75,8 +74,8 @@ CASES = [
     ),
     ineligible(
         "without a link",
-        "its link to the master is down",
-        "Fix its replication: look at masterauth, the network and its log.",
+        "it has no link to 10.0.0.1:6379",
+        "Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is blocked.",
         **own_reply(link={"link_up": False}),
     ),
     ineligible(
@@ -88,13 +87,14 @@ CASES = [
     ineligible(
         "chained",
         "it follows 10.0.0.3:6379, not the master",
-        "Let it follow the master directly (Sentinel does so after failover-timeout), or name another target.",
+        "Sentinel repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: "
+        "send it REPLICAOF 10.0.0.1 6379 and CONFIG REWRITE.",
         **own_reply(link={"master": S}),
     ),
     ineligible(
         "lagging",
         "it is 20971520 bytes behind the master, 10485760 are allowed",
-        "Wait until it has caught up, or raise max_lag_bytes.",
+        "Wait until it has caught up, or raise max_lag_bytes. If it stands still, look for a pause (CLIENT UNPAUSE) or a slow command.",
         nodes=nodes(master_node(link={"offset": 20_972_520}), replica_node(S, link={"applied_offset": 20_972_520})),
     ),
     ineligible(
@@ -105,8 +105,8 @@ CASES = [
     ),
     ineligible(
         "synchronising",
-        "it is in the middle of a full synchronisation",
-        "Wait until its synchronisation has ended.",
+        "it is in a full synchronisation: 0 bytes received",
+        "Wait. If it begins again and again, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
         **own_reply(link={"sync_in_progress": True, "link_up": False}),
     ),
     ineligible(
@@ -146,8 +146,8 @@ CASES = [
     ),
     ineligible(
         "a master itself",
-        "it says that it is a master itself",
-        "Look at the deployment with topology_info: two nodes say that they are masters.",
+        "it is a second master",
+        "Wait: Sentinel demotes 10.0.0.2:6379 within about 20 s. It has no writes of its own, so nothing is lost.",
         **own_reply(link={"role": "master", "master": None}),
     ),
     reserved(
@@ -264,8 +264,11 @@ CASES = [
         "fit_replicas",
         before(nodes=nodes(unreachable(R)), thresholds={"min_fit_replicas": 2}),
         "critical",
-        ("1 of 2 replicas is eligible, 2 are wanted (10.0.0.2:6379: it cannot be asked: Connection refused)",),
-        "Start it, or make it reachable; behind NAT or a container network set address_map.",
+        (
+            "1 of 2 replicas is eligible, 2 are wanted (10.0.0.2:6379: it cannot be reached from here"
+            " (Connection refused), but Sentinel 10.0.0.1:26379 hears it)",
+        ),
+        "Make it reachable; behind NAT or a container network set address_map.",
     ),
     Case(
         "more are wanted than there are",
@@ -281,8 +284,9 @@ CASES = [
         before([replace(views()[0], master=LEADING), *views()[1:]], nodes(unreachable(R), unreachable(S))),
         "warning",
         (
-            "0 of 2 replicas are eligible, 1 is wanted (10.0.0.2:6379: it cannot be asked: Connection refused; 10.0.0.3:6379: it cannot be asked: Connection "
-            "refused) (a failover is in progress)",
+            "0 of 2 replicas are eligible, 1 is wanted (10.0.0.2:6379: it cannot be reached from here"
+            " (Connection refused), but Sentinel 10.0.0.1:26379 hears it; 10.0.0.3:6379: it cannot be reached from here"
+            " (Connection refused), but Sentinel 10.0.0.1:26379 hears it) (a failover is in progress)",
         ),
     ),
     Case(

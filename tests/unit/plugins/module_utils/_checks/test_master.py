@@ -27,7 +27,27 @@ LEADING = master_entry(flags=frozenset({"master", "failover_in_progress"}), fail
 TOOK_OVER = master_node(link={"replid": "b" * 40, "replid2": "a" * 40, "second_offset": 901})
 
 
+SAVE_IT = (
+    "Sentinel makes it a replica within about 20 s, and then the writes that only 10.0.0.3:6379 has are lost. If they may matter, stop it now and"
+    " save its data."
+)
+
 CASES = [
+    Case("it saves", "master_writable", before(), "ok", ("10.0.0.1:6379 has no failed save that stops writes",), ""),
+    Case(
+        "it cannot save",
+        "master_writable",
+        before(nodes=nodes(master_node(info={"rdb_last_bgsave_status": "err"}))),
+        "critical",
+        ("the master 10.0.0.1:6379 refuses writes: its last BGSAVE has failed",),
+    ),
+    Case(
+        "it is loading",
+        "master_role",
+        before(nodes=nodes(master_node(info={"loading": "1"}))),
+        "critical",
+        ("the master 10.0.0.1:6379 has restarted and is loading its data",),
+    ),
     Case("a master", "master_role", before(), "ok", ("10.0.0.1:6379 is a master",), ""),
     Case(
         "it does not answer",
@@ -52,40 +72,32 @@ CASES = [
         "master_role",
         before(nodes=nodes(master_node(S))),
         "critical",
-        ("the Sentinels report 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it holds no data",),
-        "It was started without replicaof, and holds no data. Sentinel makes it a replica within about 20 s: wait, and look again with topology_info.",
+        ("10.0.0.3:6379 is a second master",),
+        "Wait: Sentinel demotes 10.0.0.3:6379 within about 20 s. It has no writes of its own, so nothing is lost.",
     ),
     Case(
         "the old master came back, and wrote nothing",
         "master_role",
         before(nodes=nodes(TOOK_OVER, master_node(S, link={"offset": 900}))),
         "critical",
-        (
-            "the Sentinels report 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it has the same history, and has taken no write since "
-            "10.0.0.1:6379 took over",
-        ),
-        "It came back as a master. Sentinel makes it a replica within about 20 s, and nothing is lost: wait, and look again with topology_info.",
+        ("10.0.0.3:6379 is a second master",),
+        "Wait: Sentinel demotes 10.0.0.3:6379 within about 20 s. It has no writes of its own, so nothing is lost.",
     ),
     Case(
         "the old master was cut off, and wrote",
         "master_role",
         before(nodes=nodes(TOOK_OVER, master_node(S, link={"offset": 950}))),
         "critical",
-        (
-            "the Sentinels report 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it has the same history, and 50 bytes were written to it since "
-            "10.0.0.1:6379 took over",
-        ),
-        "It came back, or was cut off. Sentinel makes it a replica within about 20 s, and then the writes that only it has are lost. If they may matter, "
-        "stop it now and save its data, before anything else.",
+        ("10.0.0.3:6379 is a second master, and has written 50 bytes since 10.0.0.1:6379 took over",),
+        SAVE_IT,
     ),
     Case(
         "a second master of the same history, with data",
         "master_role",
         before(nodes=nodes(master_node(S, info={"loading": "0", "db0": "keys=1"}))),
         "critical",
-        (
-            "the Sentinels report 10.0.0.1:6379, but 10.0.0.3:6379 says it is a master, too; it may hold writes that the other master lacks",
-        ),
+        ("10.0.0.3:6379 is a second master",),
+        SAVE_IT,
     ),
     Case(
         "it would stay writable",
@@ -107,24 +119,24 @@ CASES = [
         name="one_master",
         context=after(nodes=nodes_after(master_node(S))),
         status="critical",
-        details=("10.0.0.2:6379, 10.0.0.3:6379 all say that they are masters; the Sentinels report 10.0.0.2:6379",),
-        remedy="Sentinel demotes those that it does not name within about 20 s: wait and look again. What is written to them meanwhile is lost.",
+        details=("Two nodes take writes: 10.0.0.2:6379, 10.0.0.3:6379. The Sentinels report 10.0.0.2:6379",),
+        remedy="Check again in ten seconds. If it stays so, run redis_ha.sentinel.failover again: it finishes an interrupted switchover.",
     ),
     case_after(
         id="none",
         name="one_master",
         context=after(nodes=nodes_after(follower(R))),
         status="critical",
-        details=("no node says that it is a master; the Sentinels report 10.0.0.2:6379",),
-        remedy="Run redis_ha.sentinel.failover again: it finishes what was interrupted. Sentinel itself takes much longer.",
+        details=("No node takes writes: the Sentinels report 10.0.0.2:6379, which is a replica of 10.0.0.2:6379",),
+        remedy="Check again in ten seconds. If it stays so, run redis_ha.sentinel.failover again: it finishes an interrupted switchover.",
     ),
     case_after(
         id="another one",
         name="one_master",
         context=after(nodes=nodes_after(follower(R), master_node(S))),
         status="critical",
-        details=("10.0.0.3:6379 says that it is the master; the Sentinels report 10.0.0.2:6379",),
-        remedy="Wait ten seconds and look again. If they still differ, run redis_ha.sentinel.failover with expected_master.",
+        details=("10.0.0.3:6379 takes writes, but the Sentinels report 10.0.0.2:6379",),
+        remedy="Check again in ten seconds. If it stays so, run redis_ha.sentinel.failover again: it finishes an interrupted switchover.",
     ),
 ]
 

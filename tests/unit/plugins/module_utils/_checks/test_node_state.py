@@ -29,7 +29,7 @@ SPLIT = {"replid": "b" * 40, "replid2": "a" * 40, "second_offset": 901}
         ([replica_node(R, info=BGSAVE_FAILED, config={"save": ""})], "in_sync", "follows"),
         ([replica_node(R, info={"aof_enabled": "1", "aof_last_write_status": "err"})], "cannot_save", "append-only"),
         ([replica_node(R, link=DOWN, info={"loading": "1", "loading_loaded_bytes": "5"})], "loading", "data: 5 bytes"),
-        ([replica_node(R, link={**DOWN, "sync_in_progress": True})], "syncing", "no byte yet"),
+        ([replica_node(R, link={**DOWN, "sync_in_progress": True})], "syncing", "0 bytes received"),
         ([replica_node(R, link={**DOWN, "link_down_s": 7})], "link_down", f"has no link to {OM} for 7 s"),
         ([replica_node(R, link={"replid": "c" * 40})], "link_down", "has not connected to the master since"),
         ([replica_node(R, link=DOWN, role=Role("replica", 0, OM, "handshake"))], "connecting", "(handshake)"),

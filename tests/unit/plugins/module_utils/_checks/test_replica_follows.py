@@ -15,11 +15,12 @@ from unit.situations import (
     case_after,
     follower,
     nodes_after,
+    unreachable,
 )
 
 SENTINEL_WILL = (
-    "Sentinel makes it follow the master within failover-timeout. By hand, if no write that only it has is needed: REPLICAOF the master, then CONFIG REWRITE "
-    "on it."
+    "Sentinel repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: "
+    "send it REPLICAOF 10.0.0.2 6379 and CONFIG REWRITE."
 )
 
 
@@ -30,8 +31,8 @@ CASES = [
         context=after(),
         status="ok",
         details=(
-            "10.0.0.1:6379 follows 10.0.0.2:6379, link up, 0 bytes behind",
-            "10.0.0.3:6379 follows 10.0.0.2:6379, link up, 0 bytes behind",
+            "10.0.0.1:6379 follows 10.0.0.2:6379, 0 bytes behind",
+            "10.0.0.3:6379 follows 10.0.0.2:6379, 0 bytes behind",
         ),
     ),
     case_after(
@@ -39,15 +40,15 @@ CASES = [
         name="replica_follows",
         context=after(nodes=nodes_after(master_node(OM))),
         status="critical",
-        details=("10.0.0.1:6379 says that it is a master",),
-        remedy=SENTINEL_WILL,
+        details=("10.0.0.1:6379 is a second master",),
+        remedy="Wait: Sentinel demotes 10.0.0.1:6379 within about 20 s. It has no writes of its own, so nothing is lost.",
     ),
     case_after(
         id="chained",
         name="replica_follows",
         context=after(nodes=nodes_after(follower(S, link={"master": OM}))),
         status="critical",
-        details=("10.0.0.3:6379 is chained: it follows 10.0.0.1:6379",),
+        details=("10.0.0.3:6379 follows 10.0.0.1:6379, not the master",),
         remedy=SENTINEL_WILL,
     ),
     case_after(
@@ -55,23 +56,25 @@ CASES = [
         name="replica_follows",
         context=after(nodes=nodes_after(follower(S, link={"master": GONE}))),
         status="critical",
-        details=("10.0.0.3:6379 does not follow the master: it follows 10.0.0.9:6379",),
+        details=("10.0.0.3:6379 follows 10.0.0.9:6379, not the master",),
     ),
     case_after(
         id="no link",
         name="replica_follows",
         context=after(nodes=nodes_after(follower(S, link={"link_up": False, "link_down_s": 12}))),
         status="critical",
-        details=("10.0.0.3:6379 has no link to the master for 12 s",),
-        remedy="Fix its replication: look at masterauth, the network and its log.",
+        details=("10.0.0.3:6379 has no link to 10.0.0.2:6379 for 12 s",),
+        remedy="Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is blocked.",
     ),
     case_after(
         id="a link from before the promotion",
         name="replica_follows",
         context=after(nodes=nodes_after(follower(S, link={"replid": "e" * 40}))),
         status="critical",
-        details=("10.0.0.3:6379 calls its link up, but it has not connected to the master since the promotion",),
-        remedy="Fix its replication: look at masterauth, the network and its log.",
+        details=(
+            "10.0.0.3:6379 calls its link to 10.0.0.2:6379 up, but it has not connected to the master since the promotion",
+        ),
+        remedy="Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is blocked.",
     ),
     case_after(
         id="synchronising",
@@ -80,8 +83,8 @@ CASES = [
             nodes=nodes_after(follower(S, link={"link_up": False, "sync_in_progress": True, "sync_left_bytes": 4711}))
         ),
         status="critical",
-        details=("10.0.0.3:6379 is in the middle of a full synchronisation, 4711 bytes left",),
-        remedy="Wait until its synchronisation has ended.",
+        details=("10.0.0.3:6379 is in a full synchronisation: 4,711 bytes left",),
+        remedy="Wait. If it begins again and again, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
     ),
     case_after(
         id="loading",
@@ -99,7 +102,7 @@ CASES = [
         ),
         status="critical",
         details=("10.0.0.3:6379 stands still at offset 1250, the master was at 1300",),
-        remedy="Look for a pause (CLIENT UNPAUSE) or a command that blocks it, and at its log.",
+        remedy="Wait until it has caught up, or raise max_lag_bytes. If it stands still, look for a pause (CLIENT UNPAUSE) or a slow command.",
     ),
     case_after(
         id="behind, and moving",
@@ -110,8 +113,8 @@ CASES = [
         ),
         status="ok",
         details=(
-            "10.0.0.1:6379 follows 10.0.0.2:6379, link up, 0 bytes behind",
-            "10.0.0.3:6379 follows 10.0.0.2:6379, link up, 50 bytes behind",
+            "10.0.0.1:6379 follows 10.0.0.2:6379, 0 bytes behind",
+            "10.0.0.3:6379 follows 10.0.0.2:6379, 50 bytes behind",
         ),
     ),
     case_after(
@@ -124,7 +127,7 @@ CASES = [
         ),
         status="critical",
         details=("10.0.0.3:6379 is 50 bytes behind the master, 49 are allowed",),
-        remedy="Wait until it has caught up, or raise max_lag_bytes.",
+        remedy="Wait until it has caught up, or raise max_lag_bytes. If it stands still, look for a pause (CLIENT UNPAUSE) or a slow command.",
     ),
     case_after(
         id="nobody",
@@ -132,6 +135,18 @@ CASES = [
         context=after(),
         status="ok",
         details=("every replica follows the master itself, not another replica",),
+    ),
+    case_after(
+        id="one that only Sentinel can tell",
+        name="no_chain",
+        context=after(
+            nodes=nodes_after(unreachable(S), follower(OM, link={"attached": (AttachedReplica(S, "online", 1300, 0),)}))
+        ),
+        status="ok",
+        details=(
+            "10.0.0.3:6379 is chained behind the replica 10.0.0.1:6379 and cannot be reached from here; Sentinel repoints it about 60 s after the"
+            " switchover (failover-timeout)",
+        ),
     ),
     case_after(
         id="somebody",

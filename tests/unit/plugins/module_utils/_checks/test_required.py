@@ -26,6 +26,8 @@ BEYOND_A_PLAN = {
     "replication_login",
     # Only some servers tell this, and only to a user who may ask. The promotion does not need it.
     "sentinel_user",
+    # The move is the cure.
+    "master_writable",
 }
 """Checks that fail for reasons that a plan cannot see."""
 

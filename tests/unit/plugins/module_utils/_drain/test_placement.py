@@ -367,7 +367,7 @@ def test_a_master_without_an_eligible_preferred_replica_goes_elsewhere() -> None
     plan = preferring([down, deployment("cache-2", H1, H4)], H3)
     assert where(plan) == {"cache-1": H2, "cache-2": H4}
     first, second = drain_result(plan, request(H1), {}, check_mode=True)["masters"]
-    assert f"prefer: {H3}:7001 is passed over: its link to the master is down" in first["notes"]
+    assert any(it.startswith(f"prefer: {H3}:7001 is passed over: it has no link to") for it in first["notes"])
     assert f"prefer: no replica of cache-2 is on {H3}" in second["notes"]
 
 

@@ -106,7 +106,7 @@ def test_a_master_that_stays_is_not_called_the_only_one_right_after_a_plain_fail
     world.advance(4.0)
     result = run(world, target=R)
     assert (result["outcome"], masters(world)) == ("unchanged", [OM, R])
-    assert f"{OM} says it is a master, too" in result["notes"][-1]
+    assert "warning: Two nodes take writes" in result["notes"][-1]
 
 
 def test_a_master_that_stays_and_does_not_answer_is_named() -> None:

@@ -327,7 +327,7 @@ def test_a_master_that_is_dead_beyond_doubt_is_moved_plainly_where_it_is_expecte
     else:
         error = refusal(heard(ms), strategy="plain", expected_master=expected)
         assert error.code == "master_not_down"
-        assert "by itself within some seconds" in error.remedy
+        assert ("strategy=plain" if ms >= 3000 else "by itself within some seconds") in error.remedy
 
 
 @pytest.mark.parametrize("avoid", [("10.9.9.9",), ("nobody", "10.0.0.99")])

@@ -48,7 +48,7 @@ def test_among_preferred_hosts_the_priority_decides_and_not_their_order() -> Non
 
 PASSED_OVER: dict[str, tuple[NodeView, dict[str, Any], str]] = {
     "priority 0": (replica_node(S, link={"priority": 0}), {}, "its replica-priority is 0"),
-    "link down": (replica_node(S, link={"link_up": False}), {}, "its link to the master is down"),
+    "link down": (replica_node(S, link={"link_up": False}), {}, "it has no link to 10.0.0.1:6379"),
     "unreachable": (NodeView(S, error="Connection refused", error_code="unreachable"), {}, "it is unreachable"),
     "skipped writes": (replica_node(S, info={"unexpected_error_replies": "2"}), {}, "it could not run commands"),
     "too few replicas": (

@@ -43,7 +43,7 @@ DISAGREEING = examined(snapshot([sentinel_view(L0), sentinel_view(L1), sentinel_
 def test_a_row_has_what_was_seen() -> None:
     assert cells(WELL) == [str(OM), "2 of 2", "0", "3 of 3", str(R), "ok"]
     assert cells(LAGGING) == [str(OM), "1 of 2", "20,000,000", "3 of 3", str(R), "warning: replica"]
-    assert cells(DISAGREEING)[:5] == ["not agreed on", "0 of 2", "-", "2 of 3", "-"]
+    assert cells(DISAGREEING)[:5] == ["not agreed on", "2 of 2", "-", "2 of 3", "-"]
     assert cells(DISAGREEING)[5].startswith("critical: sentinels_agree")
 
 
@@ -74,7 +74,9 @@ def test_only_the_five_worst_get_details() -> None:
     result = status_result(masters, False, "never")
     detailed = [name for name, row in result["masters"].items() if row["details"]]
     assert detailed == ["slow0", "slow1", "slow2", "slow3", "split"]
-    assert result["msg"].startswith("8 masters: 1 critical, 6 warning, 1 ok; the worst is split, sentinels_agree: ")
+    assert result["msg"] == (
+        "10.0.0.1:6379 takes writes, but some Sentinels report 10.0.0.2:6379. 8 masters: 1 critical, 6 warning, 1 ok; the worst is split."
+    )
     assert "2 more" in status_lines(result["masters"])[-1]
     assert set(OF_STATUS.of(result, {"brief": True})["masters"]) == set(masters) - {"well"}
 

@@ -42,44 +42,50 @@ STATES: list[tuple[str, NodeView, NodeView | None, str, tuple[int | None, int | 
         "catching_up",
         replica_node(R, link={"applied_offset": 1000}),
         master_node(link={"offset": 2_001_000}),
-        "catches up: 2,000,000 bytes behind",
+        "is 2000000 bytes behind the master, 1000 are allowed",
         (None, None, None),
     ),
-    ("unreachable", unreachable(R), None, "cannot be asked: Connection refused", (None, None, None)),
-    ("is_master", master_node(R), None, "says that it is a master itself", (None, None, None)),
+    (
+        "unreachable",
+        unreachable(R),
+        None,
+        "cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 hears it",
+        (None, None, None),
+    ),
+    ("is_master", master_node(R), None, "is a second master", (None, None, None)),
     (
         "loading",
         replica_node(R, info={"loading": "1", "loading_loaded_bytes": "250", "loading_total_bytes": "1000"}),
         None,
-        "loads the data it has received: 250 of 1,000 bytes (25 %)",
+        "is loading its data: 250 of 1,000 bytes (25 %)",
         (250, 1000, 25.0),
     ),
     (
         "loading",
         replica_node(R, info={"loading": "0", "async_loading": "1"}),
         None,
-        "loads the data it has received: no byte yet",
+        "is loading its data",
         (None, None, None),
     ),
     (
         "full_sync",
         replica_node(R, link={**SYNCING, "sync_read_bytes": 600, "sync_total_bytes": 800}),
         None,
-        "full synchronisation: 600 of 800 bytes (75 %) received",
+        "is in a full synchronisation: 600 of 800 bytes (75 %) received",
         (600, 800, 75.0),
     ),
     (
         "full_sync",
         replica_node(R, link={**SYNCING, "sync_read_bytes": 600, "sync_total_bytes": 0}),
         None,
-        "full synchronisation: 600 bytes received",
+        "is in a full synchronisation: 600 bytes received",
         (600, None, None),
     ),
     (
         "full_sync",
         replica_node(R, link={**SYNCING, "sync_read_bytes": 0, "sync_total_bytes": -1, "sync_left_bytes": 5000}),
         None,
-        "full synchronisation: 5,000 bytes left",
+        "is in a full synchronisation: 5,000 bytes left",
         (None, None, None),
     ),
     (
@@ -100,28 +106,28 @@ STATES: list[tuple[str, NodeView, NodeView | None, str, tuple[int | None, int | 
         "full_sync",
         replica_node(R, link={**SYNCING, "sync_read_bytes": 5000, "sync_total_bytes": 0}),
         saving_for(R, current_save_keys_processed="3", current_save_keys_total="12"),
-        "full synchronisation: 5,000 bytes received, 3 of 12 keys (25 %)",
+        "is in a full synchronisation: 5,000 bytes received, 3 of 12 keys (25 %)",
         (5000, None, None),
     ),
     (
         "full_sync",
         replica_node(R, link={**SYNCING, "sync_read_bytes": 5000, "sync_total_bytes": 0}),
         saving_for(R),
-        "full synchronisation: 5,000 bytes received",
+        "is in a full synchronisation: 5,000 bytes received",
         (5000, None, None),
     ),
     (
         "connecting",
         replica_node(R, role=Role("replica", 1000, OM, "handshake"), link={"link_up": False}),
         None,
-        f"is connecting to {OM} (handshake)",
+        f"has no link to {OM}, and is connecting (handshake)",
         (None, None, None),
     ),
     (
         "link_down",
         replica_node(R, role=Role("replica", 1000, OM, "connect"), link={"link_up": False, "link_down_s": 7}),
         None,
-        f"its link to {OM} has been down for 7 s (connect)",
+        f"has no link to {OM} for 7 s",
         (None, None, None),
     ),
     (
@@ -135,7 +141,7 @@ STATES: list[tuple[str, NodeView, NodeView | None, str, tuple[int | None, int | 
         "follows_another",
         replica_node(R, link={**SYNCING, "master": S, "sync_read_bytes": 1, "sync_total_bytes": 4}),
         None,
-        f"follows {S}, not {OM}; full synchronisation: 1 of 4 bytes (25 %) received",
+        f"follows {S}, not the master, and is in a full synchronisation: 1 of 4 bytes (25 %) received",
         (1, 4, 25.0),
     ),
 ]
@@ -157,7 +163,7 @@ def test_what_a_replica_does(
     assert (row["received_bytes"], row["total_bytes"], row["percent"]) == amounts
     assert row["in_sync"] is (state == "in_sync") is progress.settled
     assert bool(row["remedy"]) is (state != "in_sync")
-    told = [check.detail for check in progress.unsettled if str(R) in check.detail]
+    told = [check.detail for check in progress.unsettled if check.name == "replica_in_sync" and str(R) in check.detail]
     assert told == ([] if progress.settled else [f"replica {R} {detail}"])
 
 
@@ -175,14 +181,19 @@ def test_an_excused_replica_is_reported_and_not_waited_for() -> None:
             [sentinel_view(L0), sentinel_view(L1, current=R), sentinel_view(L2)],
             master_node(),
             "master_settled",
-            f"the Sentinels report different masters of mymaster: {OM} and {R}",
+            f"{OM} takes writes, but some Sentinels report {R}",
         ),
-        (None, unreachable(OM), "master_settled", f"master {OM} cannot be asked: Connection refused"),
+        (
+            None,
+            unreachable(OM),
+            "master_settled",
+            f"The master {OM} cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 hears it",
+        ),
         (
             None,
             replica_node(OM),
             "master_settled",
-            f"the Sentinels report {OM} as the master, and it says that it is a replica",
+            f"No node takes writes: the Sentinels report {OM}, which is a replica of {OM}",
         ),
         (
             [
@@ -228,7 +239,7 @@ def test_nobody_who_knows_the_master_is_an_error_at_once() -> None:
     said = nobody_knows(result)
     assert said["failed"]
     assert said["error"] == "master_unknown"
-    assert said["msg"].startswith("no Sentinel that answers knows a master named 'mymaster' (Sentinel ")
+    assert said["msg"].startswith("No Sentinel that answers knows a master named 'mymaster' (Sentinel ")
 
 
 # ---- the watch -----------------------------------------------------------------------------------------------------
@@ -293,7 +304,8 @@ def test_giving_up_says_what_is_left_and_what_to_do() -> None:
     said = gave_up(Verdict.STALLED, look(unreachable(R)), 12.3)
     assert (said["failed"], said["error"]) == (True, "replicas_stalled")
     assert said["msg"] == (
-        f"Gave up after 12 s: nothing has changed for too long. Still missing: replica {R} cannot be asked: Connection refused. {said['remedy']}"
+        f"Gave up after 12 s: nothing has changed for too long. Still missing: replica {R}"
+        f" cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 hears it. {said['remedy']}"
     )
-    assert said["remedy"].startswith("Start it, or make it reachable; it then follows by itself.")
+    assert said["remedy"].startswith("Make it reachable;")
     assert gave_up(Verdict.TIMED_OUT, look(unreachable(R)), 12.3)["error"] == "replicas_timeout"

@@ -70,13 +70,13 @@ def test_nobody_waits_for_the_old_run_id_of_a_sentinel_that_came_back() -> None:
 
 
 CASES: dict[str, tuple[Snapshot, str]] = {
-    "a node is down": (with_node(NodeView(S, error="refused")), f"{S} does not answer (refused)"),
+    "a node is down": (with_node(NodeView(S, error="refused")), f"{S} cannot be reached from here (refused)"),
     "nobody lists it": (snapshot(nodes=[master_node(), replica_node(R)]), f"{S} is listed by no Sentinel"),
-    "it loads": (with_node(replica_node(S, info={"loading": "1"})), f"{S} loads its data"),
-    "it came back as a master": (with_node(master_node(S)), f"{S} says that it is a master"),
-    "the master is none": (with_node(replica_node(OM)), f"{OM} is named as master and is none yet"),
+    "it loads": (with_node(replica_node(S, info={"loading": "1"})), f"{S} is loading its data"),
+    "it came back as a master": (with_node(master_node(S)), f"{S} is a second master"),
+    "the master is none": (with_node(replica_node(OM)), f"{OM} is reported as master but is a replica"),
     "it follows another": (with_node(replica_node(S, link={"master": R})), f"{S} follows {R}"),
-    "its link is down": (with_node(replica_node(S, link={"link_up": False})), f"{S} has no link to its master"),
+    "its link is down": (with_node(replica_node(S, link={"link_up": False})), f"{S} has no link to {OM}"),
     "it is in a full synchronisation": (
         with_node(replica_node(S, link={"link_up": False, "sync_in_progress": True, "sync_read_bytes": 2048})),
         "2,048 bytes received",
@@ -123,7 +123,7 @@ CASES: dict[str, tuple[Snapshot, str]] = {
         with_sentinel(quorum_ok=False, quorum_detail="NOQUORUM"),
         "without a quorum: NOQUORUM",
     ),
-    "the Sentinels disagree": (with_sentinel(current=R), "the Sentinels do not report one master"),
+    "the Sentinels disagree": (with_sentinel(current=R), f"some Sentinels report {R}"),
 }
 
 
@@ -146,6 +146,29 @@ def test_the_mark_changes_when_a_synchronisation_goes_on() -> None:
         return progress_token({NAME: seen}, missing(seen, ALL, 0))
 
     assert at(10) == at(10) != at(20)
+
+
+def test_the_mark_changes_while_a_node_loads_and_not_while_it_stays_silent() -> None:
+    def mark(seen: Snapshot) -> str:
+        return progress_token({NAME: seen}, missing(seen, ALL, 0))
+
+    def loading(node: Address, loaded: str) -> Snapshot:
+        info = {"loading": "1", "loading_loaded_bytes": loaded}
+        return with_node((master_node if node == OM else replica_node)(node, info=info))
+
+    def silent(silence_ms: int) -> Snapshot:
+        views = [sentinel_view(it, master=master_entry(last_ok_ping_ms=silence_ms)) for it in (L0, L1, L2)]
+        return snapshot(views, [NodeView(OM, error="refused"), replica_node(R), replica_node(S)])
+
+    assert [mark(loading(node, "1")) != mark(loading(node, "2")) for node in (OM, S)] == [True, True]
+    assert mark(silent(5000)) == mark(silent(9000))
+
+
+def test_giving_up_begins_with_the_state_of_the_deployment_and_has_one_remedy() -> None:
+    rows = [row.as_result() for row in missing(with_node(master_node(S)), ALL, 0)]
+    told = gave_up(Verdict.STALLED, {"missing": rows}, 30.0)
+    assert told["msg"].startswith("mymaster: Two nodes take writes: ")
+    assert told["remedy"] == rows[0]["remedy"]
 
 
 def look(text: str = "x") -> dict[str, Any]:
@@ -176,13 +199,13 @@ def test_a_line_is_shown_when_something_changes_and_now_and_then() -> None:
 
 def test_what_is_left_is_said_the_first_of_it_and_how_much_more() -> None:
     rows = [
-        {"master_name": f"m{number}", "server": None, "detail": "down", "remedy": "Start it."} for number in range(5)
+        {"master_name": f"m{number}", "server": "a:1", "detail": "down", "remedy": "Start it."} for number in range(5)
     ]
     told = gave_up(Verdict.STALLED, {"missing": rows}, 30.0)
     assert told["error"] == "servers_stalled"
     assert (
         told["msg"]
-        == "Gave up after 30 s: nothing has changed for too long. Still missing: m0: down; m1: down; m2: down; and 2 more. Start it."
+        == "Gave up after 30 s: nothing has changed for too long. Still missing: m0: a:1 down; m1: a:1 down; m2: a:1 down; and 2 more. Start it."
     )
     assert gave_up(Verdict.TIMED_OUT, {"missing": rows}, 30.0)["error"] == "servers_timeout"
 
@@ -191,7 +214,7 @@ def test_who_does_not_answer_comes_before_those_who_do_not_see_him_and_each_serv
     seen_by = [(f"192.0.2.{number}:26379", "does not see 192.0.2.5:26379 up yet", TIME) for number in range(1, 4)]
     silent = [("192.0.2.5:26379", "does not answer", SILENT), ("192.0.2.5:6379", "does not answer", SILENT)]
     rows = [
-        {"master_name": name, "server": server, "detail": detail, "remedy": remedy}
+        {"master_name": name, "server": server, "detail": detail, "remedy": remedy, "silent": remedy == SILENT}
         for name in ("cart", "shop")
         for server, detail, remedy in [*seen_by, *silent]
     ]

@@ -1,0 +1,232 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Puts the state of the deployment before its symptoms, and gives them one remedy.
+
+A dead master shows as a missing Sentinel, a lost link and a node that does not answer. The remedy for each of these alone would do harm.
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from .._model.errors import FailoverError, RefusedError
+from .._model.identity import holds_data, own_nodes
+from .._model.request import Request, command
+from .._model.snapshot import Snapshot
+from .deployment_state import DeploymentState, Situation, deployment_state
+from .eligibility import assess_replicas
+from .master import has_restarted_as_replica
+from .node_remedies import FIX_THE_DISK, has_own_writes, node_remedy
+from .node_state import Condition, NodeState, node_state, why_cannot_save
+from .result import CRITICAL, OK, Check
+
+_OF_SENTINELS = {
+    *("sentinels_missing", "sentinel_unreachable", "sentinels_disagree", "sentinels_apart", "no_quorum"),
+    *("sentinels_reachable", "sentinels_agree", "known_sentinels", "quorum"),
+}
+_OF_NODES = {
+    *("node_unreachable", "master_is_replica", "master_loading", "master_not_down", "master_unstable", "two_masters"),
+    *("no_replica", "no_suitable_replica", "no_lossless_way"),
+    *("master_seen", "master_role", "one_master", "nodes_reachable", "move_possible"),
+    *("fit_replicas", "replica", "known_replicas", "replica_follows"),
+}
+_WITHOUT_ONE_MASTER = frozenset(_OF_SENTINELS | _OF_NODES)
+"""The error codes and checks that follow from having no master, or the wrong one."""
+
+DO_NOT_START = (
+    "Do not start it yet, nor its host: the replicas would copy what it had saved, and lose every newer write."
+)
+
+
+class Diagnosis(NamedTuple):
+    """What is wrong with a deployment as a whole.
+
+    Attributes:
+        headline: Its state, without a full stop.
+        remedy: The one thing to do; empty if each finding has the right remedy itself.
+        symptoms: The error codes and checks for which ``remedy`` holds.
+    """
+
+    headline: str
+    remedy: str = ""
+    symptoms: frozenset[str] = _WITHOUT_ONE_MASTER
+
+    def explains(self, name: str) -> bool:
+        return bool(self.remedy) and name in self.symptoms
+
+    def before(self, text: str) -> str:
+        """A text that begins with the state, and says it once."""
+        server, _colon, error = text.removeprefix("node ").partition(": ")
+        if text.lower() in self.headline.lower() or (
+            f"master {server} " in self.headline and f"({error})" in self.headline
+        ):
+            return self.headline
+        return text if text.lower().startswith(self.headline.lower()) else f"{self.headline}; {text}"
+
+
+def diagnose(snapshot: Snapshot, request: Request | None = None) -> Diagnosis | None:
+    """The diagnosis of a deployment that is not one working master. A command in its remedy keeps what ``request`` asks for.
+
+    ``None`` also during a failover, and if the collection is only denied access: the findings say that themselves.
+    """
+    state = deployment_state(snapshot)
+    if state.situation in (Situation.WORKING, Situation.FAILING_OVER, Situation.UNKNOWN):
+        return None
+    request = request or Request(snapshot.master_name)
+    if state.situation == Situation.REFUSING_WRITES:
+        return Diagnosis(state.headline, _if_refusing(snapshot, request), frozenset({"master_seen", "master_writable"}))
+    if state.situation == Situation.TWO_MASTERS:
+        return Diagnosis(
+            state.headline, _if_two_masters(snapshot, state), _WITHOUT_ONE_MASTER | {"foreign_node", "foreign_nodes"}
+        )
+    if state.situation == Situation.MASTER_UNREACHABLE:
+        denied = any(node_state(snapshot, it).condition == Condition.NO_ACCESS for it in state.reported)
+        return None if denied else Diagnosis(state.headline)
+    return Diagnosis(state.headline, _without_master(snapshot, state, request))
+
+
+def diagnosed(snapshot: Snapshot, error: FailoverError, request: Request | None = None) -> FailoverError:
+    """A refusal that begins with the state of the deployment. Its code stays, and ``seen`` keeps every reason."""
+    found = diagnose(snapshot, request)
+    if found is None or deployment_state(snapshot).situation == Situation.FAILOVER_STUCK:
+        # The result of a run names a stuck failover itself, also one that gets stuck later.
+        return error
+    message, remedy = error.message, error.remedy
+    if found.explains(error.code):
+        message, remedy = next((it["detail"] for it in error.seen.get("reasons", ())), message), found.remedy
+    return RefusedError(error.code, found.before(message), remedy, error.phase, error.seen)
+
+
+def diagnosed_checks(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
+    """The same findings. The first critical one begins with the state of the deployment, and every symptom has its remedy."""
+    found = diagnose(snapshot)
+    if found is None:
+        return list(checks)
+    first = next((it for it in checks if it.status == CRITICAL), None)
+    return [
+        replace(
+            it,
+            detail=found.before(it.detail) if it is first else it.detail,
+            remedy=found.remedy if it.status != OK and found.explains(it.name) else it.remedy,
+        )
+        for it in checks
+    ]
+
+
+def _if_refusing(snapshot: Snapshot, request: Request) -> str:
+    master = snapshot.node(snapshot.master_address)
+    if master is None or not why_cannot_save(master):
+        return ""
+    if not _has_eligible_replica(snapshot, request):
+        return FIX_THE_DISK
+    return f"{FIX_THE_DISK} Or move the master away: {_failover(snapshot, request)}"
+
+
+def _if_two_masters(snapshot: Snapshot, state: DeploymentState) -> str:
+    choose = f"To see what each node has and to choose the master, run: {_recover(snapshot)}"
+    others = [snapshot.node(it) for it in state.masters if not snapshot.same(it, snapshot.master_address)]
+    named = snapshot.node(snapshot.master_address)
+    if named is None or not named.is_master:
+        return choose
+    written = [it for it in others if it is not None and has_own_writes(snapshot, it)]
+    worst = (written or [it for it in others if it is not None])[0]
+    remedy = node_remedy(snapshot, NodeState(worst.address, Condition.SECOND_MASTER, ""))
+    return f"{remedy} {choose}" if written else remedy
+
+
+def _without_master(snapshot: Snapshot, state: DeploymentState, request: Request) -> str:
+    if state.situation == Situation.MASTER_DEAD:
+        return _if_dead(snapshot, request)
+    if state.situation == Situation.MASTER_LOADING:
+        if not any(holds_data(it) and not it.is_master for it in own_nodes(snapshot)):
+            return "Wait until it has loaded its data."
+        return f"This is urgent: once it has loaded its files, the replicas copy them and lose every newer write. Run at once: {_recover(snapshot)}"
+    if state.situation == Situation.FAILOVER_STUCK or _is_half_moved(snapshot):
+        return ""
+    if state.situation == Situation.NO_MASTER:
+        return f"Do not make it a master by hand: the others would copy its data. To promote the node with the newest data, run: {_recover(snapshot)}"
+    if any(snapshot.same(it, state.masters[0]) for it in state.reported):
+        # Why some Sentinels differ from the others is the finding of ``sentinels_agree``.
+        return ""
+    named = node_state(snapshot, state.reported[0])
+    dead = (
+        f"Do not start {named.address} yet: it would be a second master. " if named.condition == Condition.DEAD else ""
+    )
+    return f"{dead}To lead the Sentinels to {state.masters[0]}, run: {_recover(snapshot)}"
+
+
+def _is_half_moved(snapshot: Snapshot) -> bool:
+    """Whether the reported master follows a listed node that is a master or follows it in turn. The module ``failover`` finishes that."""
+    named = snapshot.node(snapshot.master_address)
+    followed = snapshot.node(named.role.master) if named is not None and named.role is not None else None
+    if named is None or followed is None or followed.role is None or has_restarted_as_replica(snapshot, named):
+        return False
+    return followed.is_master or (followed is not named and snapshot.same(followed.role.master, named.address))
+
+
+def _if_dead(snapshot: Snapshot, request: Request) -> str:
+    can_fail_over = _has_majority(snapshot) and all(view.quorum_ok for view in snapshot.monitoring_sentinels)
+    if snapshot.master_address is None or not can_fail_over or not _has_eligible_replica(snapshot, request):
+        return f"{DO_NOT_START} Sentinel cannot replace it. To promote the node with the newest data, run: {_recover(snapshot)}"
+    return (
+        f"{DO_NOT_START} Sentinel replaces it after {snapshot.down_after_ms // 1000} s of silence. To promote a replica sooner, without the writes"
+        f" that were not replicated, run: {_failover(snapshot, request, 'plain')}"
+    )
+
+
+def _has_majority(snapshot: Snapshot) -> bool:
+    return 2 * len(snapshot.monitoring_sentinels) > len(snapshot.sentinels)
+
+
+def _has_eligible_replica(snapshot: Snapshot, request: Request) -> bool:
+    return any(
+        it.eligible and node_state(snapshot, it.address).condition != Condition.DEAD
+        for it in assess_replicas(snapshot, request.max_lag_bytes)
+    )
+
+
+def _failover(snapshot: Snapshot, request: Request, strategy: str = "") -> str:
+    answering = [view.address for view in snapshot.reachable_sentinels]
+    return command(
+        "failover",
+        answering,
+        snapshot.master_name,
+        expected_master=snapshot.master_address,
+        strategy=strategy,
+        min_sentinels=len(answering) if len(answering) < len(snapshot.sentinels) else None,
+        target=request.target,
+        avoid=",".join(request.avoid),
+        waivers=",".join(request.waivers),
+        rewrite_config="" if request.rewrite_config else "false",
+    )
+
+
+def _recover(snapshot: Snapshot) -> str:
+    minority = not _has_majority(snapshot)
+    text = command(
+        "recover",
+        [view.address for view in snapshot.monitoring_sentinels],
+        snapshot.master_name,
+        min_sentinels=len(snapshot.monitoring_sentinels) if minority else None,
+        accept_loss="true" if minority else "",
+    )
+    more = []
+    if not any(view.replicas for view in snapshot.monitoring_sentinels) and not deployment_state(snapshot).masters:
+        more.append("The Sentinels list no replica, so add nodes=HOST:PORT,... with every data node.")
+    if minority:
+        more.append("First make sure that the other Sentinels are down: if they have a master, its writes are lost.")
+    return " ".join([text, *more])
+
+
+def state_result(snapshot: Snapshot) -> dict[str, str]:
+    """The state of a deployment as results carry it. ``detail`` is empty unless something is wrong with it as a whole."""
+    found = diagnose(snapshot)
+    return {
+        "name": str(deployment_state(snapshot).situation),
+        "detail": found.headline if found else "",
+        "remedy": found.remedy if found else "",
+    }

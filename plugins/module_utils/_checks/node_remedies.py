@@ -1,0 +1,71 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What helps for each state of a node.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.identity import holds_data, written_apart
+from .._model.snapshot import NodeView, Snapshot
+from .access import node_check
+from .node_state import SILENT, Condition, NodeState
+
+FIX_THE_DISK = "Fix its disk (its log has the error), and send it BGSAVE."
+_NO_LINK = "Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is blocked."
+
+_REMEDIES = {
+    Condition.CANNOT_SAVE: FIX_THE_DISK,
+    Condition.BEHIND: "Wait until it has caught up, or raise max_lag_bytes. If it stands still, look for a pause (CLIENT UNPAUSE) or a slow command.",
+    Condition.WAITING_FOR_SNAPSHOT: "Wait. If the master's save fails again and again, its log says why (memory, disk).",
+    Condition.SYNCING: "Wait. If it begins again and again, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
+    Condition.LOADING: "Wait until it has loaded its data.",
+    Condition.CONNECTING: _NO_LINK,
+    Condition.LINK_DOWN: _NO_LINK,
+    Condition.CANNOT_LOG_IN: "Send it CONFIG SET masterauth (and masteruser) with the master's login, and CONFIG REWRITE.",
+    Condition.CANNOT_READ_FORMAT: "Upgrade it to the master's version.",
+    Condition.FOLLOWS_ANOTHER: "Sentinel repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: "
+    "send it REPLICAOF {master} and CONFIG REWRITE.",
+    Condition.DEMOTED: "Run redis_ha.sentinel.failover again: it finishes an interrupted switchover. Sentinel takes much longer.",
+    Condition.FOREIGN: "If its data matter, stop it now and save them: Sentinel makes it a replica, which empties it. Then run the playbook status.",
+}
+
+
+def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
+    """What to do about a node in this state; empty if nothing is wrong."""
+    node = snapshot.node(state.address) or NodeView(state.address, error_code="unreachable")
+    if state.condition in SILENT:
+        return "" if state.in_sync else node_check(snapshot, state.address, node.error, node.error_code).remedy
+    if state.condition == Condition.SECOND_MASTER:
+        named = snapshot.node(snapshot.master_address)
+        if named is None or not named.is_master:
+            return (
+                "Leave it running: it may be the only master. The playbook status says what to do about the Sentinels."
+            )
+        if has_own_writes(snapshot, node):
+            return (
+                f"Sentinel makes it a replica within about 20 s, and then the writes that only {node.address} has are lost. If they may matter, stop"
+                " it now and save its data."
+            )
+        return (
+            f"Wait: Sentinel demotes {node.address} within about 20 s. It has no writes of its own, so nothing is lost."
+        )
+    master = snapshot.master_address
+    return _REMEDIES.get(state.condition, "").format(master=f"{master.host} {master.port}" if master else "HOST PORT")
+
+
+def has_own_writes(snapshot: Snapshot, second: NodeView) -> bool:
+    """Whether a second master may have writes that the reported one lacks."""
+    master = snapshot.node(snapshot.master_address)
+    if second.replication is None:
+        return True
+    apart = written_apart(master.replication if master else None, second.replication)
+    return bool(second.replication.attached or holds_data(second)) if apart is None else apart > 0
+
+
+def when_repointed(snapshot: Snapshot) -> str:
+    """When Sentinel corrects a replica that follows the wrong node (``+fix-slave-config``)."""
+    timeout_ms = min(view.master.failover_timeout_ms for view in snapshot.monitoring_sentinels if view.master)
+    return f"about {timeout_ms // 1000} s after the switchover (failover-timeout)"

@@ -1,0 +1,128 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Every module begins with the state of the deployment, and gives the same remedy."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import diagnose
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import critical
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import warnings_of
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.replicas import replication_progress
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.servers import everything, missing
+from unit.builders import L0, L1, L2, NAME, OM, R, S, master_node, replica_entry, replica_node, snapshot, snapshot_with
+from unit.plugins.module_utils._checks.test_deployment_state import DEMOTED, SILENT, SITUATIONS
+from unit.situations import before, dead, nodes, unreachable, views
+
+ALL = f"sentinels={L0},{L1},{L2} master_name=mymaster"
+RECOVER = "ansible localhost -m redis_ha.sentinel.recover -a"
+
+
+def dead_master(dead_sentinels: int = 0, **changes: object) -> Snapshot:
+    seen = views(master=SILENT, **changes)
+    return snapshot([*map(dead, seen[:dead_sentinels]), *seen[dead_sentinels:]], nodes(unreachable(OM)))
+
+
+SICK: dict[str, tuple[Snapshot, str]] = {
+    "dead with its Sentinel": (
+        dead_master(1),
+        f"failover -a 'sentinels={L1},{L2} master_name=mymaster expected_master={OM} strategy=plain min_sentinels=2'",
+    ),
+    "dead with two Sentinels": (
+        dead_master(2),
+        f"{RECOVER} 'sentinels={L2} master_name=mymaster min_sentinels=1 accept_loss=true' First make sure",
+    ),
+    "no replica is listed": (
+        dead_master(replicas=()),
+        f"{RECOVER} '{ALL}' The Sentinels list no replica, so add nodes=",
+    ),
+    "links down for too long": (
+        dead_master(replicas=tuple(replica_entry(it, link_down_ms=10**6) for it in (R, S))),
+        f"{RECOVER} '{ALL}'",
+    ),
+    "loading": (SITUATIONS["loading"][0], f"Run at once: {RECOVER} '{ALL}'"),
+    "Sentinels reset": (SITUATIONS["Sentinels reset"][0], f"{RECOVER} '{ALL}'"),
+    "promoted by hand": (SITUATIONS["promoted by hand"][0], f"Do not start {OM} yet"),
+    "split": (
+        SITUATIONS["split"][0],
+        f"save its data. To see what each node has and to choose the master, run: {RECOVER}",
+    ),
+    "power cut": (SITUATIONS["power cut"][0], RECOVER),
+    "an empty second master": (snapshot_with(master_node(S)), "so nothing is lost."),
+    "all follow a dead node": (
+        snapshot(
+            views(replicas=()),
+            [replace(DEMOTED, replication=replica_node(OM, link={"master": R, "link_up": False}).replication)],
+        ),
+        "Do not make it a master by hand",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", SICK)
+def test_plan_checks_and_waits_begin_with_one_state_and_give_one_remedy(name: str) -> None:
+    seen, advice = SICK[name]
+    found = diagnose(seen)
+    assert found is not None
+    assert advice in found.remedy
+    with pytest.raises(RefusedError) as refused:
+        decide(seen, Request(NAME))
+    context = before(seen.sentinels, seen.nodes)
+    checks = [critical(examine(context, phase))[0] for phase in ("before", "after")]
+    rows = [*checks, replication_progress(seen, 0).unsettled[0], missing(seen, everything(seen), 0)[0]]
+    told = [(refused.value.message, refused.value.remedy), *((it.detail, it.remedy) for it in rows)]
+    assert {(text[: len(found.headline)], remedy) for text, remedy in told} == {(found.headline, found.remedy)}
+
+
+def test_the_command_keeps_what_was_asked_for() -> None:
+    request = Request(NAME, target=S, avoid=(OM.host,), waivers=("takeover_users",), rewrite_config=False)
+    with pytest.raises(RefusedError) as refused:
+        decide(dead_master(1), request)
+    assert refused.value.remedy.endswith(f"target={S} avoid={OM.host} waivers=takeover_users rewrite_config=false'")
+
+
+def test_a_refusal_of_the_request_keeps_its_remedy() -> None:
+    with pytest.raises(RefusedError) as refused:
+        decide(dead_master(), Request(NAME, expected_master=R))
+    assert refused.value.message.startswith("No node takes writes")
+    assert refused.value.remedy.startswith("Somebody moved the master")
+
+
+@pytest.mark.parametrize("name", ["cut off", "demoted", "one Sentinel wrong", "too few replicas"])
+def test_recover_is_not_advised_where_it_would_refuse_or_is_not_needed(name: str) -> None:
+    found = diagnose(SITUATIONS[name][0])
+    assert found is not None
+    assert found.remedy == ""
+
+
+def test_a_master_that_is_loading_is_replaced_by_plain_without_accept_loss() -> None:
+    assert decide(SITUATIONS["loading"][0], Request(NAME, strategy="plain")).strategy == "plain"
+
+
+def test_a_master_that_is_loading_is_waited_for_if_no_replica_has_data() -> None:
+    found = diagnose(snapshot_with(master_node(info={"loading": "1"})))
+    assert found is not None
+    assert found.remedy == "Wait until it has loaded its data."
+
+
+def test_a_run_that_moves_nothing_warns_of_a_second_master() -> None:
+    (text,) = warnings_of({"notes": decide(SITUATIONS["split"][0], Request(NAME, target=OM)).notes})
+    assert text.startswith("Two nodes take writes")
+
+
+@pytest.mark.parametrize(("version", "warns"), [((6, 2, 9), False), ((7, 0, 15), True)])
+def test_a_master_that_cannot_save_is_moved_away(version: tuple[int, int, int], warns: bool) -> None:
+    seen = snapshot_with(master_node(info={"rdb_last_bgsave_status": "err"}, compatible_version=version))
+    found, plan = diagnose(seen), decide(seen, Request(NAME))
+    assert found is not None
+    assert found.remedy.endswith(f"failover -a '{ALL} expected_master={OM}'")
+    assert plan.strategy == "fenced"
+    assert ["will crash" in text for text in warnings_of({"notes": plan.notes})] == [True] * warns
