@@ -152,7 +152,7 @@ SECTIONS = (
                 "Enable them, or set `renamed_commands` and `sentinel rename-command`.",
             ),
             "master_is_replica": Row(
-                "The reported master is a replica. It may have [restarted without its data](troubleshooting.md#the-master-came-back-without-its-data).",
+                "The reported master is a replica. It may have [restarted without its data](troubleshooting.md#recover).",
                 "If not, run again once the node that it follows answers.",
             ),
             "master_loading": Row(
