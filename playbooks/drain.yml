@@ -41,7 +41,7 @@
     drain_history_file: "{{ lookup('redis_ha.sentinel.variable', 'drain_history_file') }}" # -e history_file
     # END generated
   tasks:
-    - name: Plan, move, check again
+    - name: Drain the hosts
       ansible.builtin.import_role:
         name: redis_ha.sentinel.drain
         rolespec_validate: false # The first task checks the variables, and accepts a blank answer.

@@ -36,7 +36,7 @@
     drill_allowed: "{{ lookup('redis_ha.sentinel.variable', 'drill_allowed') }}" # -e drill
     # END generated
   tasks:
-    - name: Stop the master, see Sentinel move it, give everything back
+    - name: Run the drill
       ansible.builtin.import_role:
         name: redis_ha.sentinel.drill
         rolespec_validate: false # The first task checks the variables, and accepts a blank answer.

@@ -44,7 +44,7 @@
     failover_align: "{{ lookup('redis_ha.sentinel.variable', 'failover_align') }}" # -e align
     # END generated
   tasks:
-    - name: Check, move, check, report
+    - name: Move the master
       ansible.builtin.import_role:
         name: redis_ha.sentinel.failover
         rolespec_validate: false # The first task checks the variables, and accepts a blank answer.

@@ -34,7 +34,7 @@
     move_back_history_file: "{{ lookup('redis_ha.sentinel.variable', 'move_back_history_file') }}" # -e history_file
     # END generated
   tasks:
-    - name: Move back what is elsewhere
+    - name: Move the masters back
       ansible.builtin.import_role:
         name: redis_ha.sentinel.move_back
         rolespec_validate: false # The first task checks the variables, and accepts a blank answer.

@@ -4,7 +4,7 @@
 ---
 # ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart
 # To maintain some hosts only, use -e rolling_hosts=..., not --limit: the first and the last play run on localhost.
-- name: Decide in which order the hosts are taken away
+- name: Plan the order of the hosts
   hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
   gather_facts: false
   vars: &variables
@@ -42,7 +42,7 @@
         __redis_ha_on_the_controller: true
 
 # The hosts have variables that localhost does not have.
-- name: Check the variables of the hosts before the first one goes
+- name: Check the variables of every host
   hosts: redis_ha_rolling_now
   gather_facts: false
   # Another strategy, which ansible.cfg may set, ignores run_once and max_fail_percentage.
@@ -55,7 +55,7 @@
         role: rolling
         playbook: rolling_maintenance
 
-- name: Take one host after the other away
+- name: Maintain each host in turn
   hosts: redis_ha_rolling_now
   gather_facts: false
   strategy: ansible.builtin.linear
@@ -78,7 +78,7 @@
   gather_facts: false
   vars: *variables
   tasks:
-    - name: Give back, and say what came of it
+    - name: Move the masters back, and show the result
       ansible.builtin.import_role:
         name: redis_ha.sentinel.rolling
         tasks_from: end

@@ -10,7 +10,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ..module_utils._input.secrets import printable
-from ..plugin_utils._common.display import quiet, show
+from ..plugin_utils._common.display import quiet, show_lines
 
 
 class ActionModule(ActionBase):
@@ -18,21 +18,17 @@ class ActionModule(ActionBase):
 
     TRANSFERS_FILES = False
     _requires_connection = False
-    _VALID_ARGS = frozenset({"lines", "warning", "failure"})
+    _VALID_ARGS = frozenset({"lines", "warning", "failure", "error", "remedy"})
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Show the lines, and end."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
-        variables = task_vars or {}
         lines = [printable(str(line)) for line in self._task.args.get("lines") or ()]
-        if lines and not self._task.no_log:
-            is_one_of_many = len(variables.get("ansible_play_hosts_all", ())) > 1 and not self._task.run_once
-            heading = [f"{variables['inventory_hostname']}:"] if is_one_of_many else []
-            # In one piece, so that the lines of two hosts do not mix.
-            show(self._display, "\n".join([*heading, *lines]))
+        show_lines(self._display, self._task, task_vars or {}, lines)
         if warning := printable(str(self._task.args.get("warning") or "")):
             self._display.warning(warning)
         if failure := printable(str(self._task.args.get("failure") or "")):
-            return {**result, "changed": False, "failed": True, "msg": failure}
+            cause = {key: self._task.args[key] for key in ("error", "remedy") if key in self._task.args}
+            return {**result, **cause, "changed": False, "failed": True, "msg": failure}
         return quiet({**result, "changed": False, "msg": lines}, self._display.verbosity)

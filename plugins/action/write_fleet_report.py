@@ -14,6 +14,7 @@ OPTIONS = options(
     {
         "entries": {"type": "list", "elements": "dict", "required": True},
         "expected": {"type": "list", "elements": "str", "default": []},
+        "set_stats": {"type": "bool", "default": False},
     }
 )
 

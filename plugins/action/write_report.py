@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils._action.report import OF_A_HOST, ReportAction, options
+from ..plugin_utils._action.report import ReportAction, options
 from ..plugin_utils._report.files import distinct
 from ..plugin_utils._report.main import report
 
@@ -15,9 +15,8 @@ OPTIONS = options(
     {
         "result": {"type": "dict", "required": True},
         **{name: {"type": "dict", "default": {}} for name in ("before", "after", "drill")},
-        **OF_A_HOST,
     },
-    texts=("master_name", "failure"),
+    texts=("master_name", "failure", "host"),
 )
 
 

@@ -28,7 +28,7 @@ DOCUMENTATION:
       default: []
 
 EXAMPLES: |
-  - name: Show what was found
+  - name: Show the checks
     ansible.builtin.debug:
       msg: "{{ before.checks | redis_ha.sentinel.check_lines }}"
 

@@ -22,7 +22,7 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Say who goes where
+  - name: Show the plan
     ansible.builtin.debug:
       msg: "{{ drained | redis_ha.sentinel.drain_lines }}"
 

@@ -36,7 +36,7 @@ DOCUMENTATION:
       default: {}
 
 EXAMPLES: |
-  - name: Say what came of it
+  - name: Show the result
     ansible.builtin.debug:
       msg: "{{ moved | redis_ha.sentinel.failover_lines('mymaster') }}"
 

@@ -21,7 +21,7 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Say who goes where
+  - name: Show the plan
     ansible.builtin.debug:
       msg: "{{ (seen | redis_ha.sentinel.move_back_way).lines }}"
 

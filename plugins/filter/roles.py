@@ -7,11 +7,18 @@ from __future__ import annotations
 
 from typing import Any, Callable
 
-from ..plugin_utils._roles import drain, drill, fleet, move_back, window
-from ..plugin_utils._roles.failover import conclusion
+from ansible import context
+
+from ..plugin_utils._common.results import Result
+from ..plugin_utils._roles import checks, drain, drill, fleet, move_back, task_files
 from ..plugin_utils._roles.failover import flow as failover
 from ..plugin_utils._roles.rolling import flow as rolling
-from ..plugin_utils._roles.rolling import plan
+from ..plugin_utils._roles.rolling import moves, plan
+
+
+def find_task_files(options: Result, role: str, search_path: list[str]) -> dict[str, Any]:
+    """The task files that the options of a role name."""
+    return task_files.find(options, role, search_path, context.CLIARGS.get("args") or ())
 
 
 class FilterModule:
@@ -23,14 +30,14 @@ class FilterModule:
             "drain_course": drain.flow,
             "drill_course": drill.flow,
             "failover_course": failover.flow,
-            "failover_summary": conclusion.artifact,
             "fleet_entry": fleet.fleet_entry,
             "move_back_way": move_back.way_back,
+            "postcheck_verdict": checks.postcheck,
+            "precheck_verdict": checks.precheck,
+            "rolling_connection": plan.connection,
             "rolling_course": rolling.flow,
             "rolling_end": rolling.end,
-            "rolling_file": rolling.maintenance_file,
+            "rolling_give_back": moves.give_back,
             "rolling_plan": plan.plan,
-            "window_end": window.end,
-            "window_failure": window.failure_of,
-            "window_verdict": window.verdict,
+            "task_files": find_task_files,
         }

@@ -21,7 +21,7 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Stop, if something speaks against going on
+  - name: Fail if the previous step failed
     ansible.builtin.fail:
       msg: "{{ (seen | redis_ha.sentinel.rolling_course).stop.msg }}"
     when: (seen | redis_ha.sentinel.rolling_course).stop.msg | length > 0

@@ -10,7 +10,7 @@ DOCUMENTATION:
   short_description: '[INTERNAL] What the role rolling exports when every host is done'
   description:
     - Serves the role P(redis_ha.sentinel.rolling#role). Reads its state file.
-  positional: _input, now
+  positional: _input, now, has_failed
   extends_documentation_fragment:
     - redis_ha.sentinel.internal
   options:
@@ -19,6 +19,11 @@ DOCUMENTATION:
         - The time, in UTC.
       type: str
       required: true
+    has_failed:
+      description:
+        - Whether the failback has failed.
+      type: bool
+      default: false
     _input:
       description:
         - Text of the state file, or the dictionary that Ansible has made of it.

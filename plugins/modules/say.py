@@ -32,10 +32,18 @@ options:
     description:
       - The message with which the task fails, after the lines. If it is empty, the task does not fail.
     type: str
+  error:
+    description:
+      - The error code of the failure.
+    type: str
+  remedy:
+    description:
+      - What to do about the failure.
+    type: str
 """
 
 EXAMPLES = r"""
-- name: Say what came of it
+- name: Show the result
   redis_ha.sentinel.say:
     lines: ["2 moves."]
 """

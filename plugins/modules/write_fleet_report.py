@@ -25,6 +25,11 @@ options:
     type: list
     elements: dict
     required: true
+  set_stats:
+    description:
+      - Whether to export the Markdown report as the artifact C(redis_ha_report).
+    type: bool
+    default: false
   expected:
     description:
       - The deployments that it is about. One without an entry is shown as not begun.

@@ -60,11 +60,6 @@ options:
       - Name of the files, without an ending. If empty, it is made of the master's name, O(host) and the time in UTC.
     type: str
     default: ""
-  name_ends_with_host:
-    description:
-      - Whether O(host) is added to O(name), because the reports of several hosts are given the same name.
-    type: bool
-    default: false
   host:
     description:
       - The host of the play that the report is on. Set it if each host has a report of its own, because their masters may have the same name.

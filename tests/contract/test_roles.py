@@ -225,8 +225,9 @@ def test_roles_pass_on_every_option() -> None:
     assert passed["health_check"] == set(HEALTH) - {"baseline"}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/postcheck/tasks/wait.yml")}
     assert passed == {"wait_for_replicas": set(WAIT)}
-    passed = {name: set(options) for name, options in calls(ROOT / "roles/postcheck/tasks/verify.yml")}
+    passed = {name: set(options) for name, options in calls(ROOT / "roles/postcheck/tasks/marker.yml")}
     assert passed["replication_marker"] == set(MARKER)
+    passed = {name: set(options) for name, options in calls(ROOT / "roles/postcheck/tasks/check.yml")}
     assert passed["health_check"] <= set(HEALTH)
 
 
@@ -256,7 +257,7 @@ def test_what_is_generated_of_the_connection_is_up_to_date() -> None:
 )
 def test_the_options_of_the_connection_reach_the_modules(path: str) -> None:
     given = next(part["module_defaults"] for part in all_tasks(load(ROOT / path)) if "module_defaults" in part)
-    assert given == {"group/redis_ha.sentinel.all": "{{ lookup('redis_ha.sentinel.connection_options') }}"}
+    assert given["group/redis_ha.sentinel.all"].startswith("{{ lookup('redis_ha.sentinel.connection_options') ")
 
 
 def test_a_run_that_did_not_come_as_far_returns_what_the_module_returns() -> None:
@@ -339,10 +340,7 @@ def test_files_on_the_controller_belong_to_the_user_who_has_started_ansible() ->
     """The inventory may set `ansible_become` and another Python for all hosts. These variables go before the keywords of a task."""
     tasks = [task for path in FILES for task in all_tasks(load(path)) if task.get("delegate_to") == "localhost"]
     writing = [task for task in tasks if {"ansible.builtin.copy", "ansible.builtin.command"} & set(task)]
-    assert len(writing) == 1
-    for task in writing:
-        assert task["vars"]["ansible_become"] is False, task["name"]
-        assert task["vars"]["ansible_python_interpreter"] == "{{ ansible_playbook_python }}", task["name"]
+    assert writing == [], "the action plugins of the collection write them"
 
 
 def test_a_relative_path_begins_where_ansible_was_started() -> None:
@@ -519,7 +517,8 @@ def test_what_is_exported_can_be_no_variable_of_a_role() -> None:
     for role in (*ROLES, "report"):
         text = "".join(path.read_text() for path in (ROOT / f"roles/{role}").rglob("*.yml"))
         used = set(re.findall(r"\bredis_ha_\w+", text)) & names
-        assert used == ({f"redis_ha_{role}"} if role not in ("precheck", "postcheck", "report") else set())
+        assert used <= {f"redis_ha_{role}", "redis_ha_report"}
+        assert f"redis_ha_{role}" in names or role == "postcheck"
     assert not names & set(shared_specs("failover"))
 
 

@@ -13,7 +13,8 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.baseline import parse_baseline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model import formats
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.no_log import MASKS
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import record, table
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import Author, record, table
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move import Move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import RefusalError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import (
     read_record,
@@ -42,7 +43,7 @@ def test_a_history_is_shown_and_today_s_records_have_its_keys(release: str) -> N
     where = [moved[key] for key in ("ended_at", "master_name", "outcome", "old_master", "new_master")]
     role = [moved["role"]] if "role" in moved else []
     assert switched == [*where, f"{moved['write_gap_ms']:g}", "ms", "yes", "ann", *role]
-    assert record({}, "mymaster", {}).keys() >= moved.keys()
+    assert record(Move("mymaster", "refused"), Author("failover"), {}, "now").keys() >= moved.keys()
 
 
 @pytest.mark.parametrize("release", having("state-stopped.json"))

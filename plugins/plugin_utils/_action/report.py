@@ -8,7 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
@@ -17,20 +17,40 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from .._common.display import quiet
+from .._common.text import inert
 from .._report.files import ENDINGS, LONGEST_NAME, distinct, file_name, write
+from .._report.markdown import bounded
 
 Options = dict[str, dict[str, Any]]
 
-OF_A_HOST: Options = {"host": {"type": "str", "default": ""}, "name_ends_with_host": {"type": "bool", "default": False}}
-"""The options of a report that each host of a play may write for itself."""
+LONGEST_ARTIFACT_BYTES = 32_768
+"""AWX stores an artifact with the job, and passes it to every later job of a workflow."""
 
 
-def _wanted_name(given: dict[str, Any]) -> str:
-    """The name that was asked for, with the host if the reports of several hosts share that name; empty if none was asked for."""
-    if not given.get("name_ends_with_host"):
-        return str(given["name"])
-    ending = f"-{distinct(given['host'])}"
-    return str(given["name"])[: LONGEST_NAME - len(ending)] + ending
+def wanted_name(name: str, host: str) -> str:
+    """The name of the report of one host, where the reports of several hosts share a name."""
+    ending = f"-{distinct(host)}"
+    return name[: LONGEST_NAME - len(ending)] + ending
+
+
+def save(folder: Path, name: str, texts: Mapping[str, str]) -> dict[str, str]:
+    """Write the files of a report, and return their paths by format.
+
+    Raises:
+        AnsibleActionFail: They cannot be written.
+    """
+    try:
+        return write(folder, name, texts)
+    except OSError as error:
+        raise AnsibleActionFail(
+            f"Cannot write to {error.filename or folder}: {error.strerror}. Correct report_directory, or its permissions."
+        ) from None
+
+
+def artifact_of(pages: Mapping[str, Any]) -> dict[str, Any]:
+    """The report as an artifact. AWX deletes the files of a job when it ends."""
+    markdown = bounded(inert(pages["markdown"]), LONGEST_ARTIFACT_BYTES)
+    return {"redis_ha_report": {"headline": inert(pages["headline"]), "markdown": markdown}}
 
 
 def options(own: Options, texts: Iterable[str] = ()) -> Options:
@@ -79,13 +99,9 @@ class ReportAction(ActionBase):
         now = datetime.now(timezone.utc)
         made = self.make(given, now.strftime("%Y-%m-%d %H:%M:%S UTC"))
         wanted = {name: made[name] for name in given["formats"]}
-        folder = Path(given["directory"]).resolve()
-        try:
-            files = write(folder, file_name(_wanted_name(given), self.about(given, made), now), wanted)
-        except OSError as error:
-            raise AnsibleActionFail(
-                f"The report cannot be written to {error.filename or folder}: {error.strerror}. Correct report_directory, or its rights."
-            ) from error
+        files = save(Path(given["directory"]).resolve(), file_name(given["name"], self.about(given, made), now), wanted)
         # "changed" stands for a change of the deployment, and a report changes none.
         result_keys = {name: made[name] for name in self.result_keys}
+        if given.get("set_stats"):
+            result["ansible_stats"] = {"data": artifact_of(made), "per_host": False, "aggregate": False}
         return quiet({**result, **result_keys, "changed": False, "files": files}, self._display.verbosity)

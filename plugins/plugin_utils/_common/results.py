@@ -15,7 +15,7 @@ from .text import listed
 
 Result = Mapping[str, Any]
 
-NOT_KNOWN_WHY = "it is not known why"
+NOT_KNOWN_WHY = "no message was returned"
 
 
 def unless_skipped(result: Any) -> Result:

@@ -8,6 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import re
 import unicodedata
 from typing import Any
 
@@ -48,6 +49,11 @@ def clean(value: object, longest: int = LONGEST_TEXT) -> str:
     visible = text if text.isprintable() else "".join(map(_visible, text))
     line = " ".join(visible.split())
     return line if len(line) <= longest else line[: longest - 1] + "…"
+
+
+def inert(text: str) -> str:
+    """The text in a form that a later job cannot evaluate as a template. Part of it comes from servers, and that job gets it as a variable."""
+    return re.sub(r"\{(?=[{%#])", "{ ", text)
 
 
 def _visible(character: str) -> str:

@@ -37,7 +37,7 @@ INVENTORY_VARIABLES = frozenset(
 
 ARTIFACTS = frozenset(
     {
-        *("redis_ha_failover", "redis_ha_precheck", "redis_ha_status"),
+        *("redis_ha_failover", "redis_ha_precheck", "redis_ha_status", "redis_ha_report"),
         *("redis_ha_drain", "redis_ha_drill", "redis_ha_rolling", "redis_ha_move_back", "redis_ha_replace_host"),
     }
 )

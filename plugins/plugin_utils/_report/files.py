@@ -9,12 +9,12 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import hashlib
-import os
 import re
-import tempfile
 from collections.abc import Mapping
 from datetime import datetime
 from pathlib import Path
+
+from .._common.files import replace_file
 
 ENDINGS = {"html": "html", "markdown": "md"}
 """Format of a file -> its extension."""
@@ -57,18 +57,6 @@ def write(folder: Path, name: str, texts: Mapping[str, str]) -> dict[str, str]:
     files = {}
     for wanted, text in texts.items():
         path = folder / f"{name}.{ENDINGS[wanted]}"
-        _replace(path, text)
+        replace_file(path, text, _MODE)
         files[wanted] = str(path)
     return files
-
-
-def _replace(path: Path, text: str) -> None:
-    handle, new = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
-    try:
-        with os.fdopen(handle, "w", encoding="utf-8") as file:
-            file.write(text)
-        os.chmod(new, _MODE)
-        os.replace(new, path)
-    except BaseException:
-        os.unlink(new)
-        raise

@@ -10,37 +10,14 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
-from .._common.results import NOT_KNOWN_WHY, Result, may_have_lost
+from .._common.results import NOT_KNOWN_WHY, Result
 from .._common.text import clean
-from .._roles.fleet import LONGEST_MESSAGE, NOTHING_LEFT
-from .parse import read_number
+from .._roles.fleet import LONGEST_MESSAGE
+from .._roles.move import NOTHING_LEFT, Move, cost, loss_warning, read_move
 from .wording import ATTENTION, BAD, GOOD, NEUTRAL, count, duration
-
-
-@dataclass(frozen=True)
-class Master:
-    """What became of one master. Addresses are ``host:port``, empty where they are not known."""
-
-    name: str
-    outcome: str
-    old: str = ""
-    new: str = ""
-    write_gap_ms: float | None = None
-    lossless: bool | None = None
-    message: str = ""
-    remedy: str = ""
-
-    @property
-    def may_have_lost(self) -> bool:
-        return may_have_lost(self.outcome, self.lossless)
-
-    @property
-    def left(self) -> bool:
-        """Whether something is left to do."""
-        return self.outcome not in NOTHING_LEFT
 
 
 @dataclass(frozen=True)
@@ -58,14 +35,14 @@ class Deployment:
     name: str
     begun: bool = True
     failure: str = ""
-    masters: tuple[Master, ...] = ()
+    masters: tuple[Move, ...] = ()
     report: str = ""
 
     @property
     def tone(self) -> str:
         if any(master.may_have_lost for master in self.masters):
             return BAD
-        return ATTENTION if not self.begun or self.failure or any(it.left for it in self.masters) else GOOD
+        return ATTENTION if not self.begun or self.failure or any(it.is_left for it in self.masters) else GOOD
 
 
 @dataclass(frozen=True)
@@ -96,22 +73,21 @@ def _deployment(told: Result) -> Deployment:
     return Deployment(
         name=clean(told["deployment"], 120),
         failure=clean(told.get("failure"), LONGEST_MESSAGE),
-        masters=tuple(_master(row) for row in rows),
+        masters=tuple(for_a_page(read_move(row)) for row in rows),
         report=clean(told.get("report")),
     )
 
 
-def _master(row: Result) -> Master:
-    lossless = row.get("lossless")
-    return Master(
-        name=clean(row.get("name"), 120),
-        outcome=clean(row.get("outcome"), 40) or "unknown",
-        old=clean(row.get("old_master"), 260),
-        new=clean(row.get("new_master"), 260),
-        write_gap_ms=read_number(row.get("write_gap_ms")),
-        lossless=lossless if isinstance(lossless, bool) else None,
-        message=clean(row.get("msg"), LONGEST_MESSAGE),
-        remedy=clean(row.get("remedy")),
+def for_a_page(move: Move) -> Move:
+    """A move in which each text that a page shows is one clean line."""
+    return replace(
+        move,
+        name=clean(move.name, 120),
+        outcome=clean(move.outcome, 40),
+        old_master=clean(move.old_master, 260),
+        new_master=clean(move.destination, 260),
+        msg=clean(move.msg, LONGEST_MESSAGE),
+        remedy=clean(move.remedy),
     )
 
 
@@ -130,7 +106,7 @@ def summarize(deployments: Sequence[Deployment]) -> FleetSummary:
     return FleetSummary(tone, word[tone], symbol.get(tone, "switched"), " ".join(_sentences(deployments, masters)))
 
 
-def _tone(deployments: Sequence[Deployment], masters: Sequence[Master]) -> str:
+def _tone(deployments: Sequence[Deployment], masters: Sequence[Move]) -> str:
     tones = {deployment.tone for deployment in deployments}
     if BAD in tones:
         return BAD
@@ -139,7 +115,7 @@ def _tone(deployments: Sequence[Deployment], masters: Sequence[Master]) -> str:
     return GOOD if any(master.outcome in ("switched", "fit") for master in masters) else NEUTRAL
 
 
-def _sentences(deployments: Sequence[Deployment], masters: Sequence[Master]) -> list[str]:
+def _sentences(deployments: Sequence[Deployment], masters: Sequence[Move]) -> list[str]:
     lost = [
         f"{deployment.name} ({master.name})"
         for deployment in deployments
@@ -148,29 +124,19 @@ def _sentences(deployments: Sequence[Deployment], masters: Sequence[Master]) -> 
     ]
     failed = [deployment.name for deployment in deployments if deployment.failure]
     waiting = [deployment.name for deployment in deployments if not deployment.begun]
-    moved = [master for master in masters if master.outcome == "switched"]
-    gaps_ms = [master.write_gap_ms for master in moved if master.write_gap_ms is not None]
+    is_open_ended = any(deployment.failure and not deployment.masters for deployment in deployments)
     outcomes = ", ".join(f"{number} {outcome.replace('_', ' ')}" for outcome, number in _counted(masters))
     told = [
-        f"Acknowledged writes may be lost: {', '.join(lost)}." if lost else "",
+        loss_warning(lost),
         f"{count(len(deployments), 'deployment')}, {count(len(masters), 'master')}{f': {outcomes}' if outcomes else ''}.",
         f"Failed: {', '.join(failed)}." if failed else "",
         f"Not begun: {', '.join(waiting)}." if waiting else "",
-        _nothing_lost(deployments, masters) if moved and not lost else "",
-        f"The longest write pause was {duration(max(gaps_ms))}." if gaps_ms else "",
+        *cost(masters, is_open_ended),
     ]
     return [sentence for sentence in told if sentence]
 
 
-def _nothing_lost(deployments: Sequence[Deployment], masters: Sequence[Master]) -> str:
-    """The sentence on losses if none is known. It covers only what is known."""
-    silent = any(deployment.failure and not deployment.masters for deployment in deployments)
-    if silent or any(master.outcome == "unknown" for master in masters):
-        return "No acknowledged write was lost where the master was switched."
-    return "No acknowledged write was lost."
-
-
-def _counted(masters: Sequence[Master]) -> list[tuple[str, int]]:
+def _counted(masters: Sequence[Move]) -> list[tuple[str, int]]:
     """The number of masters for each outcome. Outcomes that leave nothing to do come first."""
     counts = Counter(master.outcome for master in masters)
     order = {outcome: place for place, outcome in enumerate(NOTHING_LEFT)}
@@ -183,7 +149,7 @@ def lines(deployments: Sequence[Deployment]) -> list[str]:
     width = max((len(deployment.name) for deployment in deployments), default=0)
     for deployment in deployments:
         rows = [_line(master) for master in deployment.masters]
-        if deployment.failure and not any(master.message for master in deployment.masters):
+        if deployment.failure and not any(master.msg for master in deployment.masters):
             rows.append(f"FAILED: {deployment.failure}")
         if not deployment.begun:
             rows.append("not begun")
@@ -191,12 +157,12 @@ def lines(deployments: Sequence[Deployment]) -> list[str]:
     return found
 
 
-def _line(master: Master) -> str:
-    way = f"{master.name}  {master.old or '?'}" + (
-        f" -> {master.new}" if master.new and master.new != master.old else ""
+def _line(master: Move) -> str:
+    way = f"{master.name}  {master.old_master or '?'}" + (
+        f" -> {master.new_master}" if master.new_master and master.new_master != master.old_master else ""
     )
     if master.outcome == "switched":
         gap = "" if master.write_gap_ms is None else f"  write pause {duration(master.write_gap_ms)}"
         return f"{way}{gap}  {'nothing lost' if master.lossless else 'LOSS NOT RULED OUT'}"
-    said = f": {master.message or NOT_KNOWN_WHY}" if master.left else ""
+    said = f": {master.msg or NOT_KNOWN_WHY}" if master.is_left else ""
     return f"{way}  {master.outcome.replace('_', ' ')}{said}"

@@ -52,6 +52,16 @@ def code(value: object) -> Safe:
     return Safe(f"{fence}{pad}{text}{pad}{fence}")
 
 
+def bounded(page: str, most_bytes: int) -> str:
+    """A page of at most this size. If it is longer, it ends after a whole line, outside a block of code, with a sentence that says so."""
+    if len(page.encode()) <= most_bytes:
+        return page
+    ending = "\nThe rest of the report is left out, because it is too long.\n"
+    lines = page.encode()[: most_bytes - len(ending)].decode(errors="ignore").splitlines(keepends=True)[:-1]
+    fences = [number for number, line in enumerate(lines) if line.startswith("```")]
+    return "".join(lines[: fences[-1]] if len(fences) % 2 else lines) + ending
+
+
 def block(value: str, language: str = "") -> Safe:
     """Lines as a block of code."""
     fence = "`" * max(3, max((len(run) for run in re.findall("`+", value)), default=0) + 1)

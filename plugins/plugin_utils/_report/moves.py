@@ -15,20 +15,14 @@ from typing import Any
 from ...module_utils._input.times import time_s
 from .._common.text import clean
 from .._roles.fleet import LONGEST_MESSAGE
-from .._roles.window import notes
-from .fleet import FleetSummary, Master, read
+from .._roles.move import Move, shared_notes
+from .._roles.window import Verdict
+from .fleet import FleetSummary, for_a_page
+from .parse import command
 from .render import fill
 from .wording import ATTENTION, BAD, GOOD, NEUTRAL
 
-TITLES = {
-    "drain": "Drain",
-    "move_back": "Move back",
-    "rolling": "Rolling maintenance",
-    "replace_host": "Replace a host",
-    "drill": "Drill",
-}
-LONGEST_COMMAND = 100_000
-"""The way back names every master, and is of no use if it is cut."""
+LONGEST_HEADLINE = 100_000
 THINNEST_BAR_PERCENT = 1.0
 
 _WORDS = {
@@ -78,46 +72,41 @@ def visits(rows: Sequence[Mapping[str, Any]]) -> list[Visit]:
     return found
 
 
-def _masters(moves: Sequence[Mapping[str, Any]]) -> tuple[Master, ...]:
-    rows = [{**move, "new_master": move["planned_master"]} if move["outcome"] == "planned" else move for move in moves]
-    return read([{"deployment": "one", "masters": rows}])[0].masters
-
-
-def _left(failure: str, masters: Sequence[Master]) -> list[tuple[str, str]]:
+def _left(failure: str, masters: Sequence[Move]) -> list[tuple[str, str]]:
     """What is left to do, each with its remedy. The message of the failure comes first, unless it only repeats those of the masters."""
     if not failure:
         return []
     # A rolling maintenance that was resumed may have a later row for the same master.
-    left = [master for master in {it.name: it for it in masters}.values() if master.left]
-    rows = [(f"{it.name}: {it.message.removesuffix(it.remedy)}", it.remedy) for it in left]
-    return rows if any(it.message and it.message in failure for it in left) else [(failure, ""), *rows]
+    left = [master for master in {it.name: it for it in masters}.values() if master.is_left]
+    rows = [(f"{it.name}: {it.msg.removesuffix(it.remedy)}", it.remedy) for it in left]
+    return rows if any(it.msg and it.msg in failure for it in left) else [(failure, ""), *rows]
 
 
 def moves_report(
-    verdict: Mapping[str, Any], title: str = "", made_at: str = "", operator: str = "", job: str = "", host: str = ""
+    verdict: Verdict, title: str = "", made_at: str = "", operator: str = "", job: str = "", host: str = ""
 ) -> dict[str, str]:
     """Both pages and the headline.
 
     Args:
-        verdict: What ``window.verdict`` returned.
+        verdict: The verdict on the window.
         host: The host that stands for the deployment; empty unless it is one of a fleet.
     """
-    masters = _masters(verdict["moves"])
+    masters = [for_a_page(move) for move in verdict.moves]
     lost = any(master.may_have_lost for master in masters)
-    tone, word, symbol = (BAD, "Writes may be lost", "incomplete") if lost else _WORDS[verdict["outcome"]]
-    summary = FleetSummary(tone, word, symbol, clean(verdict["headline"], LONGEST_COMMAND))
-    failure = clean(verdict["failure"], LONGEST_MESSAGE)
+    tone, word, symbol = (BAD, "Writes may be lost", "incomplete") if lost else _WORDS[verdict.outcome]
+    summary = FleetSummary(tone, word, symbol, clean(verdict.headline, LONGEST_HEADLINE))
+    failure = clean(verdict.window.failure, LONGEST_MESSAGE)
     about = (("Deployment", clean(host, 120)), ("Run by", clean(operator, 120)), ("Job", clean(job, 200)))
     context = {
         "page": summary,
-        "title": clean(title, 200) or TITLES[verdict["role"]],
+        "title": clean(title, 200) or verdict.window.title,
         "made_at": clean(made_at, 60),
         "left": _left(failure, masters),
         "masters": masters,
-        "visits": visits(verdict["visits"]),
-        "steps": [clean(step, LONGEST_MESSAGE) for step in verdict.get("steps", ())],
-        "notes": [clean(note, LONGEST_MESSAGE) for note in notes(verdict["moves"])],
-        "way_back": clean(verdict["way_back"], LONGEST_COMMAND),
+        "visits": visits(verdict.visits),
+        "steps": [clean(step, LONGEST_MESSAGE) for step in verdict.window.steps],
+        "notes": [clean(note, LONGEST_MESSAGE) for note in shared_notes(verdict.moves)],
+        "way_back": command(verdict.failback),
         "about": [(label, value) for label, value in about if value],
     }
     pages = fill("moves", summary.headline, context)

@@ -9,7 +9,6 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -19,7 +18,8 @@ from ...module_utils._model.entry_kinds import EntryKind
 from ...module_utils._model.former_keys import is_only_former
 from ...module_utils._model.outcome import Outcome
 from ...module_utils._model.replies import Event, parse_event
-from .._common.text import clean
+from .._common.text import clean, escaped
+from .._roles.move import read_number
 
 NOT_RUN = "not_run"
 """There is no result: the failover was never called."""
@@ -304,7 +304,7 @@ def read_run(
             if clean(where) and clean(version)
         ),
         request=_request(_mapping(fields.get("request"))),
-        way_back=clean(fields.get("way_back"), 1200),
+        way_back=command(fields.get("way_back")),
         understood=clean(fields.get("understood")),
         phases=tuple(
             (clean(name, 40), spent_ms)
@@ -458,11 +458,9 @@ def _lines(value: object) -> tuple[str, ...]:
     return tuple(line for line in map(clean, _sequence(value)) if line)
 
 
-def read_number(value: object) -> float | None:
-    """The value as a number; ``None`` if it is not a finite one. It comes from outside, so it can be of any type."""
-    if isinstance(value, bool) or not isinstance(value, (int, float)):
-        return None
-    return float(value) if math.isfinite(value) else None
+def command(value: object) -> str:
+    """A command as one line. It is neither cut nor are its spaces joined, or it would do something else when pasted."""
+    return escaped(value) if isinstance(value, str) else ""
 
 
 def _truth(value: object) -> bool | None:

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from .._common.host_match import host_part
-from .._common.results import Result
+from .._common.results import NOT_KNOWN_WHY, Result
 
 NOT_CONFIRMED = "not_confirmed"
 
@@ -37,6 +37,7 @@ def flow(
         "stop": must_stop(plan, stop_on_failure),
         "failure": drain_failure(plan, moved or {}, after or {}) or cause,
         "summary": drain_summary(moved or plan, stay),
+        "postscript": f"These masters were not asked for, and stay on the hosts: {', '.join(stay)}." if stay else "",
     }
 
 
@@ -58,7 +59,7 @@ def drain_failure(plan: Result, moved: Result, after: Result) -> str:
     last = moved or plan
     if moved and "masters" not in moved and not moved.get("error"):
         # The module was killed or lost its connection. Ansible's message does not say what to do next, so this one does.
-        said = str(moved.get("msg") or "it is not known why").strip().partition("\n")[0].rstrip(".")
+        said = str(moved.get("msg") or NOT_KNOWN_WHY).strip().partition("\n")[0].rstrip(".")
         return f"The drain ended without a result ({said}). Run it again: the run finishes what was begun, and moves the rest."
     if _has_failed(last):
         return f"{last.get('msg', 'The module ended without a result.')} {last.get('remedy') or ''}".strip()

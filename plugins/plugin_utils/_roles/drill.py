@@ -10,12 +10,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ...module_utils._model.address import Address, parse_address
-from ...module_utils._model.request import Request, way_back
 from .._common.host_match import host_of, hosts_of
 from .._common.results import NOT_KNOWN_WHY, Result, unless_skipped, waive
-from .._common.text import address
+from .._common.text import address, listed
 from .._terminal.drill import drill_lines
+from .checks import waivers_for_a_move
 from .history import read_history
 
 
@@ -115,15 +114,10 @@ def _message(seen: Result) -> str:
         text += f" The master {seen.get('expected_master')} may still be stopped: run {seen.get('start_command')} on {host_to_stop(seen)}."
     new = unless_skipped(seen.get("watch")).get("new_master")
     if new and seen.get("give_back") and not unless_skipped(seen.get("back")):
-        text += f" The master is on {address(new)} and was not moved back. When all is fixed, run {_way_back(seen, Address(**new))}"
+        text += (
+            f" The master is on {address(new)} and was not moved back. Fix the error, then run the failback command."
+        )
     return text
-
-
-def _way_back(seen: Result, new_master: Address) -> str:
-    """The command that moves the master back to where it was before the drill."""
-    sentinels = [parse_address(row["address"]) for row in seen["precheck"]["snapshot"]["sentinels"] if not row["error"]]
-    request = Request(str(seen["master_name"]))
-    return way_back(request, sentinels, parse_address(str(seen["expected_master"])), new_master)
 
 
 def planned(back: Result, history: str, master_name: str) -> dict[str, Any] | None:
@@ -146,6 +140,23 @@ def history_moves(result: Result, back: Result) -> list[dict[str, Any]]:
     return [{**move, "name": result["master_name"]} for move in (drilled, back) if move.get("outcome")]
 
 
+def window(seen: Result, result: Result) -> dict[str, Any]:
+    """What the action ``close_window`` needs to know of a drill that has ended with this result."""
+    ended = {"failure": result["msg"], **({} if seen.get("check_mode") else {"artifact": result})}
+    if not result["changed"]:
+        return {**ended, "has_plan": True, **({} if result["msg"] else {"lines": ["Nothing was stopped."]})}
+    back, before = unless_skipped(seen.get("back")), seen.get("precheck") or {}
+    return {
+        **ended,
+        "results": history_moves(result, back),
+        "drill": result,
+        "result": back or {"skipped": True},
+        "before": waive(before, waivers_for_a_move(before, listed(seen.get("precheck_waivers")))),
+        "after": waive(seen.get("postcheck") or {}, seen.get("postcheck_waivers")),
+        "lines": drill_lines(result),
+    }
+
+
 def flow(seen: Result) -> dict[str, Any]:
     """Everything that the tasks of the role need to know, derived from what they have seen so far."""
     result = conclude(seen)
@@ -154,9 +165,6 @@ def flow(seen: Result) -> dict[str, Any]:
         "host": host_to_stop(seen),
         "plan": plan_lines(seen),
         "result": result,
-        "history": history_moves(result, unless_skipped(seen.get("back"))),
-        "lines": [*drill_lines(result), *(f"  report {path}" for path in (seen.get("report_files") or {}).values())],
         "new_master": result["new_master"] or "",
-        "seen_before": waive(seen.get("precheck") or {}, seen.get("precheck_waivers")),
-        "seen_after": waive(seen.get("postcheck") or {}, seen.get("postcheck_waivers")),
+        "window": window(seen, result),
     }

@@ -14,11 +14,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._common.results import Result, waive
-from .._common.text import address, clean
+from .._common.text import clean, inert
 from .._common.variables import DEPLOYMENT_ARTIFACT_PREFIX
-
-NOTHING_LEFT = ("switched", "unchanged", "planned", "fit")
-"""Outcomes after which nothing is left to do for a master."""
+from .move import read_move
 
 LONGEST_MESSAGE = 1200
 
@@ -80,28 +78,20 @@ def _of_precheck(seen: Result) -> list[dict[str, Any]]:
     return [_row(str(seen.get("master_name") or ""), found)]
 
 
-def _row(name: str, move: Result) -> dict[str, Any]:
-    done = move["outcome"] in NOTHING_LEFT
+def _row(name: str, result: Result) -> dict[str, Any]:
+    move = read_move(result, name)
     return {
-        "name": name,
-        "outcome": str(move["outcome"]),
-        "old_master": _address(move.get("old_master")),
-        "new_master": _address(move.get("planned_master") if move["outcome"] == "planned" else None)
-        or _address(move.get("new_master")),
-        "write_gap_ms": move.get("write_gap_ms"),
-        "lossless": move.get("lossless"),
-        "msg": "" if done else _inert(move.get("msg")),
-        "remedy": "" if done else _inert(move.get("remedy")),
+        "name": move.name,
+        "outcome": move.outcome,
+        "old_master": move.old_master,
+        "new_master": move.destination,
+        "write_gap_ms": move.write_gap_ms,
+        "lossless": move.lossless,
+        "msg": _inert(move.msg) if move.is_left else "",
+        "remedy": _inert(move.remedy) if move.is_left else "",
     }
 
 
-def _address(value: Any) -> str:
-    return address(value) if isinstance(value, Mapping) else str(value or "")
-
-
 def _inert(text: Any) -> str:
-    """The text as one line that a later job cannot evaluate as a template.
-
-    Part of the text comes from servers, and a later job receives it as a variable.
-    """
-    return re.sub(r"\{(?=[{%#])", "{ ", clean(text, LONGEST_MESSAGE))
+    """The text as one line for a later job."""
+    return inert(clean(text, LONGEST_MESSAGE))

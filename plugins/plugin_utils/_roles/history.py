@@ -16,8 +16,12 @@ from typing import Any
 
 from ...module_utils._model.formats import HISTORY_FORMAT, FormatError, require_format
 from .._terminal.history import history_lines
-from .failover.conclusion import artifact
+from .move import Move
 
+_SUMMARY = (
+    *("changed", "outcome", "error", "remedy", "strategy", "lossless", "write_gap_ms", "started_at", "way_back"),
+    *("agree_ms", "old_master", "new_master"),
+)
 _LOSSLESS = {"true": True, "yes": True, "false": False, "no": False}
 
 
@@ -36,22 +40,34 @@ class History:
     refusals: list[str] = field(default_factory=list)
 
 
-def record(result: Mapping[str, Any], master_name: str | None, run: Mapping[str, Any]) -> dict[str, Any]:
-    """What the history keeps of a run.
+@dataclass(frozen=True)
+class Author:
+    """Who has made a move: the role, the host that stands for the deployment in a fleet, the user, and the number of the job in AWX."""
 
-    Args:
-        result: What the module has returned.
-        master_name: The name of the master; ``None`` for a line on a whole run.
-        run: ``role``, ``deployment``, ``report_files``, ``by`` (who has started the run), ``job`` (its number in AWX), ``now`` (for a result that has no time).
-    """
+    role: str
+    deployment: str = ""
+    by: str = ""
+    job: Any = None
+
+
+def summary(move: Move, report_files: Mapping[str, str]) -> dict[str, Any]:
+    """What the history and the next job of a workflow get of a move."""
+    whole = move.as_result()
+    return {"master_name": whole["name"], **{key: whole[key] for key in _SUMMARY}, "report_files": dict(report_files)}
+
+
+def record(move: Move, author: Author, report_files: Mapping[str, str], now: str) -> dict[str, Any]:
+    """The line of the history for a move. ``now`` is its time if it has none."""
     return {
         "format": HISTORY_FORMAT,
-        **artifact(result, master_name, run.get("report_files") or {}),
-        "ended_at": result.get("ended_at") or run.get("now"),
-        "by": run.get("by") or "",
-        "job": run.get("job") or None,
-        "role": run.get("role") or "failover",
-        "deployment": run.get("deployment") or None,
+        **summary(move, report_files),
+        "ended_at": move.ended_at or now,
+        "by": author.by,
+        "job": author.job or None,
+        "role": author.role,
+        "deployment": author.deployment or None,
+        "id": move.id or None,
+        "interrupted": move.interrupted,
     }
 
 

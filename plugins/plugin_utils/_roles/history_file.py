@@ -11,7 +11,9 @@ from __future__ import annotations
 import codecs
 import json
 import os
+import re
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 
@@ -44,11 +46,14 @@ def read_text(given: str) -> str:
 def append(given: str, records: Sequence[Mapping[str, Any]]) -> None:
     """Add records in one write, so that two runs in parallel do not lose each other's lines. They begin on a new line, even after a torn one.
 
+    A record whose ``id`` the file has already is left out.
+
     Raises:
         OSError: The file cannot be written.
     """
     path = full_path(given)
-    lines = "".join(json.dumps(record) + "\n" for record in records)
+    known = _ids(path) if any(record.get("id") for record in records) else set()
+    lines = "".join(json.dumps(record) + "\n" for record in records if record.get("id") not in known)
     if lines:
         start = "" if _last_byte(path) in (b"", b"\n") else "\n"
         try:
@@ -56,6 +61,15 @@ def append(given: str, records: Sequence[Mapping[str, Any]]) -> None:
                 file.write((start + lines).encode())
         except OSError as error:
             raise OSError(error.errno, error.strerror, path) from error
+
+
+def _ids(path: str) -> set[str]:
+    """The ids of the whole lines of the file. It has none if it cannot be read, or is a pipe."""
+    try:
+        content = Path(path).read_bytes() if os.path.isfile(path) else b""
+    except OSError:
+        return set()
+    return {found.decode() for found in re.findall(rb'"id": "(\w+)"[^{}\n]*\}', content)}
 
 
 def _last_byte(path: str) -> bytes:

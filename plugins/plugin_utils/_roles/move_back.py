@@ -25,7 +25,7 @@ def way_back(seen: Result) -> dict[str, Any]:
     Args:
         seen: ``targets`` (name -> ``host:port``), ``state`` (text of a state file, for a run without targets), ``masters`` of topology_info.
     """
-    nothing: dict[str, Any] = {"refusal": "", "drains": [], "lines": []}
+    nothing: dict[str, Any] = {"refusal": "", "drains": [], "planned": [], "lines": []}
     wanted = dict(seen.get("targets") or {})
     masters = seen.get("masters") or {}
     try:
@@ -45,6 +45,10 @@ def way_back(seen: Result) -> dict[str, Any]:
     return {
         "refusal": "",
         "drains": [{"host": host, "targets": targets} for host, targets in sorted(left_by.items())],
+        "planned": [
+            {"name": name, "old_master": masters[name]["master"], "planned_master": target}
+            for name, target in away.items()
+        ],
         "lines": [f"{name}: {masters[name]['master']} to {target}" for name, target in sorted(away.items())]
         or ["every master is where it is to be"],
     }

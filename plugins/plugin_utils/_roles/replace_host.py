@@ -31,7 +31,16 @@ def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) ->
     failure = failure_of(results["failure"])
     keeps_sentinel = bool(plan.get("sentinel_runs")) and not options["stop_sentinel_tasks"]
     notes = [*plan.get("notes", ()), *(note for it in (results["compared"], *taken) for note in it.get("notes") or ())]
+    artifact = {
+        "changed": changed,
+        "replaced": not (failure or keeps_sentinel or (check_mode and planned)),
+        "nodes": list(plan.get("nodes", ())),
+        "sentinels_left": list(plan["sentinels"]) if keeps_sentinel else [],
+        "error": next((it["error"] for it in (plan, results["compared"], *taken) if it.get("error")), None),
+    }
+    nodes = plan.get("nodes", ())
     return {
+        "planned": [{"name": it["master_name"], "old_master": it["old"]} for it in nodes if it["is_master"]],
         "has_work": bool(planned),
         "plan": [*planned, *plan.get("notes", ())] or [str(plan.get("msg", ""))],
         "window": {
@@ -40,17 +49,11 @@ def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) ->
             "changed": changed,
             "is_unfinished": keeps_sentinel,
             "has_plan": bool(planned),
-            "results": [it for it in drains if "masters" in it],
+            "results": list(drains),
             "failure": failure,
             # The masters cannot go back to nodes that are detached.
             "is_one_way": bool(results["detached"].get("changed")),
-        },
-        "artifact": {
-            "changed": changed,
-            "replaced": not (failure or keeps_sentinel or (check_mode and planned)),
-            "nodes": list(plan.get("nodes", ())),
-            "sentinels_left": list(plan["sentinels"]) if keeps_sentinel else [],
-            "error": next((it["error"] for it in (plan, results["compared"], *taken) if it.get("error")), None),
+            "artifact": artifact,
         },
     }
 

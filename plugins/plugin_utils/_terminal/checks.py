@@ -21,8 +21,8 @@ _COLUMNS: tuple[str, ...] = ("setting", "master", "replica", "consequence")
 _LABELS = {"failed": "FAILED", "waived": "waived", "warning": "warning"}
 
 
-def check_lines(checks: Sequence[Mapping[str, Any]], waivers: Iterable[str] = ()) -> list[str]:
-    """The lines: the failed checks, the waived ones and the warnings, then the names of all checks that passed."""
+def check_lines(checks: Sequence[Mapping[str, Any]], waivers: Iterable[str] = (), is_brief: bool = False) -> list[str]:
+    """The lines: the failed checks, the waived ones and the warnings, then the checks that passed: their names, or only their number if ``is_brief``."""
     waived = set(waivers)
     groups: dict[str, list[Mapping[str, Any]]] = {"failed": [], "waived": [], "warning": [], "fine": []}
     for check in checks:
@@ -30,7 +30,7 @@ def check_lines(checks: Sequence[Mapping[str, Any]], waivers: Iterable[str] = ()
     lines = [line for group in _LABELS for check in groups[group] for line in _check(_LABELS[group], check)]
     fine = list(dict.fromkeys(check["name"] for check in groups["fine"]))
     if fine:
-        lines += _wrapped("ok", f"{len(fine)} checks: {', '.join(fine)}")
+        lines += _wrapped("ok", f"{len(fine)} checks" + (" passed" if is_brief else f": {', '.join(fine)}"))
     unused = sorted(waived - {check["name"] for check in groups["waived"]})
     if unused:
         lines += _wrapped("note", f"unused waivers: {', '.join(unused)}")

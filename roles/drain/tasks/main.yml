@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Check the variables, and show the request
+- name: Check the variables
   redis_ha.sentinel.guard:
     role: drain
     playbook: "{{ redis_ha_playbook | default(false) }}"
@@ -10,14 +10,15 @@
   run_once: "{{ drain_run_once | redis_ha.sentinel.switch }}"
 
 - name: Open the window
-  ansible.builtin.import_tasks: ../../window/tasks/main.yml
+  ansible.builtin.import_role:
+    name: redis_ha.sentinel.window
 
 - name: Move every master away from some hosts
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   run_once: "{{ drain_run_once | redis_ha.sentinel.switch }}"
   block:
-    - name: Clear the results of an earlier run of this role
+    - name: Reset the results
       ansible.builtin.set_fact:
         drain_plan: {}
         drain_result: {}
@@ -26,55 +27,51 @@
         __drain_others: {}
         __drain_failure: {}
 
-    - name: Plan
+    - name: Plan the moves
       ansible.builtin.import_tasks: module.yml
       vars:
         __drain_plan_only: true
 
-    - name: Keep the plan
+    - name: Save the plan
       redis_ha.sentinel.keep:
         value: "{{ __drain_module }}"
       register: drain_plan
       changed_when: false
 
-    - name: Show who goes where
+    - name: Show the plan
       redis_ha.sentinel.say:
         lines: "{{ drain_plan | redis_ha.sentinel.drain_lines }}"
 
-    - name: Stop before anything is moved
+    - name: Fail if the plan is refused
       ansible.builtin.fail:
         msg: "{{ __drain_flow.failure }}"
       when: __drain_flow.stop
 
-    - name: See which other masters are on these hosts
+    - name: Find the other masters on these hosts
       ansible.builtin.include_tasks: others.yml
       when: __drain_options.master_names | length > 0
 
-    - name: Ask a person
-      ansible.builtin.include_tasks: confirm.yml
+    - name: Ask for confirmation
+      ansible.builtin.include_role:
+        name: redis_ha.sentinel.window
+        tasks_from: confirm
       when:
         - __drain_options.confirm
         - not __drain_guard.check_mode
         - drain_plan.counts.planned | default(0) > 0
 
-    - name: Move them, and check again
+    - name: Move the masters, and verify the result
       ansible.builtin.include_tasks: move.yml
       when: not __drain_guard.check_mode
   rescue:
-    - name: Keep why it has failed
+    - name: Save the error
       redis_ha.sentinel.keep:
         value: "{{ ansible_failed_result }}"
       register: __drain_failure
   always:
-    - name: Export the result
-      ansible.builtin.set_stats:
-        data:
-          redis_ha_drain: "{{ __drain_flow.summary }}"
-        aggregate: false
-        per_host: "{{ not drain_run_once | redis_ha.sentinel.switch }}"
-      when: __drain_options.set_stats
-
     - name: Close the window
-      ansible.builtin.import_tasks: ../../window/tasks/close.yml
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.window
+        tasks_from: close
       vars:
-        __window: "{{ __drain_window }}"
+        __window: "{{ __drain_run | combine(__drain_window) }}"

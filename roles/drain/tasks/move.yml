@@ -2,27 +2,39 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Move
+- name: Record the intent
+  redis_ha.sentinel.record_moves:
+    window: "{{ __drain_run }}"
+    planned: "{{ drain_plan.masters }}"
+  when: __drain_options.history_file | length > 0
+
+- name: Move the masters
   ansible.builtin.import_tasks: module.yml
   vars:
     __drain_plan_only: false
 
-- name: Keep the result
+- name: Save the result
   redis_ha.sentinel.keep:
     value: "{{ __drain_module | combine({'not_asked_for': __drain_flow.summary.not_asked_for}) }}"
   register: drain_result
 
-- name: Check again
+- name: Record the results
+  redis_ha.sentinel.record_moves:
+    window: "{{ __drain_run }}"
+    results: ["{{ drain_result }}"]
+  when: __drain_options.history_file | length > 0
+
+- name: Verify that no master is left
   ansible.builtin.import_tasks: module.yml
   vars:
     __drain_plan_only: true
 
-- name: Keep what was seen
+- name: Save the verification
   redis_ha.sentinel.keep:
     value: "{{ __drain_module }}"
   register: __drain_after
   changed_when: false
 
-- name: Show what became of them
+- name: Show the result of each move
   redis_ha.sentinel.say:
     lines: "{{ drain_result | redis_ha.sentinel.drain_lines }}"

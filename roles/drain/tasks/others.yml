@@ -8,7 +8,7 @@
     __drain_plan_only: true
     __drain_all: true
 
-- name: Keep what was seen of the others
+- name: Save the plan for all masters
   redis_ha.sentinel.keep:
     value: "{{ __drain_module }}"
   register: __drain_others

@@ -2,7 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Make a folder for what the watch says
+- name: Record the intent
+  redis_ha.sentinel.record_moves:
+    window: "{{ __drill_run }}"
+    planned: [{old_master: "{{ __drill_options.expected_master }}"}]
+  when: __drill_options.history_file | length > 0
+
+- name: Create a temporary directory
   ansible.builtin.tempfile:
     state: directory
     prefix: redis_ha_drill_
@@ -12,9 +18,9 @@
   become: false
   register: __drill_folder
 
-- name: Stop the master, and see what becomes of it
+- name: Stop the master, and watch the failover
   block:
-    - name: Watch
+    - name: Start watching the Sentinels
       redis_ha.sentinel.watch_failover:
         master_name: "{{ __drill_options.master_name }}"
         expected_master: "{{ __drill_options.expected_master }}"
@@ -68,7 +74,7 @@
       become: false
   always:
     # The role runs once for all hosts. So Ansible ends the block if the host cannot be reached, although the task has ignore_unreachable.
-    - name: Start the master again, and read the result of the watch even if that fails
+    - name: Start the master again
       block:
         - name: Start again {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
           ansible.builtin.command:
@@ -100,7 +106,7 @@
           delay: 1
           when: __drill_job.ansible_job_id is defined
 
-        - name: Remove the folder
+        - name: Remove the temporary directory
           ansible.builtin.file:
             path: "{{ __drill_folder.path }}"
             state: absent
@@ -109,7 +115,7 @@
             ansible_python_interpreter: "{{ drill_python_interpreter }}"
           become: false
 
-- name: Wait until everything is back
+- name: Wait for the replicas
   ansible.builtin.import_role:
     name: redis_ha.sentinel.postcheck
     tasks_from: wait
@@ -119,7 +125,7 @@
     postcheck_run_once: "{{ drill_run_once }}"
     postcheck_python_interpreter: "{{ drill_python_interpreter }}"
 
-- name: Verify the end state
+- name: Run the post-check
   ansible.builtin.import_role:
     name: redis_ha.sentinel.postcheck
     tasks_from: verify
@@ -129,7 +135,7 @@
     postcheck_run_once: "{{ drill_run_once }}"
     postcheck_python_interpreter: "{{ drill_python_interpreter }}"
 
-- name: Give the master back to {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
+- name: Move the master back to {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
   redis_ha.sentinel.failover:
     master_name: "{{ __drill_options.master_name }}"
     target: "{{ __drill_options.expected_master }}"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Refuse, if something speaks against it
+- name: Fail if the drill is refused
   ansible.builtin.fail:
     msg: "{{ __drill_flow.refusal }}"
   when: __drill_flow.refusal | length > 0

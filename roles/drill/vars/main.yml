@@ -25,22 +25,15 @@ __drill_seen:
   back: "{{ __drill_back }}"
   give_back: "{{ __drill_options.give_back }}"
   history: "{{ lookup('ansible.builtin.file', __drill_history, errors='ignore') if __drill_options.history_file else '' }}"
-  report_files: "{{ report_files }}"
-  failed: "{{ __drill_failed | default(false) }}"
-  cause: "{{ ansible_failed_result | default({}) }}"
+  check_mode: "{{ __drill_guard.check_mode }}"
+  failed: "{{ __drill_failure | length > 0 }}"
+  cause: "{{ __drill_failure.cause | default({}) }}"
 __drill_history: "{{ __drill_options.history_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
 __drill_flow: "{{ __drill_seen | redis_ha.sentinel.drill_course }}"
-__drill_message: "{{ [drill_result.msg, __drill_unwritten, __window_history.unwritten | default('')] | select | join(' ') }}"
 
-# What the tasks of the role window need.
-__drill_window:
+# The option "window" of the actions record_moves and close_window.
+__drill_run:
   role: drill
-  deployment: "{{ '' if drill_run_once | redis_ha.sentinel.switch else inventory_hostname }}"
-  history_file: "{{ __drill_options.history_file }}"
-  report: "{{ __drill_options.report }}"
-  report_instead: "{{ __drill_guard.report }}"
-  check_mode: "{{ __drill_guard.check_mode }}"
-  sentinels: "{{ redis_ha_sentinels | default([]) }}"
-  waivers: "{{ __drill_options.waivers }}"
-  rewrite_config: "{{ __drill_options.rewrite_config }}"
-  failure: "{{ __drill_message }}"
+  title: Drill
+  guard: "{{ __drill_guard }}"
+  run_once: "{{ drill_run_once }}"

@@ -6,5 +6,7 @@
   redis_ha.sentinel.say:
     lines: "{{ failover_plan | redis_ha.sentinel.failover_lines(__failover_options.master_name) }}"
 
-- name: Ask a person
-  ansible.builtin.import_tasks: ../../window/tasks/confirm.yml
+- name: Ask for confirmation
+  ansible.builtin.import_role:
+    name: redis_ha.sentinel.window
+    tasks_from: confirm

@@ -2,20 +2,24 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Check the variables, and show the request
+- name: Check the variables
   redis_ha.sentinel.guard:
     role: failover
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __failover_guard
   run_once: "{{ failover_run_once | redis_ha.sentinel.switch }}"
 
-- name: Open the window
-  ansible.builtin.import_tasks: ../../window/tasks/main.yml
-
-- name: Clear the results of an earlier run of this role
+- name: Reset the results # noqa: var-naming[no-role-prefix]
   ansible.builtin.set_fact:
+    precheck_result: {}
+    postcheck_result: {}
+    postcheck_wait: {}
+    postcheck_marker_result: {changed: false, skipped: true}
+    report_files: {}
+    report_headline: ""
     failover_plan: {}
     failover_result: {}
+    __window_answer: {}
     __failover_snapshot_before: {}
     __failover_move: {}
     __failover_first: {}
@@ -23,7 +27,9 @@
     __failover_location_check: {}
     __failover_restore: {}
     __failover_snapshot_after: {}
-    __failover_unwritten: ""
+    __failover_error: {}
+    __failover_hook_error: {}
+    __failover_hooks: "{{ __failover_options | redis_ha.sentinel.task_files('failover', ansible_search_path) }}"
 
 # Steps that a usual run does not need share an include, so that the output has few skipped tasks.
 - name: Move a master in a maintenance window
@@ -31,58 +37,64 @@
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   run_once: "{{ failover_run_once | redis_ha.sentinel.switch }}"
   block:
-    - name: Check before the move
-      ansible.builtin.import_tasks: precheck.yml
+    - name: Run the pre-check
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.precheck
+        tasks_from: check
+      vars:
+        __precheck_options: "{{ __failover_guard.precheck }}"
+        __precheck_before_a_move: true
+        precheck_delegate_to: "{{ failover_delegate_to }}"
+        precheck_python_interpreter: "{{ failover_python_interpreter }}"
       when: __failover_options.precheck
 
-    # If the module is interrupted, only the state before the move tells whether it has moved the master.
-    - name: Take a snapshot instead
-      ansible.builtin.import_tasks: snapshot_before.yml
-      when: not __failover_options.precheck
+    - name: Confirm, run the first hook, and record the intent
+      ansible.builtin.include_tasks: before_move.yml
+      when: not __failover_options.precheck or __failover_plans_first or __failover_later_hooks | length > 0 or __failover_keeps_history
 
-    - name: Show the plan to a person or a hook
-      ansible.builtin.include_tasks: prepare.yml
-      when: __failover_plans_first or __failover_later_hooks | length > 0
-
-    - name: Move
+    - name: Move the master
       ansible.builtin.import_tasks: move.yml
 
-    - name: Retry, or wait for late replicas
-      ansible.builtin.include_tasks: unfinished.yml
-      when: __failover_flow.is_unfinished
+    - name: Record the move, retry, or wait for late replicas
+      ansible.builtin.include_tasks: after_move.yml
+      when: __failover_keeps_history or __failover_guard.postcheck.marker or __failover_flow.is_unfinished
 
-    - name: Check after the move
-      ansible.builtin.import_tasks: postcheck.yml
+    - name: Run the post-check
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.postcheck
+        tasks_from: check
+      vars:
+        __postcheck_options: "{{ __failover_guard.postcheck }}"
+        __postcheck_were_down: "{{ __failover_flow.excused }}"
+        postcheck_baseline: "{{ __failover_flow.baseline }}"
+        postcheck_delegate_to: "{{ failover_delegate_to }}"
+        postcheck_python_interpreter: "{{ failover_python_interpreter }}"
       when: __failover_flow.needs.postcheck
-
-    - name: Work out the result
-      redis_ha.sentinel.keep:
-        value: "{{ __failover_flow.result }}"
-      register: failover_result
   rescue:
-    - name: Work out what has failed
-      ansible.builtin.import_tasks: result_on_failure.yml
+    - name: Save the error
+      redis_ha.sentinel.keep:
+        value:
+          cause: "{{ ansible_failed_result | default({}) }}"
+          task: "{{ ansible_failed_task.name | default('') }}"
+      register: __failover_error
   always:
-    - name: Write the report
-      ansible.builtin.import_tasks: report.yml
-      when: __failover_options.report
+    - name: Write the report and the history, and show the result
+      redis_ha.sentinel.close_window:
+        window: "{{ __failover_run | combine(__failover_flow.window) }}"
+        # The result comes last, after the output of the hooks.
+        show: "{{ not __failover_runs_a_last_hook }}"
+      register: __window_end
 
-    - name: Write the history, and run the last hook
-      ansible.builtin.include_tasks: history_and_hooks.yml
-      when:
-        - not __failover_guard.check_mode
-        - __failover_options.history_file | length > 0 or __failover_later_hooks | length > 0
+    - name: Save the result
+      redis_ha.sentinel.keep:
+        value: "{{ __window_end.result }}"
+      register: failover_result
 
-    - name: Export the result
-      ansible.builtin.set_stats:
-        data:
-          redis_ha_failover: "{{ failover_result | redis_ha.sentinel.failover_summary(__failover_options.master_name, report_files) }}"
-        # With aggregate, Ansible would join the results of two runs into one text.
-        aggregate: false
-        per_host: "{{ not failover_run_once | redis_ha.sentinel.switch }}"
-      when: __failover_options.set_stats
+    - name: Save the location of the report
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.window
+        tasks_from: report_files
 
-    - name: Say what came of it
-      redis_ha.sentinel.say:
-        lines: "{{ [] if __failover_message else __failover_lines }}"
-        failure: "{{ __failover_message }}"
+    - name: Run the last hook, and fail if the run has failed
+      ansible.builtin.include_tasks: end.yml
+      when: __failover_runs_a_last_hook or __window_end.failure | length > 0

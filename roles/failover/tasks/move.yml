@@ -4,7 +4,7 @@
 ---
 # This task never fails, even if the module is killed and returns nothing. The role decides by the result what comes next, and
 # reports a failure once, at the end.
-- name: "{{ (__failover_guard.check_mode or __failover_plan_only | default(false)) | ternary('Plan', 'Carry out') }}"
+- name: "{{ (__failover_guard.check_mode or __failover_plan_only | default(false)) | ternary('Plan the move', 'Move the master') }}"
   redis_ha.sentinel.failover:
     master_name: "{{ __failover_options.master_name }}"
     target: "{{ __failover_ask.target | default(omit, true) }}"

@@ -2,34 +2,42 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Plan first
+- name: Plan the move
   ansible.builtin.import_tasks: move.yml
   vars:
     __failover_plan_only: true
 
-- name: Keep the plan
+- name: Save the plan
   redis_ha.sentinel.keep:
     value: "{{ __failover_move }}"
   register: failover_plan
   changed_when: false
 
-- name: Note that nothing was moved yet
+- name: Reset the result of the move
   ansible.builtin.set_fact:
     __failover_move: {}
 
-- name: Refuse what cannot be planned
+- name: Fail if the move is refused
   ansible.builtin.fail:
     msg: "{{ __failover_flow.plan_refused }}"
   when: __failover_flow.plan_refused | length > 0
 
-- name: Ask a person
+- name: Ask for confirmation
   ansible.builtin.include_tasks: confirm.yml
   when:
     - __failover_options.confirm
     - failover_plan.outcome == 'planned'
 
+- name: Fail if the file of failover_before_tasks does not exist
+  redis_ha.sentinel.say:
+    failure: "{{ __failover_hooks.missing.before_tasks }} Nothing was changed."
+    error: option_invalid
+  when:
+    - __failover_hooks.missing.before_tasks | length > 0
+    - failover_plan.outcome == 'planned'
+
 - name: Run failover_before_tasks
-  ansible.builtin.include_tasks: "{{ __failover_options.before_tasks }}"
+  ansible.builtin.include_tasks: "{{ __failover_hooks.files.before_tasks }}"
   when:
     - __failover_options.before_tasks | length > 0
     - failover_plan.outcome == 'planned'

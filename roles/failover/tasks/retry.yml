@@ -4,17 +4,17 @@
 ---
 # The module was killed, lost its connection, or could not tell how it ended. The move may be half done, perhaps with no master
 # at all, and nobody else finishes it soon.
-- name: Keep what the first run has said
+- name: Save the result of the first attempt
   redis_ha.sentinel.keep:
     value: "{{ __failover_move }}"
   register: __failover_first
   changed_when: false
 
-- name: Say that the module runs once more
+- name: Announce the second attempt
   ansible.builtin.debug:
-    msg: "The module did not finish: {{ __failover_first.msg | default('it is not known why', true) }} It is run once more, to finish the move."
+    msg: "The module did not finish: {{ __failover_first.msg | default('no message was returned.', true) }} It is run once more, to finish the move."
 
-- name: See where the master is now
+- name: Find the current master
   redis_ha.sentinel.health_check:
     master_name: "{{ __failover_options.master_name }}"
     phase: before
@@ -28,13 +28,13 @@
   ignore_errors: true
   ignore_unreachable: true
 
-- name: Finish
+- name: Finish the move
   ansible.builtin.import_tasks: move.yml
   vars:
     __failover_ask: "{{ __failover_flow.second_request }}"
 
 # The second run was asked for the current master, so that it moves nothing. Only the module knows all names of a server and of a host.
-- name: See whether the master is where it should be
+- name: Verify the location of the master
   redis_ha.sentinel.failover:
     master_name: "{{ __failover_options.master_name }}"
     target: "{{ __failover_options.target | default(omit, true) }}"

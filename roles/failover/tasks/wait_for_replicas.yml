@@ -10,13 +10,12 @@
     __postcheck_options: "{{ __failover_guard.postcheck }}"
     __postcheck_were_down: "{{ __failover_flow.excused }}"
     postcheck_delegate_to: "{{ failover_delegate_to }}"
-    postcheck_run_once: "{{ failover_run_once }}"
     postcheck_python_interpreter: "{{ failover_python_interpreter }}"
 
 # A replica that comes late may still have settings that the module could not restore while the replica was away. The target is
 # the present master, so nothing is moved. If Sentinel has moved the master on meanwhile, nothing is done. The check names what
 # is still left.
-- name: Restore what is left
+- name: Restore the settings of late replicas
   redis_ha.sentinel.failover:
     master_name: "{{ __failover_options.master_name }}"
     target: "{{ __failover_flow.new_master }}"

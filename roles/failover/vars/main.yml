@@ -7,7 +7,10 @@ __failover_options: "{{ __failover_guard.options }}"
 failover_failure: "{{ failover_result.failure | default({}) }}"
 
 __failover_plans_first: "{{ not __failover_guard.check_mode and (__failover_options.confirm or __failover_options.before_tasks | length > 0) }}"
-__failover_later_hooks: "{{ [__failover_options.after_tasks, __failover_options.failure_tasks] | select | unique }}"
+__failover_later_hooks: "{{ [__failover_hooks.files.after_tasks, __failover_hooks.files.failure_tasks] | select | unique }}"
+__failover_runs_a_last_hook: "{{ not __failover_guard.check_mode and __failover_later_hooks | length > 0 }}"
+__failover_last_hook: "{{ 'failure_tasks' if __window_end.result.failure else 'after_tasks' }}"
+__failover_keeps_history: "{{ not __failover_guard.check_mode and __failover_options.history_file | length > 0 }}"
 
 # What the first run of the module is asked for. If that run had no end, tasks/retry.yml asks a second run for what is left to do.
 __failover_ask: "{{ __failover_ask_first }}"
@@ -36,21 +39,14 @@ __failover_seen:
   postcheck: "{{ postcheck_result }}"
   postcheck_waivers: "{{ __failover_guard.postcheck.waivers }}"
   look_after: "{{ __failover_snapshot_after }}"
-  failed: "{{ __failover_failed | default(false) }}"
-  own_tasks: "{{ __failover_hook_failed | default(false) }}"
-  cause: "{{ ansible_failed_result | default({}) }}"
-  task: "{{ ansible_failed_task.name | default('') }}"
+  master_name: "{{ __failover_options.master_name }}"
+  marker: "{{ postcheck_marker_result }}"
+  error: "{{ __failover_error }}"
+  hook_error: "{{ __failover_hook_error }}"
 __failover_flow: "{{ __failover_seen | redis_ha.sentinel.failover_course }}"
 
-__failover_lines: "{{ failover_result | redis_ha.sentinel.failover_lines(__failover_options.master_name, report_headline, report_files) }}"
-__failover_headline: "{{ failover_result | redis_ha.sentinel.failover_lines(__failover_options.master_name, '', {}) | first }}"
-
-# The message with which the play fails. It is empty if all is well.
-__failover_message: "{{ [failover_failure.msg | default(''), __failover_unwritten, __failover_no_history] | select | join('\n') }}"
-__failover_no_history: "{{ (__failover_headline ~ '. ' ~ __window_history.unwritten) if __window_history.unwritten | default('') else '' }}"
-
-# What the tasks of the role window need.
-__failover_window:
+__failover_run:
   role: failover
-  deployment: "{{ '' if failover_run_once | redis_ha.sentinel.switch else inventory_hostname }}"
-  history_file: "{{ __failover_options.history_file }}"
+  guard: "{{ __failover_guard }}"
+  run_once: "{{ failover_run_once }}"
+  task_files: "{{ __failover_hooks.files }}"

@@ -20,35 +20,34 @@
     __fleet_job: "{{ '-job' ~ awx_job_id if awx_workflow_job_id is defined else '' }}"
   run_once: true
 
-- name: Clear the results of an earlier run of this role
+- name: Reset the results
   ansible.builtin.set_fact:
     fleet_result: {}
     __fleet_failure: {}
 
-- name: Act on this deployment; if it fails, the others go on
+- name: Process this deployment
   block:
-    - name: Refuse a deployment that has no Sentinels of its own
+    - name: Verify that the deployment has Sentinels
       ansible.builtin.assert:
         that: "'sentinels' in lookup('redis_ha.sentinel.connection_options')"
         fail_msg: "{{ inventory_hostname }} has no Sentinels of its own. Give it the variable redis_ha_sentinels."
         quiet: true
 
-    - name: Run the role for it
+    - name: Run the role for this deployment
       ansible.builtin.include_role:
         name: redis_ha.sentinel.{{ __fleet_options.role }}
         rolespec_validate: false # The first task checks the variables, and accepts a blank answer.
       vars:
         redis_ha_run_once: false
-        report_run_once: false
         __report_name: "{{ __fleet_name }}"
         __redis_ha_began_s: "{{ __fleet_began_s }}"
   rescue:
-    - name: Keep why it has failed
+    - name: Save the error
       redis_ha.sentinel.keep:
         value: "{{ ansible_failed_result }}"
       register: __fleet_failure
 
-- name: Keep what became of it
+- name: Save the result
   redis_ha.sentinel.keep:
     value: "{{ __fleet_artifact.entry }}"
   register: fleet_result
@@ -62,7 +61,7 @@
     - __fleet_options.set_stats
     - not __fleet_guard.check_mode
 
-- name: Report on all of them
+- name: Write the fleet report
   ansible.builtin.include_role:
     name: redis_ha.sentinel.report
     tasks_from: fleet
@@ -72,7 +71,7 @@
     __report_instead: "{{ __fleet_guard.report | combine({'name': __fleet_name}) }}"
   when: __fleet_options.report
 
-- name: Fail, if this deployment has failed
+- name: Fail if this deployment has failed
   ansible.builtin.fail:
-    msg: "{{ __fleet_failure.msg | default('it is not known why', true) }}"
+    msg: "{{ __fleet_failure.msg | default('no message was returned', true) }}"
   when: __fleet_failure | length > 0

@@ -9,11 +9,13 @@
   register: __move_back_guard
 
 - name: Open the window
-  ansible.builtin.import_tasks: ../../window/tasks/main.yml
+  ansible.builtin.import_role:
+    name: redis_ha.sentinel.window
 
-- name: Begin with nothing that an earlier run of this role has left
+- name: Reset the results
   ansible.builtin.set_fact:
     move_back_result: {}
+    __move_back_topology: {}
     __move_back_failure: {}
 
 - name: Move every master back
@@ -23,29 +25,37 @@
   vars:
     ansible_python_interpreter: "{{ move_back_python_interpreter }}"
   block:
-    - name: Ask every Sentinel and every node
+    - name: Query the Sentinels and the nodes
       redis_ha.sentinel.topology_info:
       delegate_to: "{{ move_back_delegate_to }}"
       become: false
       register: __move_back_topology
 
-    - name: Refuse what cannot be done
+    - name: Fail if the plan is refused
       ansible.builtin.fail:
         msg: "{{ __move_back_way.refusal }}"
       when: __move_back_way.refusal | length > 0
 
-    - name: Say who goes where
+    - name: Show the plan
       redis_ha.sentinel.say:
         lines: "{{ __move_back_way.lines }}"
 
-    - name: Ask a person
-      ansible.builtin.include_tasks: confirm.yml
+    - name: Ask for confirmation
+      ansible.builtin.include_role:
+        name: redis_ha.sentinel.window
+        tasks_from: confirm
       when:
         - __move_back_options.confirm
         - not __move_back_guard.check_mode
         - __move_back_way.drains | length > 0
 
-    - name: Move them
+    - name: Record the intent
+      redis_ha.sentinel.record_moves:
+        window: "{{ __move_back_run }}"
+        planned: "{{ __move_back_way.planned }}"
+      when: __move_back_options.history_file | length > 0
+
+    - name: Move the masters
       redis_ha.sentinel.drain:
         hosts: ["{{ item.host }}"]
         master_names: "{{ item.targets.keys() | list }}"
@@ -63,19 +73,14 @@
       loop_control:
         label: "{{ item.host }}"
   rescue:
-    - name: Keep why it has failed
+    - name: Save the error
       redis_ha.sentinel.keep:
         value: "{{ ansible_failed_result }}"
       register: __move_back_failure
   always:
-    - name: Export the result
-      ansible.builtin.set_stats:
-        data:
-          redis_ha_move_back: "{{ move_back_result }}"
-        aggregate: false
-      when: __move_back_options.set_stats
-
     - name: Close the window
-      ansible.builtin.import_tasks: ../../window/tasks/close.yml
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.window
+        tasks_from: close
       vars:
-        __window: "{{ __move_back_window }}"
+        __window: "{{ __move_back_run | combine(__move_back_window) }}"

@@ -10,20 +10,17 @@ __move_back_no_state: "{{ 'unreadable' if __move_back_path is ansible.builtin.ex
 __move_back_seen:
   targets: "{{ __move_back_options.targets }}"
   state: "{{ __move_back_state if __move_back_options.state_file else '' }}"
-  masters: "{{ __move_back_topology.masters }}"
+  masters: "{{ __move_back_topology.masters | default({}) }}"
 # This uses the snapshot before the moves. From a later one it would follow that there is nothing to do.
 __move_back_way: "{{ __move_back_seen | redis_ha.sentinel.move_back_way }}"
 
-# What the tasks of the role window need.
-__move_back_window:
+# The option "window" of the actions record_moves and close_window.
+__move_back_run:
   role: move_back
-  deployment: ""
-  history_file: "{{ __move_back_options.history_file }}"
-  report: "{{ __move_back_options.report }}"
-  report_instead: "{{ __move_back_guard.report }}"
-  check_mode: "{{ __move_back_guard.check_mode }}"
-  sentinels: "{{ redis_ha_sentinels | default([]) }}"
-  waivers: "{{ __move_back_options.waivers }}"
-  rewrite_config: "{{ __move_back_options.rewrite_config }}"
+  title: Move back
+  guard: "{{ __move_back_guard }}"
+__move_back_window:
   results: "{{ move_back_result.results | default([]) }}"
-  failure: "{{ __move_back_failure | redis_ha.sentinel.window_failure }}"
+  topology: "{{ __move_back_topology }}"
+  failure: "{{ __move_back_failure }}"
+  artifact: "{{ move_back_result }}"

@@ -9,13 +9,13 @@
   register: __postcheck_guard
   run_once: "{{ postcheck_run_once | redis_ha.sentinel.switch }}"
 
-- name: Check the end state
+- name: Check the deployment after a move
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   run_once: "{{ postcheck_run_once | redis_ha.sentinel.switch }}"
   block:
-    - name: Wait
+    - name: Wait for the replicas
       ansible.builtin.import_tasks: wait.yml
 
-    - name: Verify
+    - name: Verify the deployment
       ansible.builtin.import_tasks: verify.yml

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Ask every Sentinel and every node of {{ __precheck_options.master_name | default('') | redis_ha.sentinel.printable }}
+- name: Run the pre-check of {{ __precheck_options.master_name | default('') | redis_ha.sentinel.printable }}
   redis_ha.sentinel.health_check:
     master_name: "{{ __precheck_options.master_name }}"
     phase: before
@@ -19,13 +19,9 @@
     ansible_python_interpreter: "{{ precheck_python_interpreter }}"
   register: precheck_result
 
-- name: Show what was found
+- name: Show the result of the pre-check
   redis_ha.sentinel.say:
-    lines: "{{ [] if __precheck_failed else precheck_result.checks | redis_ha.sentinel.check_lines(__precheck_waivers) }}"
-    failure: |-
-      {% if __precheck_failed %}
-      {{ __precheck_options.master_name }} is not fit to be moved: {{ __precheck_failed | length }} of {{ precheck_result.checks | length }} checks failed.
-      {% for line in __precheck_failed | redis_ha.sentinel.check_lines %}
-      {{ line }}
-      {% endfor %}
-      {% endif %}
+    lines: "{{ __precheck_verdict.lines }}"
+    failure: "{{ __precheck_verdict.failure }}"
+  vars:
+    __precheck_verdict: "{{ precheck_result | redis_ha.sentinel.precheck_verdict(__precheck_options, __precheck_before_a_move | default(false)) }}"

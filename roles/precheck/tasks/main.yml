@@ -14,5 +14,5 @@
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   run_once: "{{ precheck_run_once | redis_ha.sentinel.switch }}"
   block:
-    - name: Check
+    - name: Run the pre-check
       ansible.builtin.import_tasks: check.yml

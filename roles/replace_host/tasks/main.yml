@@ -11,14 +11,15 @@
   run_once: "{{ replace_host_run_once | redis_ha.sentinel.switch }}"
 
 - name: Open the window
-  ansible.builtin.import_tasks: ../../window/tasks/main.yml
+  ansible.builtin.import_role:
+    name: redis_ha.sentinel.window
 
 - name: Replace a host
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   run_once: "{{ replace_host_run_once | redis_ha.sentinel.switch }}"
   block:
-    - name: Clear the results of an earlier run of this role
+    - name: Reset the results
       ansible.builtin.set_fact:
         replace_host_plan: {}
         __replace_host_finished: {}
@@ -28,15 +29,14 @@
         __replace_host_detached: {}
         __replace_host_forgotten: {}
         __replace_host_failure: {}
+        __replace_host_hook: "{{ __replace_host_options | redis_ha.sentinel.task_files('replace_host', ansible_search_path) }}"
 
-    - name: Refuse a file of tasks that is not there
+    - name: Fail if the task file does not exist
       ansible.builtin.fail:
-        msg: "replace_host_stop_sentinel_tasks: there is no file {{ __replace_host_options.stop_sentinel_tasks }}. Nothing was changed. Give its full path."
-      when:
-        - __replace_host_options.stop_sentinel_tasks | length > 0
-        - __replace_host_hook | length == 0
+        msg: "{{ __replace_host_hook.missing.stop_sentinel_tasks }} Nothing was changed."
+      when: __replace_host_hook.missing.stop_sentinel_tasks | length > 0
 
-    - name: Plan
+    - name: Plan the replacement
       redis_ha.sentinel.replace_host_info:
         old_host: "{{ __replace_host_options.old }}"
         new_host: "{{ __replace_host_options.new }}"
@@ -54,34 +54,30 @@
       redis_ha.sentinel.say:
         lines: "{{ __replace_host_outcome.plan }}"
 
-    - name: Ask a person
-      ansible.builtin.include_tasks: confirm.yml
+    - name: Ask for confirmation
+      ansible.builtin.include_role:
+        name: redis_ha.sentinel.window
+        tasks_from: confirm
       when:
         - __replace_host_options.confirm
         - not __replace_host_guard.check_mode
         - __replace_host_outcome.has_work
 
-    - name: Attach, compare, drain, detach, forget
+    - name: Replace the servers
       ansible.builtin.include_tasks: steps.yml
       when:
         - not __replace_host_guard.check_mode
         - __replace_host_outcome.has_work
   rescue:
-    - name: Keep why it has failed
+    - name: Save the error
       redis_ha.sentinel.keep:
         value: "{{ ansible_failed_result }}"
       register: __replace_host_failure
       changed_when: false
   always:
-    - name: Export the result
-      ansible.builtin.set_stats:
-        data:
-          redis_ha_replace_host: "{{ __replace_host_outcome.artifact }}"
-        aggregate: false
-        per_host: "{{ not replace_host_run_once | redis_ha.sentinel.switch }}"
-      when: __replace_host_options.set_stats
-
     - name: Close the window
-      ansible.builtin.import_tasks: ../../window/tasks/close.yml
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.window
+        tasks_from: close
       vars:
-        __window: "{{ __replace_host_window | combine(__replace_host_outcome.window) }}"
+        __window: "{{ __replace_host_run | combine(__replace_host_outcome.window) }}"

@@ -25,7 +25,7 @@
       when: replace_host_plan.unfinished | length > 0
       register: __replace_host_finished
 
-    - name: Attach the new servers, one after the other
+    - name: Attach each new server in turn
       redis_ha.sentinel.replica:
         master_name: "{{ __replace_host_node.master_name }}"
         address: "{{ __replace_host_node.new }}"
@@ -40,7 +40,7 @@
         label: "{{ __replace_host_node.new }}"
       register: __replace_host_attached
 
-    - name: Compare them with their masters
+    - name: Compare the new servers with their masters
       redis_ha.sentinel.replace_host_info:
         old_host: "{{ __replace_host_options.old }}"
         new_host: "{{ __replace_host_options.new }}"
@@ -50,6 +50,12 @@
         rewrite_config: "{{ __replace_host_options.rewrite_config }}"
         not_after: "{{ __replace_host_options.not_after | default(omit, true) }}"
       register: __replace_host_compared
+
+    - name: Record the intent
+      redis_ha.sentinel.record_moves:
+        window: "{{ __replace_host_run }}"
+        planned: "{{ __replace_host_outcome.planned }}"
+      when: __replace_host_options.history_file | length > 0
 
     - name: Drain the old host
       redis_ha.sentinel.drain:
@@ -64,6 +70,12 @@
       when: __replace_host_compared.has_master
       register: __replace_host_drained
 
+    - name: Record the results
+      redis_ha.sentinel.record_moves:
+        window: "{{ __replace_host_run }}"
+        results: "{{ __replace_host_outcome.window.results }}"
+      when: __replace_host_options.history_file | length > 0
+
     - name: Detach the old nodes
       redis_ha.sentinel.replica:
         address: "{{ __replace_host_options.old }}"
@@ -72,10 +84,10 @@
       register: __replace_host_detached
 
 - name: Stop the old Sentinel
-  ansible.builtin.include_tasks: "{{ __replace_host_hook | first }}"
+  ansible.builtin.include_tasks: "{{ __replace_host_hook.files.stop_sentinel_tasks }}"
   when:
     - replace_host_plan.sentinel_runs
-    - __replace_host_hook | length > 0
+    - __replace_host_options.stop_sentinel_tasks | length > 0
 
 - name: Forget the old Sentinel
   redis_ha.sentinel.forget:
@@ -86,7 +98,7 @@
     ansible_python_interpreter: "{{ replace_host_python_interpreter }}"
   when:
     - replace_host_plan.sentinels | length > 0
-    - not replace_host_plan.sentinel_runs or __replace_host_hook | length > 0
+    - not replace_host_plan.sentinel_runs or __replace_host_options.stop_sentinel_tasks | length > 0
   register: __replace_host_forgotten
   # The tasks may return before the Sentinel has ended, and the others count it as running until two of its hellos are missing.
   until: __replace_host_forgotten.error | default('') != 'server_in_use'

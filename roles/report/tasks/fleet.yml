@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Report on many deployments, on the controller
+- name: Write the fleet report on the controller
   run_once: true
   block:
-    - name: Write the files
+    - name: Write the fleet report
       redis_ha.sentinel.write_fleet_report:
         entries: "{{ report_fleet_entries }}"
         expected: "{{ report_fleet_expected }}"
@@ -15,13 +15,14 @@
         directory: "{{ __report_instead.directory | default(report_directory) }}"
         name: "{{ __report_instead.name | default(report_name) }}"
         formats: "{{ __report_instead.formats | default(report_formats) }}"
+        set_stats: "{{ __fleet_guard.options.set_stats | default(false) }}"
       register: __report_written
 
-    - name: Tell where the files are
+    - name: Save the location of the report
       ansible.builtin.set_fact:
         report_files: "{{ __report_written.files }}"
         report_headline: "{{ __report_written.headline }}"
 
-    - name: Show what became of each deployment
+    - name: Show the result of each deployment
       redis_ha.sentinel.say:
         lines: "{{ __report_written.lines + (report_files.values() | list) }}"

@@ -3,17 +3,17 @@
 
 ---
 # If the tasks fail on a host, it waits for the other hosts that are away with it. Then all of them stop.
-- name: Run tasks that may fail
+- name: Run a task file
   block:
-    - name: Run them
-      ansible.builtin.include_tasks: "{{ __rolling_file }}"
+    - name: Include the task file
+      ansible.builtin.include_tasks: "{{ __rolling_hooks.files[__rolling_stage ~ '_tasks'] }}"
 
     # Otherwise the handlers that these tasks notify would run at the end of the play, when the host is noted as done. After a failure no handler
     # runs, as in any play: those that the failed tasks have notified may restart a server that lacks the rest.
-    - name: Run the handlers that they have notified
+    - name: Run the notified handlers
       ansible.builtin.meta: flush_handlers
       when: __rolling_stage != 'failure'
   rescue:
-    - name: Note that they have failed
+    - name: Save the error of the task file
       ansible.builtin.set_fact:
-        __rolling_task_failures: "{{ {__rolling_stage: ansible_failed_result.msg | default('it is not known why', true)} }}"
+        __rolling_task_failures: "{{ {__rolling_stage: ansible_failed_result.msg | default('no message was returned', true)} }}"

@@ -11,12 +11,15 @@
   register: __rolling_guard
 
 - name: Open the window
-  ansible.builtin.import_tasks: ../../window/tasks/main.yml
+  ansible.builtin.import_role:
+    name: redis_ha.sentinel.window
 
-- name: Clear the results of the hosts before these
+- name: Reset the results
   ansible.builtin.set_fact:
     __rolling_batch: "{{ ansible_play_batch }}"
     __rolling_began_at: "{{ __rolling_now }}"
+    __rolling_hooks: "{{ __rolling_options | redis_ha.sentinel.task_files('rolling', ansible_search_path) }}"
+    __rolling_finished: {}
     __rolling_topology: {}
     __rolling_cordon: {}
     __rolling_uncordon: {}
@@ -25,11 +28,16 @@
     __rolling_health: {}
     __rolling_task_failures: {}
 
-- name: Take these hosts away, and bring them back
+- name: Maintain these hosts
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   block:
-    - name: Ask every Sentinel and every node
+    - name: Finish the moves of an interrupted run
+      ansible.builtin.import_tasks: finish.yml
+      vars:
+        __rolling_unfinished: "{{ __rolling_flow.finish }}"
+
+    - name: Query the Sentinels and the nodes
       redis_ha.sentinel.topology_info:
       delegate_to: "{{ rolling_delegate_to }}"
       become: false
@@ -39,10 +47,10 @@
       register: __rolling_topology
       failed_when: false
 
-    - name: Stop where it cannot go on
+    - name: Fail if these hosts cannot be taken down
       ansible.builtin.import_tasks: stop.yml
 
-    - name: Say what comes now
+    - name: Show the next step
       redis_ha.sentinel.say:
         lines: "{{ __rolling_flow.step.lines }}"
       run_once: true
@@ -50,12 +58,17 @@
     - name: Run rolling_before_tasks
       ansible.builtin.include_tasks: hook.yml
       vars:
-        __rolling_file: "{{ __rolling_options.before_tasks | redis_ha.sentinel.rolling_file }}"
         __rolling_stage: before
       when: __rolling_options.before_tasks | length > 0
 
-    - name: Stop where they have failed
+    - name: Fail if the hook has failed
       ansible.builtin.import_tasks: stop.yml
+
+    - name: Record the intent
+      redis_ha.sentinel.record_moves:
+        window: "{{ __rolling_run }}"
+        state: "{{ __rolling_flow.begun }}"
+      run_once: true
 
     - name: Cordon these hosts
       redis_ha.sentinel.cordon:
@@ -69,9 +82,9 @@
         ansible_python_interpreter: "{{ rolling_python_interpreter }}"
       register: __rolling_cordon
       failed_when: false
-      when: __rolling_options.cordon and __rolling_flow.step.leave | length > 0
+      when: __rolling_options.cordon and __rolling_flow.step.leave | length > 0 and not __rolling_flow.step.is_down
 
-    - name: Stop where a node is not cordoned
+    - name: Fail if a node is not cordoned
       ansible.builtin.import_tasks: stop.yml
       when: __rolling_options.cordon
 
@@ -93,28 +106,23 @@
         ansible_python_interpreter: "{{ rolling_python_interpreter }}"
       register: __rolling_drain
       failed_when: false
-      when: __rolling_flow.step.touched | length > 0
+      when: __rolling_flow.step.touched | length > 0 and not __rolling_flow.step.is_down
 
-    - name: Write the history
-      ansible.builtin.import_tasks: ../../window/tasks/history.yml
-      vars:
-        __window: "{{ __rolling_window }}"
-        __window_moves: "{{ __rolling_flow.moves }}"
-        __rolling_record: {}
-        __rolling_why: ""
+    - name: Record the moves
+      redis_ha.sentinel.record_moves:
+        window: "{{ __rolling_run }}"
+        state: "{{ __rolling_flow.drained }}"
       run_once: true
-      when: __rolling_of_the_run.history_file | length > 0
 
-    - name: Stop where a master has stayed
+    - name: Fail if a master is left
       ansible.builtin.import_tasks: stop.yml
 
-    - name: Maintain it
+    - name: Run rolling_maintenance_tasks
       ansible.builtin.include_tasks: hook.yml
       vars:
-        __rolling_file: "{{ __rolling_options.maintenance_tasks | redis_ha.sentinel.rolling_file }}"
         __rolling_stage: maintenance
 
-    - name: Stop where it has failed
+    - name: Fail if the maintenance has failed
       ansible.builtin.import_tasks: stop.yml
 
     - name: Wait until every server is back, in sync, and seen by every Sentinel
@@ -134,10 +142,10 @@
       register: __rolling_wait
       failed_when: false
 
-    - name: Stop where something has not come back
+    - name: Fail if a server is not back
       ansible.builtin.import_tasks: stop.yml
 
-    - name: Check every master that has a node on these hosts
+    - name: Run the post-check of every master that has a node on these hosts
       redis_ha.sentinel.health_check:
         master_name: "{{ item }}"
         phase: after
@@ -153,20 +161,19 @@
       failed_when: false
       when: __rolling_options.postcheck
 
-    - name: Stop where a master is not well
+    - name: Fail if the post-check has failed
       ansible.builtin.import_tasks: stop.yml
 
     - name: Run rolling_after_tasks
       ansible.builtin.include_tasks: hook.yml
       vars:
-        __rolling_file: "{{ __rolling_options.after_tasks | redis_ha.sentinel.rolling_file }}"
         __rolling_stage: after
       when: __rolling_options.after_tasks | length > 0
 
-    - name: Stop where these have failed
+    - name: Fail if the hook has failed
       ansible.builtin.import_tasks: stop.yml
 
-    - name: Lift their cordon
+    - name: Uncordon these hosts
       redis_ha.sentinel.cordon:
         hosts: "{{ __rolling_flow.step.leave }}"
         state: absent
@@ -180,55 +187,53 @@
       failed_when: false
       when: __rolling_options.cordon and __rolling_flow.step.leave | length > 0
 
-    - name: Stop where a cordon is left
+    - name: Fail if a node is still cordoned
       ansible.builtin.import_tasks: stop.yml
       when: __rolling_options.cordon
 
-    - name: Note that these hosts are done
-      ansible.builtin.import_tasks: write_state.yml
+    - name: Record that these hosts are done
+      redis_ha.sentinel.record_moves:
+        window: "{{ __rolling_run }}"
+        state: "{{ __rolling_flow.end.state }}"
       run_once: true
-      vars:
-        __rolling_note: "{{ __rolling_flow.end.state }}"
   rescue:
-    - name: Keep where it has stopped
+    - name: Save the error
+      redis_ha.sentinel.keep:
+        value: "{{ ansible_failed_result }}"
+      register: __rolling_failure
+
+    - name: Save the result
       redis_ha.sentinel.keep:
         value: "{{ __rolling_flow.end }}"
       register: rolling_result
 
-    - name: Note where it has stopped
-      ansible.builtin.import_tasks: write_state.yml
+    - name: Record where the run has stopped
+      redis_ha.sentinel.record_moves:
+        window: "{{ __rolling_run }}"
+        state: "{{ rolling_result.state }}"
       run_once: true
-      vars:
-        __rolling_note: "{{ rolling_result.state }}"
+      failed_when: false # The error to report is the one that came before.
       # Without a stage, a task has failed that is no step of the maintenance. Then the file stays as it is.
       when:
         - rolling_result.stage | length > 0
         - rolling_result.state | length > 0
 
-    - name: Keep why it has stopped
-      redis_ha.sentinel.keep:
-        value: "{{ ansible_failed_result }}"
-      register: __rolling_failure
-
     - name: Run rolling_failure_tasks
       ansible.builtin.include_tasks: hook.yml
       vars:
-        __rolling_file: "{{ __rolling_options.failure_tasks | redis_ha.sentinel.rolling_file }}"
         __rolling_stage: failure
       when: __rolling_options.failure_tasks | length > 0
 
-    - name: Export the result
-      ansible.builtin.set_stats:
-        data:
-          redis_ha_rolling: "{{ rolling_result }}"
-        aggregate: false
-      run_once: true
-      when: __rolling_options.set_stats
-
     - name: Close the window
-      ansible.builtin.import_tasks: ../../window/tasks/close.yml
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.window
+        tasks_from: close
       vars:
-        __window: "{{ __rolling_window }}"
-        __rolling_record: "{{ rolling_result.state if rolling_result.stage else {} }}"
-        __rolling_why: "{{ rolling_result.msg or __rolling_failure | redis_ha.sentinel.window_failure }}"
+        __window: "{{ __rolling_run | combine(__rolling_window) }}"
+        __rolling_window:
+          state: "{{ rolling_result.state }}"
+          failure: "{{ rolling_result.msg or __rolling_failure }}"
+          artifact: "{{ rolling_result }}"
+          can_resume: true
+          is_late: "{{ rolling_result.stage == 'late' }}"
       run_once: true

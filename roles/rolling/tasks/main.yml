@@ -11,21 +11,22 @@
   register: __rolling_guard
 
 - name: Open the window
-  ansible.builtin.import_tasks: ../../window/tasks/main.yml
+  ansible.builtin.import_role:
+    name: redis_ha.sentinel.window
 
-- name: Plan
+- name: Plan the maintenance
   module_defaults:
-    group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
+    group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') | redis_ha.sentinel.rolling_connection(__rolling_state) }}"
   vars:
     ansible_python_interpreter: "{{ rolling_python_interpreter }}"
   block:
-    - name: Ask every Sentinel and every node
+    - name: Query the Sentinels and the nodes
       redis_ha.sentinel.topology_info:
       delegate_to: "{{ rolling_delegate_to }}"
       become: false
       register: __rolling_topology
 
-    - name: Check every master before
+    - name: Run the pre-check of every master
       redis_ha.sentinel.health_check:
         master_name: "{{ item }}"
         phase: before
@@ -37,32 +38,34 @@
       register: __rolling_health
       failed_when: false # The plan reports what has failed for all masters together.
 
-    - name: Keep the plan
+    - name: Save the plan
       redis_ha.sentinel.keep:
         value: "{{ __rolling_asked | redis_ha.sentinel.rolling_plan }}"
       register: rolling_plan
 
-    - name: Refuse what cannot be done
+    - name: Fail if the plan is refused
       ansible.builtin.fail:
         msg: "{{ rolling_plan.refusal }}"
       when: rolling_plan.refusal | length > 0
 
-    - name: Say in which order
+    - name: Show the order of the hosts
       redis_ha.sentinel.say:
         lines: "{{ rolling_plan.lines }}"
 
-    - name: Ask a person
-      ansible.builtin.include_tasks: confirm.yml
+    - name: Ask for confirmation
+      ansible.builtin.include_role:
+        name: redis_ha.sentinel.window
+        tasks_from: confirm
       when:
         - __rolling_options.confirm
         - not __rolling_guard.check_mode
 
-    - name: Note that it has begun
-      ansible.builtin.import_tasks: write_state.yml
-      vars:
-        __rolling_note: "{{ rolling_plan.state }}"
+    - name: Record the start of the maintenance
+      redis_ha.sentinel.record_moves:
+        window: "{{ __rolling_run }}"
+        state: "{{ rolling_plan.state }}"
 
-    - name: Give the order to the next play
+    - name: Pass the order to the next play
       ansible.builtin.add_host:
         name: "{{ item }}"
         groups: redis_ha_rolling_now
@@ -70,14 +73,16 @@
       changed_when: false
       when: not __rolling_guard.check_mode
   rescue:
-    - name: Keep why it has failed
+    - name: Save the error
       redis_ha.sentinel.keep:
         value: "{{ ansible_failed_result }}"
       register: __rolling_failure
 
-    - name: Report on the refusal
-      ansible.builtin.import_tasks: ../../window/tasks/close.yml
+    - name: Close the window
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.window
+        tasks_from: close
       vars:
-        __window: "{{ __rolling_window }}"
-        __rolling_record: {}
-        __rolling_why: "{{ __rolling_failure | redis_ha.sentinel.window_failure }}"
+        __window: "{{ __rolling_run | combine(__rolling_window) }}"
+        __rolling_window:
+          failure: "{{ __rolling_failure }}"

@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Find out the package manager of the host
+- name: Detect the package manager
   ansible.builtin.setup:
     gather_subset: ["!all", "!min", pkg_mgr]
 
 # apt learns of new versions only when its list is updated. Other package managers look by themselves.
-- name: Bring the list of packages up to date
+- name: Update the package cache
   ansible.builtin.apt:
     update_cache: true
   become: true
@@ -21,5 +21,5 @@
   become: true
 
 # Some packages restart the server themselves. Others leave the old program running.
-- name: Start it
+- name: Restart the services
   ansible.builtin.import_tasks: maintenance_restart.yml

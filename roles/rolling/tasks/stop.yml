@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Stop, if something speaks against going on
+- name: Fail if the previous step failed
   ansible.builtin.fail:
     msg: "{{ __rolling_flow.stop.msg }}"
   when: __rolling_flow.stop.msg | length > 0

@@ -11,18 +11,14 @@ __rolling_of_the_run: "{{ hostvars['localhost'].__rolling_guard.options | defaul
 __rolling_state: "{{ query('ansible.builtin.file', __rolling_path, errors='ignore') | first | default(__rolling_no_state) }}"
 __rolling_no_state: "{{ 'unreadable' if __rolling_path is ansible.builtin.exists else '' }}"
 # A relative path begins in the folder where Ansible was started. A task on the controller would begin in the folder of the playbook.
-__rolling_path: "{{ __rolling_options.state_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
+__rolling_path: "{{ __rolling_of_the_run.state_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
 __rolling_now: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"
-
-# The files of the hooks. Those of the role always exist, so nobody has to look for them.
-__rolling_files: >-
-  {{ [__rolling_options.maintenance_tasks, __rolling_options.before_tasks, __rolling_options.after_tasks, __rolling_options.failure_tasks]
-     | select | map('redis_ha.sentinel.rolling_file') | select('ansible.builtin.abs') }}
 
 # All that was asked for and seen before the first host. The filter decides what follows from it.
 __rolling_asked:
   maintenance: "{{ __rolling_options.maintenance_tasks }}"
-  missing: "{{ __rolling_files | reject('ansible.builtin.file') | list }}"
+  missing: "{{ (__rolling_options | redis_ha.sentinel.task_files('rolling', ansible_search_path)).missing.values() | select | list }}"
+  sentinels: "{{ lookup('redis_ha.sentinel.connection_options').sentinels | default([]) }}"
   wanted: "{{ __rolling_options.hosts }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
   groups: "{{ groups }}"
@@ -51,6 +47,8 @@ __rolling_seen:
   now: "{{ __rolling_now }}"
   began_at: "{{ __rolling_began_at }}"
   not_after: "{{ __rolling_of_the_run.not_after }}"
+  run: "{{ hostvars['localhost'].__rolling_guard.began_s | default(__rolling_began_at) }} {{ __rolling_batch | join(',') }}"
+  finished: "{{ __rolling_finished }}"
   look: "{{ __rolling_topology }}"
   cordon: "{{ __rolling_cordon }}"
   uncordon: "{{ __rolling_uncordon }}"
@@ -60,20 +58,18 @@ __rolling_seen:
   hurt: "{{ dict(__rolling_batch | zip(__rolling_batch | map('extract', hostvars, '__rolling_task_failures'))) }}"
 __rolling_flow: "{{ __rolling_seen | redis_ha.sentinel.rolling_course }}"
 
-# What the tasks of the role window need.
-__rolling_window:
+# The same at the end.
+__rolling_seen_at_the_end:
+  state: "{{ __rolling_state }}"
+  now: "{{ __rolling_now }}"
+  masters: "{{ __rolling_topology.masters }}"
+  finished: "{{ __rolling_finished }}"
+  moved: "{{ move_back_result }}"
+__rolling_give_back: "{{ __rolling_seen_at_the_end | redis_ha.sentinel.rolling_give_back }}"
+__rolling_ended: "{{ __rolling_state | redis_ha.sentinel.rolling_end(__rolling_now, __rolling_failure | length > 0) }}"
+
+# The option "window" of the actions record_moves and close_window.
+__rolling_run:
   role: rolling
-  deployment: ""
-  history_file: "{{ __rolling_of_the_run.history_file }}"
-  report: "{{ __rolling_of_the_run.report }}"
-  report_instead: "{{ __rolling_guard.report }}"
-  check_mode: "{{ __rolling_guard.check_mode }}"
-  sentinels: "{{ redis_ha_sentinels | default([]) }}"
-  waivers: "{{ __rolling_options.waivers }}"
-  rewrite_config: "{{ __rolling_options.rewrite_config }}"
-  recorded: "{{ __rolling_record.moves | default([]) }}"
-  recorded_results: "{{ __rolling_given_back | default([]) }}"
-  visits: "{{ __rolling_record.visits | default([]) }}"
-  hosts: "{{ __rolling_record.hosts | default([]) }}"
-  done: "{{ __rolling_record.done | default([]) }}"
-  failure: "{{ __rolling_why }}"
+  title: Rolling maintenance
+  guard: "{{ __rolling_guard | combine({'options': __rolling_of_the_run}) }}"

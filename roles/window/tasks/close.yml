@@ -2,41 +2,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Ends a run that may move many masters. __window has what was asked for and what was seen; the filter makes the verdict of it.
-- name: Work out the verdict
-  redis_ha.sentinel.keep:
-    value: "{{ __window | redis_ha.sentinel.window_verdict }}"
-  register: __window_verdict
+# Ends a window. The variable __window is the option "window" of the action close_window.
+- name: Write the report and the history, and show the result
+  redis_ha.sentinel.close_window:
+    window: "{{ __window }}"
+  register: __window_end
 
-- name: Write the report
-  when: __window.report
-  block:
-    - name: Report
-      ansible.builtin.import_role:
-        name: redis_ha.sentinel.report
-        tasks_from: moves
-      vars:
-        __report_verdict: "{{ __window_verdict }}"
-        __report_instead: "{{ __window.report_instead }}"
-        __report_host: "{{ __window.deployment }}"
-  rescue:
-    - name: Keep why there is no report
-      redis_ha.sentinel.keep:
-        value: "{{ ansible_failed_result }}"
-      register: __window_report
+- name: Save the location of the report
+  ansible.builtin.import_tasks: report_files.yml
 
-- name: Write the history
-  ansible.builtin.import_tasks: history.yml
-  vars:
-    __window_moves: "{{ __window_verdict.history }}"
-  when:
-    - __window.history_file | length > 0
-    - not __window.check_mode
-
-- name: Say what came of it
-  redis_ha.sentinel.say:
-    lines: "{{ __window_end.lines }}"
-    failure: "{{ __window_end.failure }}"
-  vars:
-    __window_folder: "{{ __window.report_instead.directory | default(report_directory | default('')) }}"
-    __window_end: "{{ __window_verdict | redis_ha.sentinel.window_end(report_files, __window_report, __window_history, __window_folder) }}"
+- name: Fail if the run has failed
+  ansible.builtin.fail:
+    msg: "{{ __window_end.failure }}"
+  when: __window_end.failure | length > 0

@@ -3,7 +3,7 @@
 
 ---
 # The plan has been shown. Ansible asks once for all hosts that have come here, so each deployment of a fleet shows its own plan first.
-- name: Make sure that somebody can answer
+- name: Fail if the run is not interactive
   ansible.builtin.fail:
     msg: >-
       confirm asks a person, and nobody can answer where AWX or ansible-runner runs the playbook. Nothing was changed.
@@ -11,12 +11,12 @@
   # AWX and ansible-runner have a pseudo-terminal, too. So a terminal does not show that somebody can answer.
   when: awx_job_id is defined or tower_job_id is defined or lookup('ansible.builtin.env', 'AWX_ISOLATED_DATA_DIR') | length > 0
 
-- name: Ask
+- name: Ask for confirmation
   ansible.builtin.pause:
     prompt: Type yes to go on; anything else leaves everything as it is
   register: __window_answer
 
-- name: Leave everything as it is
+- name: Fail if not confirmed
   ansible.builtin.fail:
-    msg: Nobody typed yes. Nothing was changed.
+    msg: Not confirmed. Nothing was changed.
   when: __window_answer.user_input | default('') | trim | lower != 'yes'

@@ -3,7 +3,7 @@
 
 ---
 # Opens the window. Each role that is run for the checks or the report leaves its results in variables of its own.
-- name: Clear the results of earlier checks and reports # noqa: var-naming[no-role-prefix]
+- name: Reset the results of checks and reports # noqa: var-naming[no-role-prefix]
   ansible.builtin.set_fact:
     precheck_result: {}
     postcheck_result: {}
@@ -11,5 +11,3 @@
     report_files: {}
     report_headline: ""
     __window_answer: {}
-    __window_report: {}
-    __window_history: {}

@@ -112,9 +112,9 @@ def assert_events_tell_everything(run: PlaybookRun) -> None:
     """Check that no result is hidden to keep a secret, and that the result of the move is complete."""
     kinds = {event["event"] for event in run.events}
     assert {"playbook_on_start", "runner_on_ok", "playbook_on_stats"} <= kinds
-    invocation = run.result("Carry out")["invocation"]["module_args"]
+    invocation = run.result("Move the master")["invocation"]["module_args"]
     assert invocation["redis_password"] in ("VALUE_SPECIFIED_IN_NO_LOG_PARAMETER", None)
-    assert run.result("Carry out")["timeline"]
+    assert run.result("Move the master")["timeline"]
     assert not any("censored" in str(event.get("event_data", {}).get("res")) for event in run.events)
 
 

@@ -33,4 +33,4 @@ def test_nothing_is_moved_wherever_the_keyword_stands(workspace: Workspace) -> N
         assert deployment.master() is old
     shown = [result["msg"] for result in run.results("Show what came of it")]
     assert shown == ["play planned", "role planned", "block planned", "import_role planned{}"]
-    assert run.results("Say what came of it")[-1]["msg"] == ["Nothing was stopped."]
+    assert run.results("Write the report and the history")[-1]["msg"] == ["Nothing was stopped."]

@@ -15,7 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.drill 
 
 from lab import Deployment, Process
 from lab.jobs import survey_answers
-from lab.modules import CHECKOUT, run_module
+from lab.modules import CHECKOUT
 from lab.pages import command_of_a_page, with_addresses
 from lab.playbooks import PlaybookRun, Workspace
 
@@ -77,7 +77,7 @@ def test_it_times_every_part_and_gives_everything_back(
     assert found["write_gap_ms"] == found["figures_ms"]["named"]
     assert found["planned"]["what"] == "the move back"
     assert found["planned"]["write_gap_ms"] < found["write_gap_ms"]
-    said = run.result("Say what came of it")["msg"]
+    said = run.result("Write the report and the history")["msg"]
     assert said[0] == f"mymaster: Sentinel moved the master by itself from {old.address} to {found['new_master']}"
     assert any("beside it, the move back: write pause" in line for line in said)
     page = Path(found["report_files"]["html"]).read_text()
@@ -173,10 +173,8 @@ def test_where_the_host_is_lost_with_its_master_both_commands_are_told_that_are_
     new = run.artifacts["redis_ha_drill"]["new_master"]
     assert f"The master {old.address} may still be stopped: run kill -CONT {old.pid} on redis-1." in run.message
     assert f"The master is on {new} and was not moved back." in run.message
-    (way_back,) = re.findall(r"-a '([^']+)'", run.message)
     deployment.wait_for(lambda: old.command("ROLE")[0] != "master", 30, "Sentinel to make the old master a replica")
     deployment.wait_ready()
-    options = dict(word.split("=") for word in way_back.split())
-    moved = run_module("failover", **{**options, "sentinels": options["sentinels"].split(",")})
-    assert moved["outcome"] == "switched", moved
+    status, output = workspace.type(run.artifacts["redis_ha_drill"]["way_back"])
+    assert status == 0, output
     assert deployment.master() is old

@@ -27,7 +27,7 @@ from lab.tripwire import Tripwire
 # These tests run many playbooks one after the other. The long time limit lets them start early, so that nothing waits for them at the end.
 pytestmark = pytest.mark.timeout(1200)
 PROJECT = Path(__file__).parent / "project"
-TASKS, SKIPPED = 20, 5
+TASKS, SKIPPED = 13, 3
 """The most tasks that a normal run may show, and the most of them that may be skipped."""
 LONGEST_LINE = 2000
 """The most characters that a line may have with -v."""
@@ -96,7 +96,7 @@ def move_and_show(deployment: Deployment, workspace: Workspace) -> None:
     assert sum(line.startswith("TASK [") for line in lines) <= TASKS
     assert sum(line.startswith("skipping: ") for line in lines) <= SKIPPED
     assert max(map(len, lines)) <= LONGEST_LINE
-    end = done.stdout[done.stdout.index("Say what came of it") :]
+    end = done.stdout[done.stdout.index("Write the report and the history") :]
     assert end.index("was moved from") < end.index("loss      none, shown") < end.index("report    ")
 
 
@@ -132,10 +132,10 @@ def test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_m
         run = workspace.run("failover.yml", given)
     assert run.succeeded, run.stdout
     assert wire.struck, "nothing was killed"
-    assert len(run.results("Carry out")) == 2
-    assert "outcome" not in run.results("Carry out")[0]
-    assert run.results("Carry out")[1]["outcome"] == outcome
-    assert "It is run once more" in run.result("Say that the module runs once more")["msg"]
+    assert len(run.results("Move the master")) == 2
+    assert "outcome" not in run.results("Move the master")[0]
+    assert run.results("Move the master")[1]["outcome"] == outcome
+    assert "It is run once more" in run.result("Announce the second attempt")["msg"]
     new = deployment.wait_for(deployment.master, 10, "one master")
     assert new is not old
     found = summary(run)
@@ -143,7 +143,7 @@ def test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_m
     # If the second run promoted, the module says whether it can show that nothing was lost. If the first one did, nobody can show it.
     assert outcome == "switched" or found["lossless"] is False
     assert (found["old_master"], found["new_master"]) == (old.address, new.address)
-    assert any("the result of the second run" in line for line in run.result("Say what came of it")["msg"])
+    assert any("the result of the second run" in line for line in run.result("Write the report and the history")["msg"])
     assert "the result of the second run" in report_of(run)
     deployment.wait_ready(60)
 
@@ -163,7 +163,7 @@ def test_a_master_that_is_at_another_node_after_an_interruption_is_no_success(
     moved = tmp_path / "moved"
     with Tripwire(deployment.addresses, 1, armed=moved.exists) as wire:
         run = workspace.run("failover.yml", {**given, "moved": str(moved), "redis_ha_address_map": wire.address_map})
-    assert len(run.results("Carry out")) == 2, run.stdout
+    assert len(run.results("Move the master")) == 2, run.stdout
     assert deployment.master() is elsewhere
     found = summary(run)
     assert (found["outcome"], found["error"]) == ("incomplete", "master_elsewhere")
@@ -181,7 +181,7 @@ def test_a_module_whose_host_was_lost_is_run_once_more(
     given = answers(deployment, redis_ha_delegate_to="away", failover_precheck=False)
     run = workspace.run("failover.yml", given, inventory=losing_host)
     assert run.succeeded, run.stdout
-    assert "It is run once more" in run.result("Say that the module runs once more")["msg"]
+    assert "It is run once more" in run.result("Announce the second attempt")["msg"]
     found = summary(run)
     assert (found["outcome"], found["old_master"], found["new_master"]) == (
         "switched",
@@ -213,14 +213,14 @@ def test_the_truth_is_told_where_ansible_masks_every_address(
     for end, node in (("old_master", old), ("new_master", new)):
         assert found[end].endswith(f":{node.port}")
         assert HOST not in found[end], "nothing was masked, and this proves nothing"
-    said = "\n".join(run.result("Say what came of it")["msg"])
+    said = "\n".join(run.result("Write the report and the history")["msg"])
     assert f":{old.port} to " in said
     assert ("the result of the second run" in said) is killed
     assert wire.struck is killed
     # A command with a masked address could not be run, so none is shown.
     assert found["way_back"] is None
     assert ("the way back is not shown" in said) is not killed
-    assert not [shown for shown in run.results("Show what was found") if "FAILED" in str(shown)]
+    assert not [shown for shown in run.results("Show the result of the pre-check") if "FAILED" in str(shown)]
     assert "switched" in report_of(run).lower()
     masked.wait_ready(60)
 
@@ -382,7 +382,6 @@ def test_hooks_before_can_speak_against_it(deployment: Deployment, workspace: Wo
 def test_after_a_failed_check_somebody_is_called_though_the_history_cannot_be_written(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
-    old = deployment.master()
     for node in deployment.nodes():
         node.command("ACL", "SETUSER", "default", "resetkeys", "~other:*")  # No node takes the marker.
     try:
@@ -393,10 +392,7 @@ def test_after_a_failed_check_somebody_is_called_though_the_history_cannot_be_wr
             node.command("ACL", "SETUSER", "default", "~*")
     assert run.status == "failed"
     assert re.search(r"FAILED +marker: ", run.message)
-    assert (
-        f"mymaster: incomplete: {old.address} to {deployment.master().address}. The history has no line on it"
-        in run.message
-    )
+    assert "\nThe history could not be written: " in run.message
     assert (summary(run)["outcome"], summary(run)["error"]) == ("incomplete", "postcheck_failed")
     assert run.result("Own task: note the failure")["msg"].startswith("postcheck: ")
     assert not run.results("Own task: note the result")
@@ -427,7 +423,7 @@ def test_a_failed_precheck_ends_it_and_is_reported(deployment: Deployment, works
     assert deployment.master() is old
     assert (summary(run)["outcome"], summary(run)["error"]) == ("refused", "precheck_failed")
     assert "fit_replicas" in report_of(run)
-    assert not run.results("Carry out")
+    assert not run.results("Move the master")
 
 
 @pytest.mark.exhaustive
@@ -447,7 +443,7 @@ def test_a_check_that_was_waived_is_no_problem_in_the_report(deployment: Deploym
     waived = re.findall(r"^\| `(\w+)` \| waived \|", page, re.MULTILINE)
     assert {"fit_replicas", "no_pause"} <= set(waived)
     assert "FAILED" not in page
-    assert "problem" not in run.result("Say what came of it")["msg"][0]
+    assert "problem" not in run.result("Write the report and the history")["msg"][0]
     deployment.wait_ready()
 
 
@@ -456,7 +452,7 @@ def test_it_fails_with_the_message_of_the_module(deployment: Deployment, workspa
     old, other = deployment.master(), deployment.replicas()[0]
     run = workspace.run("failover.yml", answers(deployment, expected_master=other.address, failover_precheck=False))
     assert run.status == "failed"
-    module = run.result("Carry out")
+    module = run.result("Move the master")
     assert run.message == module["msg"].strip()
     assert old.address in run.message
     assert (summary(run)["outcome"], summary(run)["error"]) == ("refused", "expected_master_mismatch")
@@ -515,7 +511,7 @@ def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
         run = workspace.run("failover.yml", {**wanted, "redis_ha_address_map": wire.address_map}, on_event=let_it_come)
     assert wire.struck, "nothing was paused"
     assert run.succeeded, run.stdout
-    assert run.result("Carry out")["outcome"] == "incomplete"
+    assert run.result("Move the master")["outcome"] == "incomplete"
     assert (summary(run)["outcome"], summary(run)["error"]) == ("switched", None)
     assert slow.command("CONFIG", "GET", "replica-priority")[1] == "100"
     assert "The check afterwards found it done" in report_of(run)
@@ -579,7 +575,7 @@ class TestConfirmation:
         if moved:
             deployment.wait_ready()
         else:
-            assert "Nobody typed yes. Nothing was changed." in (terminal.before or "")
+            assert "Not confirmed. Nothing was changed." in (terminal.before or "")
 
     @pytest.mark.exhaustive
     def test_without_a_terminal_nothing_is_moved(self, deployment: Deployment, workspace: Workspace) -> None:
@@ -594,7 +590,7 @@ class TestConfirmation:
             check=False,
         )
         assert done.returncode == 2
-        assert "Nobody typed yes. Nothing was changed." in done.stdout
+        assert "Not confirmed. Nothing was changed." in done.stdout
         assert deployment.master() is old
 
     @pytest.mark.exhaustive

@@ -79,7 +79,7 @@ def test_one_run_moves_all_and_one_that_is_refused_stops_no_other(fleet: Fleet, 
             (now[name], True) if name != "wiki" else (row["new_master"], None)
         )
 
-    said = moved.result("Show what became of each deployment")["msg"]
+    said = moved.result("Show the result of each deployment")["msg"]
     assert said[0].startswith(
         "5 deployments, 5 masters: 4 switched, 1 refused. Failed: wiki. No acknowledged write was lost."
     )
@@ -115,7 +115,7 @@ def test_slices_are_put_together_by_the_job_after_them_and_a_batch_in_which_one_
     first = inventory(fleet, ("wiki",), **leave) + "lost redis_ha_master_name=mymaster\n" + inventory(fleet, ("shop",))
     stopped = run(workspace, first, fleet_serial="2,100%", fleet_role="drain")
     assert stopped.message == "lost has no Sentinels of its own. Give it the variable redis_ha_sentinels."
-    said = stopped.result("Show what became of each deployment")["msg"]
+    said = stopped.result("Show the result of each deployment")["msg"]
     assert "1 switched. Failed: lost. Not begun: shop." in said[0]
 
     mail = inventory(fleet, ("mail-1",))

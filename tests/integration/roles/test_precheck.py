@@ -85,7 +85,7 @@ def test_everything_that_fails_is_told_at_once_and_can_be_waived_by_name(
     names = "sentinels_reachable, fit_replicas,no_tilt"
     waived = workspace.run("precheck.yml", {**wanted, "precheck_waivers": names})
     assert waived.succeeded, waived.stdout
-    shown = waived.result("Show what was found")["msg"]
+    shown = waived.result("Show the result of the pre-check")["msg"]
     assert [line.split()[1] for line in shown if line.startswith("waived ")] == [
         "sentinels_reachable:",
         "fit_replicas:",

@@ -177,7 +177,7 @@ def test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there(
             f"{process.address} {is_one}does not answer" for process in there for is_one in ("", "is a Sentinel that ")
         )
         assert any(words in stopped.message for words in silent)
-        assert "Done: none. Left: redis-5. Fix what is named and run again: the run goes on here." in stopped.message
+        assert "Done: none. Left: redis-5. Fix the error and rerun to resume at this host." in stopped.message
         restarter.keeps_down.clear()
         for process in there:
             process.start()
@@ -327,7 +327,7 @@ def test_in_check_mode_the_command_says_the_order_and_does_nothing(
 
 
 def order_said_by(run: PlaybookRun) -> list[str]:
-    return [line.split()[1].strip(":") for line in run.result("Say in which order")["msg"]]
+    return [line.split()[1].strip(":") for line in run.result("Show the order of the hosts")["msg"]]
 
 
 @pytest.mark.exhaustive

@@ -169,7 +169,7 @@ def test_a_drain_that_is_limited_to_one_master_names_those_that_stay(workspace):
         assert [host(two.master(name)) for name in NAMES] == [HOSTS[1], HOSTS[0]]
     assert "[WARNING]: Only shop is drained. These masters stay on the hosts: search." in " ".join(run.stdout.split())
     assert run.artifacts["redis_ha_drain"]["not_asked_for"] == ["search"]
-    assert run.result("Keep the result")["not_asked_for"] == ["search"]
+    assert run.result("Save the result")["not_asked_for"] == ["search"]
 
 
 def ad_hoc(workspace, module, options, more=""):

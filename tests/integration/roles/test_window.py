@@ -222,7 +222,7 @@ def test_a_rolling_maintenance_finishes_the_host_in_hand_at_its_deadline_and_goe
     assert run.succeeded, run.stdout
     assert sorted(log.read_text().split()) == list(HOSTS)
     assert places(two_masters) == before
-    assert f"goes on with the maintenance that was begun at {stored['began_at']}" in run.stdout
+    assert f"resumes the maintenance that was begun at {stored['began_at']}" in run.stdout
     moves = [line for line in history(record) if line["outcome"] == "switched"]
     assert re.search(rf"Every host is done: .*\. {len(moves)} moves\. No acknowledged write was lost\.", run.stdout)
     assert (workspace.reports / "all.html").read_text().count('fill="var(--tone)"') == len(HOSTS)

@@ -141,7 +141,7 @@ def test_what_validation_takes_for_true_is_true(three_hosts, workspace):
     old = three_hosts.master()
     run = workspace.run("failover.yml", given(three_hosts, confirm="y", failover_precheck="t", **QUICK))
     assert run.artifacts["redis_ha_failover"]["error"] == "not_confirmed"
-    assert run.results("Show what was found")
+    assert run.results("Show the result of the pre-check")
     assert three_hosts.master() is old
 
 

@@ -8,14 +8,12 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from ....module_utils._model.error_table import ERRORS
 from ....module_utils._model.no_log import is_masked
 from ..._common.results import NOT_KNOWN_WHY, Result
-from ..._common.text import address
 from .results import DONE, EMPTY_RESULT, TaskResults, is_late
 from .retry import module_result
 
@@ -102,13 +100,15 @@ def _verdict(stage: str, results: TaskResults, result: Result) -> dict[str, Any]
         "precheck": _refused(
             "precheck",
             str(results.cause.get("error") or "precheck_failed"),
-            str(results.cause.get("remedy") or "Fix what has failed, or accept it by its name in precheck_waivers."),
+            str(results.cause.get("remedy") or "Fix the failed checks, or waive them by name in precheck_waivers."),
         ),
         "plan": {}
         if results.plan.get("outcome")
         else {**CRASH, "changed": False, "outcome": "refused", "phase": "plan"},
         "confirm": _refused("confirm", "not_confirmed", "Run it again and type yes, or run it without confirm."),
-        "before": _refused("before", "vetoed", "Look at what failover_before_tasks says, and run it again."),
+        "before": _refused(
+            "before", _invalid(results) or "vetoed", "Look at what failover_before_tasks says, and run it again."
+        ),
         "failover": {} if result.get("outcome") else CRASH,
         "postcheck": {
             "outcome": "incomplete" if result.get("outcome") == "switched" else result.get("outcome", "unknown"),
@@ -122,6 +122,11 @@ def _verdict(stage: str, results: TaskResults, result: Result) -> dict[str, Any]
             "remedy": "The master is where it should be. Look at what failover_after_tasks says, and do by hand what they were to do.",
         },
     }[stage]
+
+
+def _invalid(results: TaskResults) -> str:
+    """The error of a task file that was not found; empty after any other failure."""
+    return "option_invalid" if results.cause.get("error") == "option_invalid" else ""
 
 
 def _refused(phase: str, error: str, remedy: str) -> dict[str, Any]:
@@ -154,15 +159,3 @@ def without_masked_way_back(result: Result) -> dict[str, Any]:
         return {}
     note = "the way back is not shown, because Ansible masks a part of it that looks like a password"
     return {"way_back": None, "notes": [*result.get("notes", ()), note]}
-
-
-def artifact(result: Result, master_name: str | None, report_files: Mapping[str, str] | None = None) -> dict[str, Any]:
-    """The result that is exported to the next job: few values, with addresses as text."""
-    keys = ("changed", "outcome", "error", "remedy", "strategy", "lossless", "write_gap_ms", "started_at", "way_back")
-    return {
-        "master_name": master_name,
-        **{key: result.get(key) for key in (*keys, "agree_ms")},
-        "old_master": address(result.get("old_master")) or None,
-        "new_master": address(result.get("new_master")) or None,
-        "report_files": dict(report_files or {}),
-    }

@@ -8,20 +8,21 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any
 
 from ....module_utils._model.no_log import is_masked
-from ..._common.results import Result, unless_skipped, waive
-from ..._common.text import address
+from ..._common.results import NOT_KNOWN_WHY, Result, unless_skipped, waive
+from ..._common.text import address, listed
+from ..checks import postcheck, waivers_for_a_move
 from .conclusion import conclude, message_of, without_masked_way_back
 from .results import DONE, is_interrupted, is_late, read_results
 from .retry import is_location_in_doubt, module_result, second_request
 
 MOVED = frozenset({"switched", "incomplete"})
 
-AFTER_THE_MOVE = {"retry": "again", "wait_for_replicas": "wait", "snapshot_after": "see", "postcheck": "afterwards"}
-"""What may follow the move -> its name in the released key ``after``."""
+AFTER_THE_MOVE = ("retry", "wait_for_replicas", "snapshot_after", "postcheck")
+"""What may follow the move."""
 
 
 def flow(seen: Result) -> dict[str, Any]:
@@ -29,7 +30,16 @@ def flow(seen: Result) -> dict[str, Any]:
     results = read_results(seen)
     now = module_result(results)
     needed = [] if seen.get("check_mode") else _needed(now, bool(results.retry), bool(seen.get("want_postcheck")))
-    concluded = conclude(results, bool(seen.get("failed")))
+    checked = _postcheck(seen)
+    error, hook_error = seen.get("error") or {}, seen.get("hook_error") or {}
+    if checked["failure"] and not error:
+        error = {"cause": {"msg": checked["failure"]}, "task": "Run the post-check"}
+    is_after = hook_error.get("hook") == "after_tasks"
+    error = hook_error if is_after else error
+    results = replace(results, cause=error.get("cause") or {}, task=str(error.get("task") or ""), hook_failed=is_after)
+    concluded = conclude(results, bool(error))
+    result = {**concluded.result, **without_masked_way_back(concluded.result), "failure": concluded.failure}
+    before = waive(results.before, waivers_for_a_move(results.before, listed(seen.get("precheck_waivers"))))
     health_now = unless_skipped(seen.get("look_now"))
     return {
         "needs": {step: step in needed for step in AFTER_THE_MOVE},
@@ -42,24 +52,43 @@ def flow(seen: Result) -> dict[str, Any]:
         "baseline": (results.before.get("snapshot") or {}) if now.get("outcome") in MOVED else {},
         "excused": _excused(now),
         "new_master": address(now.get("new_master")),
-        "result": {**concluded.result, **without_masked_way_back(concluded.result), "failure": concluded.failure},
-        "seen_before": waive(results.before, seen.get("precheck_waivers")),
-        "seen_after": waive(results.after, seen.get("postcheck_waivers")),
-        **_released_stages(seen, needed, bool(concluded.failure)),
+        "result": result,
+        "seen_before": before,
+        "hook_failure": concluded.failure["msg"] if is_after else _second_failure(hook_error),
+        "window": {
+            "result": result,
+            "before": before,
+            "after": waive(results.after, seen.get("postcheck_waivers")),
+            "checks": checked["lines"],
+            "failure": concluded.failure.get("msg", ""),
+        },
     }
 
 
-def _needed(now: Result, ran_again: bool, postcheck: bool) -> list[str]:
+def _second_failure(hook_error: Result) -> str:
+    message = (hook_error.get("cause") or {}).get("msg") or NOT_KNOWN_WHY
+    return f"Besides, failover_failure_tasks have failed: {message}" if hook_error else ""
+
+
+def _postcheck(seen: Result) -> dict[str, Any]:
+    health = unless_skipped(seen.get("postcheck"))
+    if not health:
+        return {"lines": [], "failure": ""}
+    options = {"master_name": seen.get("master_name"), "waivers": listed(seen.get("postcheck_waivers"))}
+    return postcheck(health, options, seen.get("wait") or {}, seen.get("marker") or {}, is_brief=True)
+
+
+def _needed(now: Result, ran_again: bool, wants_postcheck: bool) -> list[str]:
     """What the result of the module calls for, of ``AFTER_THE_MOVE``.
 
     Args:
         now: The result of the module.
         ran_again: Whether the module has run twice. It never runs a third time.
-        postcheck: Whether the checks after the move are wanted.
+        wants_postcheck: Whether the checks after the move are wanted.
     """
     if is_interrupted(now) and not ran_again:
         return ["retry"]
-    if postcheck and (now.get("outcome") in DONE or is_late(now)):
+    if wants_postcheck and (now.get("outcome") in DONE or is_late(now)):
         # If the module returned "switched", it has just seen every replica follow. Then there is nothing to wait for.
         seen_followed = now["outcome"] == "switched" and not ran_again
         return ["postcheck"] if seen_followed else ["wait_for_replicas", "postcheck"]
@@ -78,16 +107,3 @@ def _needs_restore(result: Result, settled: bool) -> bool:
 def _excused(result: Result) -> list[str]:
     """The replicas that were down before the move and were not waited for, as ``host:port``."""
     return [address(row) for row in result.get("replicas") or () if row.get("excused")]
-
-
-def _released_stages(seen: Result, needed: Sequence[str], has_failed: bool) -> dict[str, list[str]]:
-    """The keys in which the released filter lists the stages of a run. The role does not read them."""
-    is_real = not seen.get("check_mode")
-    hook = "failure" if has_failed else "after"
-    plans_first = is_real and (seen.get("confirm") or seen.get("before_tasks"))
-    closing = {"history": seen.get("history_file"), hook: seen.get(f"{hook}_tasks")}
-    return {
-        "before": ["precheck" if seen.get("want_precheck") else "look", *(["plan"] if plans_first else [])],
-        "after": [AFTER_THE_MOVE[step] for step in needed],
-        "own_tasks": [stage for stage, is_wanted in closing.items() if is_wanted and is_real],
-    }

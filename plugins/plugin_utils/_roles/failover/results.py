@@ -89,7 +89,7 @@ class TaskResults:
 
 
 def read_results(variables: Mapping[str, Any]) -> TaskResults:
-    """Read the input of the filter, whose keys are released. A task that was skipped counts as one that has not run."""
+    """Read the input of the filter. A task that was skipped counts as one that has not run."""
 
     def result(name: str) -> Result:
         return unless_skipped(variables.get(name))
@@ -107,9 +107,6 @@ def read_results(variables: Mapping[str, Any]) -> TaskResults:
         restore=result("finish"),
         before=result("precheck") or result("look"),
         after=result("postcheck") or result("look_after"),
-        cause=result("cause"),
-        task=str(variables.get("task") or ""),
-        hook_failed=bool(variables.get("own_tasks")),
     )
 
 

@@ -118,6 +118,7 @@ def _after_second_run(results: TaskResults) -> dict[str, Any]:
             changed=True,
             outcome="switched",
             old_master=address_parts(str(results.before["snapshot"]["master"])),
+            interrupted=True,
             lossless=False,
             lossless_reason="the run that moved the master ended without a result, and left no proof; the check afterwards compares with what was seen before",
         )

@@ -8,7 +8,6 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
@@ -16,7 +15,8 @@ from typing import Any
 from ..._common.host_match import host_part
 from ..._common.results import NOT_KNOWN_WHY, Result, unless_skipped
 from ..._common.text import listed
-from ..window import moves_of
+from ..move import intent, read_moves
+from .moves import finishing_drains, with_results
 from .order import (
     RefusalError,
     expected,
@@ -28,9 +28,6 @@ from .order import (
 from .plan import failed_checks, too_late
 from .state_file import Record, finish, read_record
 
-READY_MADE = ("restart", "reboot", "upgrade")
-"""The kinds of maintenance that come with the role."""
-
 
 def step(seen: Result) -> dict[str, Any]:
     """What to do with the hosts of this batch, or why to stop.
@@ -38,7 +35,7 @@ def step(seen: Result) -> dict[str, Any]:
     Args:
         seen: ``batch``, ``topology`` (result of topology_info), ``hosts`` (inventory host -> its addresses), ``state`` (text of the state file),
             ``min_replicas``, ``min_sentinels``, ``waivers``, ``lost`` (the hosts that Ansible can no longer reach). As soon as they exist: the
-            results ``cordon``, ``drain``, ``wait``, ``health`` and ``uncordon``,
+            results ``finished`` (of an interrupted run's moves), ``cordon``, ``drain``, ``wait``, ``health`` and ``uncordon``,
             and in ``hurt`` the messages of failed tasks, by host and stage.
     """
     batch = [str(host) for host in seen["batch"]]
@@ -49,6 +46,8 @@ def step(seen: Result) -> dict[str, Any]:
         "targets": {},
         "expected": {},
         "touched": [],
+        "places": {},
+        "is_down": False,
         "lines": [],
     }
     topology = seen.get("look") or {}
@@ -70,6 +69,9 @@ def step(seen: Result) -> dict[str, Any]:
         "expected": back,
         # A master that has only Sentinels on these hosts needs no check: the role has already waited for these Sentinels.
         "touched": [group.name for group in groups if group.on(batch)],
+        "places": {group.name: group.master for group in leaving},
+        # An earlier run has drained these hosts and stopped their servers, which can be neither cordoned nor drained again.
+        "is_down": record.is_drained and not leaving and any(group.is_down_on(batch) for group in groups),
         "lines": [
             f"{', '.join(batch)}: {len(record.done)} of {len(record.hosts)} hosts are done",
             *(f"  {group.name} leaves {group.master}{_to(chosen.get(group.name))}" for group in leaving),
@@ -83,14 +85,14 @@ def _to(target: str | None) -> str:
 
 STAGES = {
     "late": "because the window is over",
-    "look": "before anything was done to it",
-    "lost": "because a host cannot be reached any more",
+    "look": "before anything was changed",
+    "lost": "because a host is unreachable",
     "before": "in rolling_before_tasks",
     "cordon": "while it was cordoned",
     "drain": "while its masters were moved away",
     "maintenance": "during the maintenance itself",
     "wait": "while waiting for its servers",
-    "postcheck": "in the check afterwards",
+    "postcheck": "in the post-check",
     "after": "in rolling_after_tasks",
     "uncordon": "while its cordon was lifted",
 }
@@ -105,6 +107,7 @@ def stop(seen: Result) -> dict[str, str]:
     """
     found = [
         ("late", too_late(seen, str(seen.get("began_at") or ""))),
+        ("drain", "; ".join(filter(None, map(_left_masters, _finished(seen))))),
         ("look", step(seen)["refusal"]),
         ("lost", ", ".join(seen.get("lost") or ())),
         ("before", _task_failures(seen, "before")),
@@ -117,6 +120,11 @@ def stop(seen: Result) -> dict[str, str]:
         ("uncordon", _failure(unless_skipped(seen.get("uncordon")), "nodes")),
     ]
     return next(({"stage": stage, "msg": text} for stage, text in found if text), {"stage": "", "msg": ""})
+
+
+def _finished(seen: Result) -> Sequence[Result]:
+    """The results of the drains that have finished the moves of an interrupted run."""
+    return (seen.get("finished") or {}).get("results") or ()
 
 
 def _postcheck(seen: Result) -> tuple[Sequence[Result], Sequence[str]]:
@@ -165,7 +173,7 @@ def conclude(seen: Result) -> dict[str, Any]:
         seen: As for ``step``.
     """
     try:
-        record = read_record(seen.get("state"))
+        record = with_moves(read_record(seen.get("state")), seen)
     except RefusalError as refusal:
         return {"state": {}, "done": [], "left": [], "stage": "look", "msg": str(refusal)}
     where = stop(seen)
@@ -177,13 +185,13 @@ def conclude(seen: Result) -> dict[str, Any]:
         message = (
             f"Stopped at {', '.join(batch)}, {STAGES[where['stage']]}: {where['msg'].rstrip('.')}. "
             f"Done: {', '.join(after.done) or 'none'}. Left: {', '.join(left)}. "
-            f"{'Run again in the next window' if where['stage'] == 'late' else 'Fix what is named and run again'}: the run goes on here."
+            f"{'Rerun in the next window' if where['stage'] == 'late' else 'Fix the error and rerun'} to resume at this host."
         )
     return {"state": after.as_result(), "done": list(after.done), "left": left, "stage": where["stage"], "msg": message}
 
 
 def _visited(record: Record, seen: Result, stage: str) -> Record:
-    """The record with the moves of this batch, and with the time that it took, unless nothing was done to its hosts."""
+    """The record with the time that this batch took, unless nothing was done to its hosts."""
     if stage in ("late", "look") or not seen.get("began_at"):
         return record
     visit = {
@@ -192,26 +200,61 @@ def _visited(record: Record, seen: Result, stage: str) -> Record:
         "began_at": seen["began_at"],
         "ended_at": seen["now"],
     }
-    return replace(record, moves=(*record.moves, *moves_of([seen.get("drain")])), visits=(*record.visits, visit))
+    return replace(record, visits=(*record.visits, visit))
+
+
+def with_moves(record: Record, seen: Result) -> Record:
+    """The record with what the drains of this batch have returned so far."""
+    run = str(seen.get("run") or "")
+    own = [move for move in record.pending if move == move.of_run(run)]
+    earlier = [move for move in record.pending if move not in own]
+    record = with_results(record, earlier, read_moves(_finished(seen)), f"{run} finished", is_later=True)
+    drain = unless_skipped(seen.get("drain"))
+    record = with_results(record, own, read_moves([drain]), run, is_later=False)
+    return replace(record, is_drained=True) if drain and not _left_masters(drain) else record
+
+
+def _begun(record: Record, seen: Result, to_do: Result) -> Record:
+    """The record with the hosts of this batch in hand, and with an intent for each master that is to leave them."""
+    began_at, run = str(seen.get("began_at") or ""), str(seen.get("run") or "")
+    intents = (intent(name, old, began_at, to_do["targets"].get(name, "")) for name, old in to_do["places"].items())
+    return replace(
+        record,
+        in_hand=tuple(map(str, seen["batch"])),
+        is_drained=to_do["is_down"] or not to_do["touched"],
+        pending=tuple(move.of_run(run) for move in intents),
+    )
 
 
 def flow(seen: Result) -> dict[str, Any]:
-    """Everything that the tasks of a host need to know: what to do, whether to stop, and the result."""
-    return {"step": step(seen), "stop": stop(seen), "end": conclude(seen), "moves": moves_of([seen.get("drain")])}
+    """Everything that the tasks of a host need to know: what to do, whether to stop, and the state to store at each point.
+
+    Args:
+        seen: As for ``step``, and ``run``, which tells this visit of the hosts from all others.
+    """
+    to_do, ended = step(seen), conclude(seen)
+    found = {"step": to_do, "stop": stop(seen), "end": ended, "finish": [], "begun": {}, "drained": {}}
+    if not ended["state"]:
+        return found
+    stored = read_record(seen.get("state"))
+    record = with_moves(stored, seen)
+    return {
+        **found,
+        "finish": finishing_drains(stored.pending),
+        "begun": _begun(record, seen, to_do).as_result(),
+        "drained": record.as_result(),
+    }
 
 
-def maintenance_file(asked: str) -> str:
-    """The file of tasks to include: one of the role's own by its relative name, or the operator's by its absolute path."""
-    return f"maintenance_{asked}.yml" if asked in READY_MADE else os.path.abspath(os.path.expanduser(asked))
-
-
-def end(state: object, now: str) -> dict[str, Any]:
+def end(state: object, now: str, has_failed: bool = False) -> dict[str, Any]:
     """The record of a maintenance that ends now.
 
     Args:
         state: The state file, as ``read_record`` takes it.
         now: The time, in UTC.
+        has_failed: Whether the masters could not be moved back. Then the next run with ``rolling_give_back`` does that, and maintains no host.
     """
     record = read_record(state)
-    ended = now if set(record.hosts) <= set(record.done) else ""
-    return replace(record, ended_at=ended).as_result()
+    if record.hosts_are_done:
+        record = replace(record, ended_at="" if has_failed else now, is_open=False)
+    return record.as_result()

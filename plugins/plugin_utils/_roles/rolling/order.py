@@ -9,7 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ..._common.host_match import host_of, hosts_of
@@ -68,6 +68,20 @@ class MasterGroup:
     def master_on(self, hosts: Iterable[str]) -> bool:
         """Whether the master is on one of these hosts."""
         return any(node.address == self.master for node in self.on(hosts))
+
+    def is_down_on(self, hosts: Sequence[str]) -> bool:
+        """Whether a server on these hosts is stopped, or not in sync yet."""
+        is_silent = any(not sentinel.is_reachable for sentinel in self.sentinels if sentinel.host in hosts)
+        return is_silent or not all(node.is_eligible for node in self.on(hosts))
+
+    def restored(self, hosts: Sequence[str], old_master: str = "") -> MasterGroup:
+        """The group as it will be when these hosts are back, and when an interrupted move away from ``old_master`` is finished."""
+        return replace(
+            self,
+            master=self.master or old_master,
+            nodes=tuple(replace(it, is_eligible=True) if old_master or it.host in hosts else it for it in self.nodes),
+            sentinels=tuple(replace(it, is_reachable=True) if it.host in hosts else it for it in self.sentinels),
+        )
 
 
 class RefusalError(Exception):

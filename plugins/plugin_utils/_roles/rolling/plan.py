@@ -9,11 +9,14 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from typing import Any
 
+from ....module_utils._input import addresses
 from ....module_utils._input.times import time_s
 from ..._common.results import NOT_KNOWN_WHY, Result
 from ..._common.text import listed
+from ..checks import CURED_BY_A_MOVE
 from .order import (
     MasterGroup,
     RefusalError,
@@ -25,7 +28,7 @@ from .order import (
     these_first,
     wanted_hosts,
 )
-from .state_file import Record, read_record, resume_or_begin
+from .state_file import Record, read_record, resume_or_begin, stored_sentinels
 
 OLD_AFTER_S = 7 * 86_400
 """A maintenance may take several nights, or go on in next week's window."""
@@ -36,7 +39,8 @@ def plan(seen: Result) -> dict[str, Any]:
 
     Args:
         seen: ``masters``, ``hosts`` (inventory host -> its addresses), ``groups``, ``wanted``, ``serial``, ``min_replicas``, ``give_back``, ``state`` (text of
-            the state file), ``now``, ``maintenance``, ``missing`` (files of tasks that do not exist), ``health`` (results of health_check),
+            the state file), ``now``, ``maintenance``,
+            ``missing`` (a sentence for each task file that was not found), ``sentinels`` (as given), ``health`` (results of health_check),
             ``waivers``, ``not_after``, ``resume``, ``has_state_file``, ``cordon``.
     """
     inventory = list(seen["hosts"])
@@ -47,7 +51,7 @@ def plan(seen: Result) -> dict[str, Any]:
                 "Say in rolling_maintenance_tasks what is to be done: restart, reboot, upgrade, or a file of tasks of your own."
             )
         if missing := seen.get("missing"):
-            raise RefusalError(f"There is no file {', '.join(missing)}.")
+            raise RefusalError(" ".join(missing))
         named = named_hosts(seen.get("wanted"), seen.get("groups") or {}, inventory)
         refuse_second_names(seen["masters"], {name: seen["hosts"][name] for name in named or inventory})
         groups = read_groups(seen["masters"], these_first(named, seen["hosts"]))
@@ -63,11 +67,11 @@ def plan(seen: Result) -> dict[str, Any]:
         cordoned = cordoned_hosts(groups, left) if seen.get("cordon") else []
         if record is not stored:
             _refuse_earlier_cordons(cordoned)
-        _refuse_unhealthy(seen, [group.name for group in groups if _has_cordoned_replica_in_sync(group, cordoned)])
-        # No master can move to a host at which the run has stopped, until that host is done and its cordon is lifted.
-        order = batches(groups, left, max(1, int(seen["serial"])), int(seen["min_replicas"]), first=cordoned)
+        order = _order(seen, groups, record, cordoned)
     except RefusalError as refusal:
         return {**nothing, "refusal": f"{refusal} Nothing was done."}
+    sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
+    record = replace(record, is_open=True, sentinels=tuple(sentinels), asked_sentinels=_asked(seen.get("sentinels")))
     return {
         **nothing,
         "batches": order,
@@ -75,8 +79,39 @@ def plan(seen: Result) -> dict[str, Any]:
         "serial": [len(batch) for batch in order] or [1],
         "lines": [*said, *_plan_lines(groups, order, record)],
         "state": record.as_result(),
-        "sentinels": sorted({sentinel.address for group in groups for sentinel in group.sentinels}),
+        "sentinels": sentinels,
     }
+
+
+def connection(options: Result, state: object) -> dict[str, Any]:
+    """The options of the connection for the plan. A run that resumes asks every Sentinel, because the named one may be stopped."""
+    sentinels = stored_sentinels(state, _asked(options.get("sentinels")))
+    return {**options, **({"sentinels": sentinels} if sentinels else {})}
+
+
+def _asked(sentinels: Any) -> tuple[str, ...]:
+    return tuple(map(str, addresses.sentinels(sentinels or "", tls=True)))
+
+
+def _order(seen: Result, groups: Sequence[MasterGroup], record: Record, cordoned: Sequence[str]) -> list[list[str]]:
+    """The hosts that are left, in batches. Those that an earlier run has begun come first.
+
+    The checks of a master that this maintenance itself has left unhealthy do not count. The run finishes its move and its host, and waits for it.
+
+    Raises:
+        RefusalError: A check has failed, or a host cannot be taken down.
+    """
+    in_hand = [host for host in record.in_hand if host not in record.done]
+    moving = {move.name: move.old_master for move in record.pending}
+    unfinished = {*moving, *(group.name for group in groups if group.is_down_on(in_hand))}
+    health = [result for result in seen.get("health") or () if result.get("item") not in unfinished]
+    own_cordon = [group.name for group in groups if _has_cordoned_replica_in_sync(group, cordoned)]
+    _refuse_unhealthy(health, [*listed(seen.get("waivers")), *CURED_BY_A_MOVE], own_cordon)
+    restored = [group.restored(in_hand, moving.get(group.name, "")) for group in groups]
+    others = [host for host in seen["hosts"] if host in record.hosts and host not in (*record.done, *in_hand)]
+    # No master can move to a host at which the run has stopped, until that host is done and its cordon is lifted.
+    later = batches(restored, others, max(1, int(seen["serial"])), int(seen["min_replicas"]), first=cordoned)
+    return [in_hand, *later] if in_hand else later
 
 
 def _has_cordoned_replica_in_sync(group: MasterGroup, hosts: Sequence[str]) -> bool:
@@ -109,7 +144,7 @@ def _about_the_file(seen: Result, record: Record, is_resumed: bool) -> list[str]
         raise RefusalError(
             f"The file rolling_state_file is of {said}. To go on with it, set rolling_resume=true. To maintain every host again, remove the file."
         )
-    return [f"goes on with {said}"]
+    return [f"resumes {said}"]
 
 
 def _rounded(seconds: float) -> str:
@@ -128,26 +163,25 @@ def _refuse_late(seen: Result, now: str) -> None:
         raise RefusalError(f"No host is begun: {why}.")
 
 
-def _refuse_unhealthy(seen: Result, own_cordon: Sequence[str]) -> None:
-    """Refuse the maintenance if a check of any master has failed and is not waived.
+def _refuse_unhealthy(health: Sequence[Result], waivers: Sequence[str], own_cordon: Sequence[str]) -> None:
+    """Refuse the maintenance if a check of any master has failed and is not waived. A cause that several masters share is named once.
 
     Args:
-        seen: As for ``plan``.
+        health: The results of health_check.
+        waivers: The checks that are waived.
         own_cordon: The masters with a replica that is in sync, and that this maintenance has cordoned. It counts as eligible.
 
     Raises:
         RefusalError: Such a check has failed.
     """
-    waivers = listed(seen.get("waivers"))
-    failed = [
-        f"{name}: {text}"
-        for result in seen.get("health") or ()
-        for name, text in failed_checks(
-            [result], [*waivers, *(["fit_replicas"] if result.get("item") in own_cordon else [])]
-        )
-    ]
-    if failed:
-        raise RefusalError(f"The deployment is not fit: {'; '.join(failed)}.")
+    causes: dict[str, list[str]] = {}
+    for result in health:
+        waived = [*waivers, *(["fit_replicas"] if result.get("item") in own_cordon else [])]
+        for name, text in failed_checks([result], waived):
+            causes.setdefault(text, []).append(name)
+    if causes:
+        failed = "; ".join(f"{_some(names)}: {text}" for text, names in causes.items())
+        raise RefusalError(f"The pre-check failed: {failed}.")
 
 
 def failed_checks(health: Iterable[Result], waivers: Iterable[str]) -> list[tuple[str, str]]:
@@ -168,6 +202,8 @@ def failed_checks(health: Iterable[Result], waivers: Iterable[str]) -> list[tupl
 
 def _plan_lines(groups: Sequence[MasterGroup], order: Sequence[Sequence[str]], record: Record) -> list[str]:
     lines = [f"done before: {', '.join(record.done)}"] if record.done else []
+    if record.in_hand:
+        lines.append(f"not finished: {', '.join(record.in_hand)}. The run resumes there, and repeats its tasks.")
     for number, batch in enumerate(order, 1):
         for host in batch:
             masters = sorted(group.name for group in groups if group.master_on([host]))

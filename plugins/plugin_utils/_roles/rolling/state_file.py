@@ -14,6 +14,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ....module_utils._model.formats import STATE_FORMAT, FormatError, require_format
+from ..move import Move, read_move
 from .order import MasterGroup, RefusalError
 
 UNREADABLE = "unreadable"
@@ -26,6 +27,7 @@ _KEYS: Mapping[str, tuple[type, str]] = {
     "began_at": (str, "a time as text"),
     "ended_at": (str, 'a time as text, or ""'),
 }
+_OPTIONAL_LISTS = ("in_hand", "sentinels", "asked_sentinels")
 
 
 @dataclass(frozen=True)
@@ -41,6 +43,12 @@ class Record:
         ended_at: When all was done, in UTC; empty until then. The masters have been given back by then, if that was asked for.
         moves: What became of each master that was to leave a host.
         visits: For each time that hosts were taken away: ``hosts``, ``outcome``, ``began_at`` and ``ended_at``.
+        in_hand: The hosts that were begun and are not done.
+        is_drained: Whether every master has left those hosts, so that their servers may be stopped.
+        pending: The intents of the moves whose results are not known yet.
+        sentinels: Every Sentinel. The one that the operator has named may be stopped when a run resumes.
+        asked_sentinels: Those that the operator has named.
+        is_open: Whether the last report of the maintenance is still to be written.
     """
 
     maintenance: str = ""
@@ -49,10 +57,23 @@ class Record:
     masters: Mapping[str, str] = field(default_factory=dict)
     began_at: str = ""
     ended_at: str = ""
-    moves: tuple[Mapping[str, Any], ...] = ()
+    moves: tuple[Move, ...] = ()
     visits: tuple[Mapping[str, Any], ...] = ()
+    in_hand: tuple[str, ...] = ()
+    is_drained: bool = False
+    pending: tuple[Move, ...] = ()
+    sentinels: tuple[str, ...] = ()
+    asked_sentinels: tuple[str, ...] = ()
+    is_open: bool = False
 
     def as_result(self) -> dict[str, Any]:
+        optional = {
+            "moves": [move.as_result() for move in self.moves],
+            "pending": [move.as_result() for move in self.pending],
+            **{key: list(getattr(self, key)) for key in ("visits", *_OPTIONAL_LISTS)},
+            "is_drained": self.is_drained,
+            "is_open": self.is_open,
+        }
         return {
             "format": STATE_FORMAT,
             "maintenance": self.maintenance,
@@ -61,8 +82,12 @@ class Record:
             "masters": dict(self.masters),
             "began_at": self.began_at,
             "ended_at": self.ended_at,
-            **{key: list(rows) for key, rows in (("moves", self.moves), ("visits", self.visits)) if rows},
+            **{key: value for key, value in optional.items() if value},
         }
+
+    @property
+    def hosts_are_done(self) -> bool:
+        return set(self.hosts) <= set(self.done)
 
     @property
     def worked_on_at(self) -> str:
@@ -99,13 +124,27 @@ def read_record(state: object) -> Record:
         {name: address.strip() for name, address in found["masters"].items()},
         found["began_at"].strip(),
         found["ended_at"].strip(),
-        _rows(found, "moves", {"name", "outcome"}),
+        tuple(map(read_move, _rows(found, "moves", {"name", "outcome"}))),
         _rows(found, "visits", {"hosts", "outcome"}),
+        in_hand=_texts(found, "in_hand"),
+        is_drained=found.get("is_drained") is True,
+        pending=tuple(map(read_move, _rows(found, "pending", {"name", "old_master"}))),
+        sentinels=_texts(found, "sentinels"),
+        asked_sentinels=_texts(found, "asked_sentinels"),
+        is_open=found.get("is_open") is True,
     )
 
 
+def _texts(found: Mapping[str, Any], key: str) -> tuple[str, ...]:
+    """A list of texts that a file need not have."""
+    texts = found.get(key, [])
+    if not isinstance(texts, list) or not all(isinstance(text, str) for text in texts):
+        raise _foreign(f"{key} is not a list of texts")
+    return tuple(texts)
+
+
 def _rows(found: Mapping[str, Any], key: str, needed: set[str]) -> tuple[Mapping[str, Any], ...]:
-    """A list of objects that only the report needs. A file need not have it."""
+    """A list of objects that a file need not have."""
     rows = found.get(key, [])
     if not isinstance(rows, list) or not all(isinstance(row, dict) and needed <= row.keys() for row in rows):
         raise _foreign(f"{key} is not a list of objects with {' and '.join(sorted(needed))}")
@@ -146,17 +185,18 @@ def resume_or_begin(
 ) -> Record:
     """The record to go on with: the one of an unfinished maintenance, or a new one.
 
-    If all hosts are done, the maintenance is unfinished only as long as masters are to be given back.
+    If all hosts are done, the maintenance is unfinished only as long as masters are to be given back, or its report is to be written.
 
     Raises:
         RefusalError: The unfinished maintenance is about other hosts, or does something else on them.
     """
     away = any(record.masters.get(group.name, group.master) != group.master for group in groups)
-    hosts_are_done = set(record.hosts) <= set(record.done)
-    if not record.began_at or record.ended_at or (hosts_are_done and not (give_back and away)):
+    is_same = record.maintenance == maintenance and set(record.hosts) == set(wanted)
+    is_over = record.hosts_are_done and not (give_back and away) and not (record.is_open and is_same)
+    if not record.began_at or record.ended_at or is_over:
         masters = {group.name: group.master for group in groups if group.master}
         return Record(maintenance, tuple(wanted), (), masters, now)
-    if record.maintenance != maintenance or set(record.hosts) != set(wanted):
+    if not is_same:
         raise RefusalError(
             f"The file rolling_state_file is of a maintenance of {', '.join(record.hosts)} that was begun at {record.began_at} "
             f"with rolling_maintenance_tasks={record.maintenance} and is not done. Finish it, name another file, or remove this one."
@@ -166,4 +206,13 @@ def resume_or_begin(
 
 def finish(record: Record, done: Iterable[str]) -> Record:
     """The record with these hosts added to those that are done."""
-    return replace(record, done=tuple(dict.fromkeys([*record.done, *done])))
+    return replace(record, done=tuple(dict.fromkeys([*record.done, *done])), in_hand=(), is_drained=False)
+
+
+def stored_sentinels(state: object, asked: Sequence[str]) -> list[str]:
+    """All Sentinels, if a host is in hand and the operator names the same ones as when it was begun; otherwise none."""
+    try:
+        record = read_record(state)
+    except RefusalError:
+        return []
+    return list(record.sentinels) if record.in_hand and tuple(asked) == record.asked_sentinels else []

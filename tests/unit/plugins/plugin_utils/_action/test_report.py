@@ -56,7 +56,7 @@ def test_who_ran_it_and_as_which_job_stands_in_it(tmp_path: Path) -> None:
 
 def test_a_folder_that_cannot_be_written_is_named_with_the_option(tmp_path: Path) -> None:
     (tmp_path / "file").touch()
-    with pytest.raises(AnsibleActionFail, match=r"cannot be written to .*file.*: Not a directory.*report_directory"):
+    with pytest.raises(AnsibleActionFail, match=r"Cannot write to .*file.*: Not a directory.*report_directory"):
         report(tmp_path / "file" / "reports").run()
 
 

@@ -207,7 +207,7 @@ def test_an_old_result_has_a_report_too() -> None:
     }
     made = render(read_run({key: value for key, value in SWITCHED.items() if key not in added}))
     assert "No acknowledged write was lost; the write pause was 12 ms." in made.headline
-    assert "The way back" not in made.html + made.markdown
+    assert "Failback" not in made.html + made.markdown
 
 
 @pytest.mark.parametrize("made", [pages(PLAIN).html, pages(PLAIN).markdown], ids=["html", "markdown"])

@@ -130,7 +130,7 @@ RUN_AGAIN = "Run it again: the run finishes what was begun, and moves the rest."
         (ONE_REFUSED, {}, {}, "b is left. Fix it."),
         # The master that was refused at first was moved after all.
         (ONE_REFUSED, MOVED, NOTHING_LEFT, ""),
-        (PLANNED, {"changed": False}, {}, f"The drain ended without a result (it is not known why). {RUN_AGAIN}"),
+        (PLANNED, {"changed": False}, {}, f"The drain ended without a result (no message was returned). {RUN_AGAIN}"),
         (
             PLANNED,
             {"msg": "MODULE FAILURE\nsee."},

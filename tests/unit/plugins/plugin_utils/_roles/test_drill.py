@@ -149,12 +149,6 @@ def test_a_host_that_could_not_be_reached_is_told_once_beside_any_other_cause() 
         )
 
 
-WAY_BACK = (
-    "run ansible localhost -m redis_ha.sentinel.failover "
-    f"-a 'sentinels=192.0.2.11:26379 master_name=shop target={OLD} expected_master={NEW}'"
-)
-
-
 @pytest.mark.parametrize(
     ("more", "said"),
     [
@@ -165,12 +159,11 @@ WAY_BACK = (
     ],
     ids=["the check afterwards failed", "not to be moved back", "never moved", "the move back says it itself"],
 )
-def test_a_master_that_was_not_moved_back_is_said_with_the_command(more: dict[str, Any], said: bool) -> None:
+def test_a_master_that_was_not_moved_back_is_named(more: dict[str, Any], said: bool) -> None:
     given = seen(failed=True, cause={"msg": "1 check failed."}, stop={"rc": 0}, start={"rc": 0}, give_back=True)
     message = conclude({**given, "watch": watched(), **more})["msg"]
     assert message.startswith("1 check failed.")
     assert (f"The master is on {NEW} and was not moved back." in message) is said
-    assert (WAY_BACK in message) is said
 
 
 def test_of_two_hosts_with_the_address_of_the_master_one_must_be_named() -> None:

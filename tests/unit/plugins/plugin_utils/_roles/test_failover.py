@@ -10,9 +10,10 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ERRORS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import plan as _plan
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.conclusion import artifact
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.flow import flow
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import EMPTY_RESULT
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import summary
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move import read_move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.failover import failover_lines
 
 OLD, NEW = {"host": "192.0.2.21", "port": 6379}, {"host": "192.0.2.22", "port": 6379}
@@ -72,27 +73,11 @@ UNKNOWN = {
 SKIPPED = {"changed": False, "skipped": True}
 
 
-def run(**seen: Any) -> dict[str, Any]:
-    return flow({**WANTED, "precheck": BEFORE, **seen})
+def run(failed: bool = False, cause: Any = None, **seen: Any) -> dict[str, Any]:
+    return flow({**WANTED, "precheck": BEFORE, "error": {"cause": cause} if failed else {}, **seen})
 
 
 # ---- what comes next -------------------------------------------------------------------------------------------------
-
-
-@pytest.mark.parametrize(
-    ("asked", "stages"),
-    [
-        ({}, ["precheck"]),
-        ({"want_precheck": False}, ["look"]),
-        ({"want_precheck": False, "want_postcheck": False}, ["look"]),
-        ({"confirm": True}, ["precheck", "plan"]),
-        ({"before_tasks": "/x.yml"}, ["precheck", "plan"]),
-        ({"before_tasks": "/x.yml", "check_mode": True}, ["precheck"]),
-        ({"confirm": True, "check_mode": True, "want_precheck": False}, ["look"]),
-    ],
-)
-def test_stages_before(asked: dict[str, Any], stages: list[str]) -> None:
-    assert run(precheck={}, **asked)["before"] == stages
 
 
 @pytest.mark.parametrize(
@@ -124,7 +109,6 @@ def test_stages_after(seen: dict[str, Any], stages: list[str]) -> None:
     files = {"again": "retry", "wait": "wait_for_replicas", "see": "snapshot_after", "afterwards": "postcheck"}
     assert [step for step, is_needed in found["needs"].items() if is_needed] == [files[stage] for stage in stages]
     assert found["is_unfinished"] is (stages not in ([], ["afterwards"]))
-    assert found["after"] == stages, "the released key"
 
 
 @pytest.mark.parametrize(
@@ -195,7 +179,7 @@ def test_after_an_interruption_a_master_in_another_place_is_no_success(
     assert (result["outcome"], result["error"], result["failed"]) == ("incomplete", "master_elsewhere", True)
     assert result["msg"] == f"the run was interrupted; the master is {NEW_TEXT}, but the request was {told}"
     assert result["remedy"] == ERRORS["master_elsewhere"].remedy
-    assert (result["changed"], found["after"]) == (True, ["see"])
+    assert (result["changed"], found["needs"]["snapshot_after"]) == (True, True)
 
 
 @pytest.mark.parametrize("action", [_plan.Action.NOTHING, _plan.Action.REPAIR])
@@ -272,21 +256,20 @@ def test_the_second_run_goes_by_the_expected_master_where_nobody_has_looked_befo
     }
 
 
-@pytest.mark.parametrize(
-    ("seen", "stages"),
-    [
-        ({"after_tasks": "a", "failure_tasks": "f"}, ["after"]),
-        ({"after_tasks": "a", "history_file": "h"}, ["history", "after"]),
-        ({"failure_tasks": "f"}, []),
-        ({"after_tasks": "a", "history_file": "h", "check_mode": True}, []),
-        ({"after_tasks": "a", "failure_tasks": "f", "move": REFUSED, "history_file": "h"}, ["history", "failure"]),
-        ({"failure_tasks": "f", "history_file": "h", "move": {}, "failed": True}, ["history", "failure"]),
-        # The move went well, and a check afterwards has failed.
-        ({"after_tasks": "a", "failure_tasks": "f", "postcheck": {"checks": []}, "failed": True}, ["failure"]),
-    ],
-)
-def test_stages_at_the_end(seen: dict[str, Any], stages: list[str]) -> None:
-    assert run(**{"move": SWITCHED, **seen})["own_tasks"] == stages
+def test_a_failed_postcheck_fails_the_run_with_its_checks() -> None:
+    checks = [{"name": "no_pause", "status": "critical", "detail": "paused", "remedy": "Wait."}]
+    seen = {"move": SWITCHED, "master_name": "shop", "postcheck": {"checks": checks}, "marker": {"error": None}}
+    found = run(**seen)
+    assert (found["result"]["outcome"], found["result"]["error"]) == ("incomplete", "postcheck_failed")
+    assert found["window"]["failure"].startswith("shop failed the post-check: 1 of 2 checks failed.\nFAILED   no_pause")
+    assert run(**seen, postcheck_waivers=["no_pause"])["window"]["checks"][-1] == "ok       1 checks passed"
+    assert "The post-check did not run: Failed to connect" in run(move=SWITCHED, postcheck=LOST)["window"]["failure"]
+
+
+def test_a_hook_that_fails_after_a_failure_does_not_hide_it() -> None:
+    found = run(move=REFUSED, hook_error={"hook": "failure_tasks", "cause": {"msg": "no pager"}})
+    assert found["result"]["error"] == "target_lagging"
+    assert found["hook_failure"] == "Besides, failover_failure_tasks have failed: no pager"
 
 
 # ---- the result of the role --------------------------------------------------------------------------------------------
@@ -299,7 +282,7 @@ CAUSE = {"msg": "it is bad"}
     ("seen", "outcome", "error", "stage", "told"),
     [
         ({"move": {}, "failed": True, "cause": CAUSE}, "refused", "precheck_failed", "precheck", "it is bad"),
-        ({"move": {}, "failed": True}, "refused", "precheck_failed", "precheck", "it is not known why"),
+        ({"move": {}, "failed": True}, "refused", "precheck_failed", "precheck", "no message was returned"),
         (
             {"move": {}, "failed": True, "cause": {**CAUSE, "error": "no_quorum", "remedy": "Start it."}},
             "refused",
@@ -375,7 +358,7 @@ CAUSE = {"msg": "it is bad"}
             "it is bad",
         ),
         (
-            {"move": SWITCHED, "postcheck": {"checks": []}, "own_tasks": True, "failed": True, "cause": CAUSE},
+            {"move": SWITCHED, "postcheck": {"checks": []}, "hook_error": {"hook": "after_tasks", "cause": CAUSE}},
             "switched",
             "after_tasks_failed",
             "after",
@@ -460,30 +443,32 @@ def test_the_check_afterwards_compares_only_where_the_master_moved(move: dict[st
 def test_a_task_that_was_skipped_has_seen_nothing() -> None:
     found = run(precheck=SKIPPED, look=BEFORE, move=SWITCHED, finish=SKIPPED, wait=SKIPPED)
     assert found["seen_before"] == BEFORE
-    assert found["seen_after"] == {}
+    assert found["window"]["after"] == {}
 
 
 def test_a_check_that_was_waived_is_shown_as_that_and_not_as_failed() -> None:
     def health(**status: str) -> dict[str, Any]:
-        return {"checks": [{"name": name, "status": value} for name, value in status.items()]}
+        return {
+            "checks": [{"name": name, "status": value, "detail": "", "remedy": ""} for name, value in status.items()]
+        }
 
     before = health(fit_replicas="critical", quorum="critical", no_tilt="warning")
     after = health(no_pause="critical", fit_replicas="critical")
     waivers = {"precheck_waivers": "fit_replicas, no_tilt", "postcheck_waivers": ["no_pause"]}
     found = run(precheck=before, move=SWITCHED, postcheck=after, **waivers)
     assert found["seen_before"] == health(fit_replicas="waived", quorum="critical", no_tilt="warning")
-    assert found["seen_after"] == health(no_pause="waived", fit_replicas="critical")
+    assert found["window"]["after"] == health(no_pause="waived", fit_replicas="critical")
 
 
 # ---- what is said and exported ----------------------------------------------------------------------------------------
 
 
 def test_the_summary_is_flat() -> None:
-    handed = artifact({**EMPTY_RESULT, **SWITCHED, "write_gap_ms": 11.5}, "mymaster", {"html": "/r.html"})
+    handed = summary(read_move({**EMPTY_RESULT, **SWITCHED, "write_gap_ms": 11.5}, "mymaster"), {"html": "/r.html"})
     assert (handed["old_master"], handed["new_master"]) == (OLD_TEXT, NEW_TEXT)
     assert handed["write_gap_ms"] == 11.5
     assert all(not isinstance(value, (list, dict)) for key, value in handed.items() if key != "report_files")
-    assert artifact(EMPTY_RESULT, "mymaster", {})["new_master"] is None
+    assert summary(read_move(EMPTY_RESULT, "mymaster"), {})["new_master"] is None
 
 
 def test_the_headline_comes_first_and_loss_before_all_else() -> None:

@@ -11,8 +11,14 @@ from pathlib import Path
 import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.redis_ha.sentinel.plugins.filter.text import history_lines, history_text
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import read_history, record, table
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import (
+    Author,
+    read_history,
+    record,
+    table,
+)
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history_file import append
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move import read_move
 
 MOVE = {
     "ended_at": "2026-10-05T03:12:45Z",
@@ -125,8 +131,8 @@ def test_a_record_gets_a_line_of_its_own(before: str | None, warnings: int, tmp_
     if before is not None:
         path.write_text(before)
     result = {"outcome": "refused", "old_master": {"host": "::1", "port": 6379}, "ended_at": None}
-    run = {"by": "ann", "job": "", "now": "2026-10-06T03:12:45Z"}
-    append(str(path), [record(result, "carts", run)])
+    run = {"now": "2026-10-06T03:12:45Z"}
+    append(str(path), [record(read_move(result, "carts"), Author("failover", by="ann"), {}, run["now"])])
     text = path.read_text()
     assert all(text.splitlines())
     assert len(read_history(text).damage) == warnings

@@ -4,8 +4,9 @@
 
 """The verdict on the replacement of a host says what was done, and never more."""
 
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failback import origins
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.replace_host import outcome
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import verdict
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 
 PLAN = {
     "nodes": [{"master_name": "m", "old": "a:1", "new": "d:1", "is_master": True}],
@@ -14,7 +15,15 @@ PLAN = {
     "avoid": [],
     "notes": [],
 }
-MOVE = {"name": "m", "outcome": "switched", "changed": True, "old_master": "a:1", "new_master": "d:1", "lossless": True}
+MOVE = {
+    "way_back": "ansible",
+    "name": "m",
+    "outcome": "switched",
+    "changed": True,
+    "old_master": "a:1",
+    "new_master": "d:1",
+    "lossless": True,
+}
 UNTIL_DRAINED = {
     "attached": {"results": [{"changed": True, "msg": "attached"}]},
     "compared": PLAN,
@@ -28,37 +37,41 @@ def summed(hook="stop.yml", check_mode=False, **results):
     found = outcome(
         {**nothing, "plan": PLAN, **results}, {"old": "a", "new": "d", "stop_sentinel_tasks": hook}, check_mode
     )
-    return found, verdict({**found["window"], "role": "replace_host", "check_mode": check_mode})
+    return found, judge(read_window({**found["window"], "role": "replace_host"}, check_mode=check_mode))
 
 
 def test_all_done():
     found, end = summed(**UNTIL_DETACHED, forgotten={"changed": True, "msg": "forgotten"})
-    assert end["headline"] == "a is replaced by d. 1 move. No acknowledged write was lost."
-    assert (end["outcome"], end["way_back"], found["artifact"]["replaced"]) == ("done", "", True)
-    assert end["steps"][2:] == ["drained", "detached", "forgotten"]
+    assert end.headline == "a is replaced by d. 1 move. No acknowledged write was lost."
+    assert (end.outcome, end.window.is_one_way, found["window"]["artifact"]["replaced"]) == ("done", True, True)
+    assert list(end.window.steps)[2:] == ["drained", "detached", "forgotten"]
 
 
 def test_a_sentinel_that_still_runs_is_not_called_replaced():
     found, end = summed(hook="", **UNTIL_DETACHED, forgotten={"skipped": True})
-    assert "its Sentinel a:2 still runs" in end["headline"]
-    assert (end["outcome"], found["artifact"]["replaced"]) == ("stopped", False)
-    assert found["artifact"]["sentinels_left"] == ["a:2"]
+    assert "its Sentinel a:2 still runs" in end.headline
+    assert (end.outcome, found["window"]["artifact"]["replaced"]) == ("stopped", False)
+    assert found["window"]["artifact"]["sentinels_left"] == ["a:2"]
 
 
 def test_a_failure_before_the_detachment_leaves_a_failback():
     failed = {"failed": True, "msg": "too few", "error": "too_few_replicas"}
     found, end = summed(**UNTIL_DRAINED, detached=failed, failure=failed)
-    assert (end["outcome"], end["failure"], found["artifact"]["error"]) == ("stopped", "too few", "too_few_replicas")
-    assert "m=a:1" in end["way_back"]
-    assert "too few" not in end["steps"]
+    assert (end.outcome, end.window.failure, found["window"]["artifact"]["error"]) == (
+        "stopped",
+        "too few",
+        "too_few_replicas",
+    )
+    assert (origins(end.moves), end.window.is_one_way) == ({"m": ("a:1", "d:1")}, False)
+    assert "too few" not in list(end.window.steps)
 
 
 def test_a_refusal_a_plan_and_nothing_to_do():
     refused = {"failed": True, "msg": "no", "error": "replica_not_empty"}
-    assert summed(plan=refused, failure=refused)[1]["outcome"] == "refused"
+    assert summed(plan=refused, failure=refused)[1].outcome == "refused"
     found, end = summed(check_mode=True, plan={**PLAN, "avoid": ["d"]})
-    assert (end["outcome"], found["artifact"]["replaced"]) == ("planned", False)
-    assert end["steps"] == found["plan"]
+    assert (end.outcome, found["window"]["artifact"]["replaced"]) == ("planned", False)
+    assert list(end.window.steps) == found["plan"]
     assert "but not to d" in found["plan"][1]
     found, end = summed(plan={**PLAN, "nodes": [], "sentinels": [], "sentinel_runs": False})
-    assert (end["outcome"], found["has_work"], found["artifact"]["replaced"]) == ("unchanged", False, True)
+    assert (end.outcome, found["has_work"], found["window"]["artifact"]["replaced"]) == ("unchanged", False, True)

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -15,10 +14,10 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.flow import (
     end,
     flow,
-    maintenance_file,
 )
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.moves import give_back
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import read_groups, targets
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import plan
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import connection, plan
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record, read_record
 
 HOSTS = {f"redis-{number}": [f"192.0.2.{number}", f"redis-{number}"] for number in range(1, 6)}
@@ -171,11 +170,11 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
     ),
     "the check before": (
         asked(MIXED, health=[{"item": "shop", "checks": [{"name": "quorum", "status": "critical", "detail": "none"}]}]),
-        "The deployment is not fit: shop: quorum: none",
+        "The pre-check failed: shop: quorum: none",
     ),
     "a check that could not be made": (
         asked(MIXED, health=[{"item": "shop", "msg": "no Sentinel"}]),
-        "The deployment is not fit: shop: no Sentinel",
+        "The pre-check failed: shop: no Sentinel",
     ),
     "a file of something else": (asked(MIXED, state="[]"), "was not written by this role"),
     "a file that another user owns": (
@@ -235,7 +234,7 @@ def test_a_second_run_goes_on_where_the_first_one_stopped_and_remembers_where_th
     assert found["state"]["masters"] == {"shop": "192.0.2.1:6379"}
     assert found["state"]["began_at"] == NOW
     assert found["lines"][:2] == [
-        f"goes on with the maintenance that was begun at {NOW} and last worked on 60 minutes ago",
+        f"resumes the maintenance that was begun at {NOW} and last worked on 60 minutes ago",
         "done before: redis-3, redis-4",
     ]
 
@@ -284,8 +283,8 @@ def test_where_only_the_masters_are_left_to_be_given_back_no_host_is_maintained_
     assert (found["refusal"], found["order"]) == ("", [])
     assert found["state"]["masters"] == {"shop": "192.0.2.1:6379"}, "where they were before the first run"
     # Somebody has given them back, or nobody wants that: this is the next maintenance.
-    for masters, give_back in ((MIXED, True), (moved, False)):
-        assert len(plan(asked(masters, state=state(list(HOSTS)), give_back=give_back))["order"]) == 5
+    for masters, is_wanted in ((MIXED, True), (moved, False)):
+        assert len(plan(asked(masters, state=state(list(HOSTS)), give_back=is_wanted))["order"]) == 5
 
 
 def test_a_file_of_other_hosts_that_is_not_done_is_refused() -> None:
@@ -461,13 +460,87 @@ def test_a_check_afterwards_that_nobody_wanted_stops_nothing() -> None:
     assert flow(at(["redis-3"], ["redis-4"], health=left_out))["stop"] == {"stage": "", "msg": ""}
 
 
-def test_the_maintenance_is_one_of_the_roles_own_or_a_file() -> None:
-    assert maintenance_file("reboot") == "maintenance_reboot.yml"
-    assert maintenance_file("reboot") == "maintenance_reboot.yml"
-    assert maintenance_file("patch.yml") == str(Path.cwd() / "patch.yml"), "found from where Ansible was started"
-    refused = plan({**asked(MIXED), "missing": ["/etc/patch.yml"]})
-    assert refused["refusal"] == "There is no file /etc/patch.yml. Nothing was done."
-    assert maintenance_file("/etc/patch.yml") == "/etc/patch.yml"
+def test_a_task_file_that_was_not_found_is_refused() -> None:
+    assert plan({**asked(MIXED), "missing": ["No patch.yml."]})["refusal"] == "No patch.yml. Nothing was done."
+
+
+# ---- after an interruption -----------------------------------------------------------------------------------------
+
+
+def row(name: str, outcome: str, old: int, new: int, port: int = 6379) -> dict[str, Any]:
+    places = {"old_master": f"192.0.2.{old}:{port}", "new_master": f"192.0.2.{new}:{port}"}
+    return {"name": name, "outcome": outcome, "msg": outcome, "lossless": outcome == "switched" or None, **places}
+
+
+def visit(stored: Any, run: str, **more: Any) -> dict[str, Any]:
+    return flow(at(["redis-1"], state=stored, run=run, began_at=NOW, **more))
+
+
+def test_the_results_of_a_drain_replace_its_intents_once() -> None:
+    begun = visit(state(["redis-3"]), "one")["begun"]
+    assert (begun["in_hand"], [move["name"] for move in begun["pending"]]) == (["redis-1"], ["shop", "cart"])
+    drain = {"masters": [row("shop", "switched", 1, 3), row("cart", "switched", 1, 4, 6380)]}
+    drained = visit(begun, "one", drain=drain)["drained"]
+    assert (len(drained["moves"]), drained["is_drained"], "pending" in drained) == (2, True, False)
+    done = visit(drained, "one", drain=drain)["end"]["state"]
+    assert (done["moves"], done["done"]) == (drained["moves"], ["redis-3", "redis-1"])
+    assert not {"in_hand", "is_drained"} & done.keys()
+    assert visit(begun, "one", drain={"rc": -9})["end"]["state"]["pending"] == begun["pending"], "a killed drain"
+
+
+def test_the_next_run_finishes_the_moves_that_have_no_result() -> None:
+    begun = visit(state(["redis-3"]), "one")["begun"]
+    planned = plan(asked(MIXED, state=begun, health=[unfit("shop", "no_fence")]))
+    assert (planned["refusal"], planned["order"][0]) == ("", "redis-1")
+    assert "user: quorum" in plan(asked(MIXED, state=begun, health=[unfit("user", "quorum")]))["refusal"]
+    assert visit(begun, "two")["finish"] == [
+        {"host": "192.0.2.1", "master_names": ["shop", "cart"], "prefer": ["192.0.2.3"]}
+    ]
+    rows = [row("shop", "unchanged", 3, 3), row("cart", "refused", 1, 1, 6380)]
+    stopped = visit(begun, "two", finished={"results": [{"masters": rows}]})["end"]
+    found, refused = stopped["state"]["moves"]
+    assert (found["new_master"], found["interrupted"], found["lossless"]) == ("192.0.2.3:6379", True, False)
+    assert (stopped["stage"], refused["outcome"]) == ("drain", "refused")
+    assert [move["name"] for move in stopped["state"]["pending"]] == ["cart"], "its move may be half done"
+
+
+def test_a_host_whose_servers_are_stopped_is_named_and_comes_first() -> None:
+    sentinels = [sentinel(1, 2, 2, error="refused"), sentinel(2, 2, 2), sentinel(3, 2, 2)]
+    masters = {"shop": {**master(6379, (2, 3, 1), error="refused"), "sentinels": sentinels}}
+    begun = plan(asked({"shop": master(6379, (1, 2, 3))}, sentinels="192.0.2.1"))["state"]
+    stored = {**begun, "in_hand": ["redis-1"], "is_drained": True}
+    found = plan(asked(masters, state=stored, health=[unfit("shop", "sentinels_reachable")]))
+    assert found["order"] == ["redis-1", "redis-3", "redis-2"]
+    assert "not finished: redis-1. The run resumes there, and repeats its tasks." in found["lines"]
+    assert visit(stored, "two", look={"masters": masters})["step"]["is_down"]
+    assert len(connection({"sentinels": ["192.0.2.1:26379"]}, stored)["sentinels"]) == 3
+    for other, text in (("198.51.100.1", stored), ("192.0.2.1", begun), ("192.0.2.1", "{")):
+        assert connection({"sentinels": other}, text) == {"sentinels": other}
+
+
+def test_a_cause_that_masters_share_is_named_once() -> None:
+    refusal = plan(asked(MIXED, health=[unfit("shop"), unfit("cart")]))["refusal"]
+    assert refusal == "The pre-check failed: shop, cart: fit_replicas: none. Nothing was done."
+
+
+def test_no_host_is_maintained_again_if_only_the_report_is_missing() -> None:
+    stored = {**plan(asked(MIXED))["state"], "done": list(HOSTS)}
+    assert plan(asked(MIXED, state=stored))["order"] == []
+    assert len(plan(asked(MIXED, state=stored, maintenance="reboot"))["order"]) == 5
+    assert len(plan(asked(MIXED, state=end(stored, NOW, has_failed=True)))["order"]) == 5
+
+
+def test_an_interrupted_failback_is_completed() -> None:
+    away, home = ({"shop": {"master": f"192.0.2.{number}:6379"}} for number in (2, 1))
+    begun = give_back({"state": state(list(HOSTS)), "now": NOW, "masters": away})["begun"]
+    moved = {"results": [{"masters": [row("shop", "switched", 2, 1)]}]}
+    ended = give_back({"state": begun, "now": NOW, "masters": away, "moved": moved})["ended"]
+    finished = {"results": [{"masters": [row("shop", "unchanged", 1, 1)]}]}
+    later = give_back({"state": begun, "now": LATER, "masters": home, "finished": finished})
+    assert later["finish"][0]["master_names"] == ["shop"]
+    for stored in (ended, later["begun"]):
+        assert [(move["new_master"], move["id"]) for move in stored["moves"]] == [("192.0.2.1:6379", None)]
+        assert "pending" not in stored
 
 
 # ---- giving back ---------------------------------------------------------------------------------------------------
@@ -536,4 +609,4 @@ def test_no_host_is_begun_after_the_window_and_the_one_in_hand_is_finished():
     finished = flow(at(["redis-1"], began_at=NOW, not_after="2026-10-05T02:30:00Z", now=LATER, drain=drain))["end"]
     assert (finished["stage"], finished["done"]) == ("", ["redis-1"])
     stored = read_record(json.dumps(finished["state"]))
-    assert ([move["name"] for move in stored.moves], stored.worked_on_at) == (["shop"], LATER)
+    assert ([move.name for move in stored.moves], stored.worked_on_at) == (["shop"], LATER)

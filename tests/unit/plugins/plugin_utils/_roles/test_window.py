@@ -5,14 +5,18 @@
 
 from __future__ import annotations
 
-import json
-import shlex
-
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.main import fleet_report
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.moves import moves_report, visits
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import record, table
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import Author, record, table
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history_file import append
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import end, failure_of, verdict
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move import read_move
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import (
+    failure_of,
+    history_of,
+    judge,
+    read_window,
+)
 
 
 def move(name, old="a:1", new="b:1", outcome="switched", **more):
@@ -20,8 +24,8 @@ def move(name, old="a:1", new="b:1", outcome="switched", **more):
     return {"name": name, "outcome": outcome, "old_master": old, "new_master": new, **moved, **more}
 
 
-def of(*moves, **seen):
-    return verdict({"role": "move_back", "results": [{"masters": list(moves)}], **seen})
+def of(*moves, check_mode=False, **said):
+    return judge(read_window({"role": "move_back", "results": [{"masters": list(moves)}], **said}, "", check_mode))
 
 
 PAUSE = "The longest write pause was 9.5 ms."
@@ -40,54 +44,44 @@ PAUSE = "The longest write pause was 9.5 ms."
         ),
         ([move("x", outcome="planned", changed=True)], {"check_mode": True}, "planned", "1 move planned."),
         ([move("x", outcome="planned", changed=True)], {"failure": "no"}, "refused", "1 not begun."),
-        ([], {"failure": "killed", "is_open_ended": True}, "stopped", "No move is known."),
+        ([], {"failure": "killed", "results": [{"rc": -9}]}, "stopped", "No switchover was recorded."),
         ([], {}, "unchanged", "No master was moved."),
         (
             [],
-            {"asked_for": ["x"], "all_masters": {"masters": [move(it, outcome="planned") for it in "xy"]}},
+            {"postscript": "y stays."},
             "unchanged",
-            "No master was moved. These masters were not asked for, and stay on the hosts: y.",
+            "No master was moved. y stays.",
         ),
         (
             [],
-            {"hosts": ["a", "b"], "done": ["a"], "failure": "b"},
+            {"state": {"hosts": ["a", "b"], "done": ["a"]}, "failure": "b"},
             "refused",
-            "1 of 2 hosts are done. No move is known.",
+            "1 of 2 hosts are done. No switchover was recorded.",
         ),
     ],
 )
 def test_the_verdict(moves, seen, outcome, headline):
     found = of(*moves, **seen)
-    assert (found["outcome"], found["headline"]) == (outcome, headline)
-    assert found["history"]
+    assert (found.outcome, found.headline) == (outcome, headline)
+    assert history_of(found, has_one_master=False)
     pages = moves_report(found)
     assert pages["headline"] == headline
     assert headline in pages["html"]
     assert ("Writes may be lost" in pages["html"]) is headline.startswith("Acknowledged")
 
 
-def test_the_way_back_leads_to_where_each_master_was_first():
-    moves = (move("x"), move("x", "b:1", "c:1"), move("y"), move("y", "b:1", "a:1"), move("z", outcome="refused"))
-    assert of(*moves, sentinels="s, t:1", waivers=["clocks"], rewrite_config=False)["way_back"] == (
-        "ansible-playbook redis_ha.sentinel.move_back -e sentinels=s:26379,t:1 -e waivers=clocks -e rewrite_config=false -e move_back_targets=x=a:1"
-    )
-    assert json.loads(shlex.split(of(move("it's {{x}}"))["way_back"])[-1]) == {
-        "move_back_targets": {"it's {{x}}": "a:1"}
-    }
-    assert of(move("x", "********:1"))["way_back"] == ""
-
-
-def test_what_could_not_be_written_is_said_after_the_verdict():
-    done = of(move("x", notes=["n"]), move("y", notes=["n"]))
-    unasked = end(done, {}, {"msg": "read-only"}, {}, "./reports")
-    assert unasked["failure"] == ""
-    assert unasked["lines"][2:5] == [
-        done["headline"],
-        "note      x, y: n",
-        "note      The report could not be written: read-only",
-    ]
-    asked = end(done, {}, {"msg": "read-only"}, {"unwritten": "No line."}, "/reports")
-    assert asked["failure"].splitlines() == [done["headline"], "The report could not be written: read-only", "No line."]
+@pytest.mark.parametrize(
+    ("other", "cost"),
+    [
+        (move("y", outcome="aborted", write_gap_ms=1200.5), "lost. The longest write pause was 1200.5 ms."),
+        (move("y", outcome="incomplete"), f"lost where the master was switched. {PAUSE}"),
+        (move("y", outcome="incomplete", lossless=True), f"lost. {PAUSE}"),
+    ],
+)
+def test_a_fleet_and_a_window_say_the_same_of_the_same_moves(other, cost):
+    fleet = fleet_report([{"deployment": "shop", "masters": [move("x"), other]}])
+    for headline in (fleet["headline"], of(move("x"), other).headline):
+        assert headline.endswith(f"No acknowledged write was {cost}")
 
 
 def test_the_failure_of_a_loop_is_that_of_its_items():
@@ -104,11 +98,10 @@ def test_the_timeline_has_each_host_and_hostile_text_stays_text():
     ]
     found = of(
         move("<i>", outcome="refused", msg="No. Do it.", remedy="Do it."),
-        hosts=["<b>a", "b", "c"],
-        visits=spans,
+        state={"hosts": ["<b>a", "b", "c"], "visits": spans},
         failure="<u>",
     )
-    assert [(it.status, it.from_percent, it.percent) for it in visits(found["visits"])] == [
+    assert [(it.status, it.from_percent, it.percent) for it in visits(found.visits)] == [
         ("ok", 0, 25),
         ("warning", 25, 75),
         ("other", 0, 0),
@@ -121,7 +114,7 @@ def test_the_timeline_has_each_host_and_hostile_text_stays_text():
 def test_a_history_that_is_cut_at_any_byte_of_its_last_record_shows_every_whole_one_after_a_further_run(tmp_path):
     path = tmp_path / "moves.jsonl"
     first, torn, further = (
-        record(move(name), name, {"role": "drain", "deployment": "shop"}) for name in ("one", "two", "three")
+        record(read_move(move(name)), Author("drain", "shop"), {}, "now") for name in ("one", "two", "three")
     )
     append(str(path), [first, torn])
     whole = path.read_bytes()

@@ -1,0 +1,227 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Action plugin close_window: ends a maintenance window with its verdict, failback command, report, history and artifact."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime, timezone
+from pathlib import Path
+from typing import Any
+
+from ansible.errors import AnsibleError
+
+from ..module_utils._input.secrets import printable
+from ..plugin_utils._action.report import artifact_of, save, wanted_name
+from ..plugin_utils._action.window import WindowAction
+from ..plugin_utils._common.display import show_lines
+from ..plugin_utils._common.text import listed
+from ..plugin_utils._guard.catalog import own_specs
+from ..plugin_utils._guard.variables import evaluate
+from ..plugin_utils._report.files import ENDINGS, distinct, file_name
+from ..plugin_utils._report.main import report
+from ..plugin_utils._report.moves import moves_report
+from ..plugin_utils._roles import history, pending
+from ..plugin_utils._roles.failback import origins, resume
+from ..plugin_utils._roles.move import BEGUN, Move, shared_notes
+from ..plugin_utils._roles.window import Verdict, history_of, judge, labelled, read_window, verdict_lines
+from ..plugin_utils._terminal.failover import failover_lines
+
+REPORT_OPTIONS = ("title", "operator", "job", "directory", "name", "formats")
+Found = list[tuple[list[Move], pending.Pending]]
+"""For each interrupted run: its moves that can go on record, and what stays pending."""
+
+
+class ActionModule(WindowAction):
+    """Never fails, because Ansible drops the artifact of a task that fails. The result has the message with which the role is to fail."""
+
+    _VALID_ARGS = frozenset({"window", "show"})
+
+    def work(self) -> dict[str, Any]:
+        """Judge the window, and write what is to be kept of it."""
+        said = {**self.said, "results": self.said.get("results") or [self.said.get("result")]}
+        window = read_window(said, str(self.options.get("master_name") or ""), bool(self.guard.get("check_mode")))
+        found = self._interrupted_runs(window.moves)
+        verdict = judge(window, [move for moves, _left in found for move in moves])
+        verdict = replace(verdict, failback=self._failback(verdict))
+        result = self._result(verdict)
+        pages, files, no_report = self._report(verdict, result)
+        # A play that has not asked for a report does not fail for the lack of one.
+        is_wanted = (
+            self._has_one_master or self._report_option("directory") != own_specs("report")["directory"]["default"]
+        )
+        problems = [no_report * is_wanted, self._write_history(verdict, found, files), self._write_final_state()]
+        headline = pages.get("headline", "")
+        lines = [
+            *self._lines(verdict, result, headline),
+            *self._last_lines(verdict, no_report * (not is_wanted), files),
+        ]
+        if self._task.args.get("show", True):
+            show_lines(self._display, self._task, self.variables, lines)
+        artifact = self._artifact(verdict, files)
+        failures = [window.failure or verdict.headline, *filter(None, problems)]
+        return {
+            "msg": [printable(line) for line in lines],
+            "failure": printable("\n".join(failures)) if window.failure or any(problems) else "",
+            "result": result,
+            "files": files,
+            "headline": headline,
+            "artifact": artifact,
+            **self._stats(artifact, pages),
+        }
+
+    @property
+    def _has_one_master(self) -> bool:
+        return "result" in self.said
+
+    def _interrupted_runs(self, own: Sequence[Move]) -> Found:
+        if not self.history:
+            return []
+        master = ((self.said.get("before") or {}).get("snapshot") or {}).get("master") or ""
+        seen = [move if move.old_master else replace(move, old_master=master) for move in own]
+        views = (self.said.get("topology") or {}).get("masters") or {}
+        seen += [Move(name, "unchanged", old_master=view.get("master") or "") for name, view in views.items()]
+        others = [it for run, it in pending.load(self.history).items() if run != self.run_id]
+        return [it.settle(seen, self.servers(seen)) for it in others]
+
+    def _moves_to_undo(self, verdict: Verdict) -> list[Move]:
+        """The moves of this run. One of an interrupted run counts only if this run has not moved that master on."""
+        own = [*verdict.window.recorded, *verdict.window.moves]
+        moved = {move.name for move in own if move.moved}
+        return [move for move in verdict.moves if move in own or move.name not in moved]
+
+    def _failback(self, verdict: Verdict) -> str:
+        is_single = self._has_one_master and len(origins(self._moves_to_undo(verdict))) == 1
+        return "" if verdict.window.is_one_way else self.failback(self._moves_to_undo(verdict), is_single)
+
+    def _result(self, verdict: Verdict) -> dict[str, Any]:
+        """The result of a window about one master, with the failback of the playbook in place of the module's."""
+        if not self._has_one_master:
+            return {}
+        result = self.said["result"]
+        earlier = shared_notes([move for move in verdict.moves if move not in verdict.window.moves])
+        return {**result, "way_back": verdict.failback or None, "notes": [*result.get("notes", ()), *earlier]}
+
+    def _report_option(self, name: str, result: Mapping[str, Any] | None = None) -> Any:
+        """A variable of the role report. It is read this late because a title may be made of the result."""
+        if name in self.guard.get("report", {}):
+            return self.guard["report"][name]
+        variables = {**self.variables, "failover_result": result} if self.author.role == "failover" else self.variables
+        value = evaluate(
+            self._templar.copy_with_new_env(available_variables=variables), variables.get(f"report_{name}")
+        )
+        return own_specs("report")[name]["default"] if value in (None, "") else value
+
+    def _report(self, verdict: Verdict, result: Mapping[str, Any]) -> tuple[dict[str, str], dict[str, str], str]:
+        """The pages, their files, and why they could not be written."""
+        if not self.options.get("report", True):
+            return {}, {}, ""
+        pages: dict[str, str] = {}
+        now = datetime.now(timezone.utc)
+        try:
+            given = {name: self._report_option(name, result) for name in REPORT_OPTIONS}
+            pages = self._pages(verdict, result, given, now.strftime("%Y-%m-%d %H:%M:%S UTC"))
+            if unknown := set(listed(given["formats"])) - ENDINGS.keys():
+                raise AnsibleError(f"report_formats: {', '.join(sorted(unknown))} is neither html nor markdown.")
+            folder = Path(str(given["directory"])).expanduser().resolve()
+            wanted = {name: pages[name] for name in listed(given["formats"])}
+            return pages, save(folder, self._file_name(pages, str(given["name"]), now), wanted), ""
+        except AnsibleError as error:
+            return pages, {}, f"The report could not be written: {error.message}"
+
+    def _pages(self, verdict: Verdict, result: Mapping[str, Any], given: Mapping[str, Any], at: str) -> dict[str, str]:
+        job = " ".join(str(it) for it in (self.of_awx("job_id"), self.of_awx("job_template_name")) if it)
+        about = {
+            "title": str(given["title"]),
+            "made_at": at,
+            "operator": str(given["operator"] or self.author.by),
+            "job": str(given["job"] or job),
+        }
+        if not self._has_one_master:
+            return moves_report(verdict, host=self.author.deployment, **about)
+        drill = self.said.get("drill")
+        seen = (self.said.get("before"), self.said.get("after"))
+        failure = "" if drill else verdict.window.failure
+        return report(result, *seen, str(self.options["master_name"]), failure, drill=drill, **about)
+
+    def _file_name(self, pages: Mapping[str, str], name: str, now: datetime) -> str:
+        """A fleet has a report for each deployment, and names them itself."""
+        of_the_fleet, host = self.value_of("__report_name"), self.author.deployment
+        about = "-".join(distinct(part) for part in (pages.get("master_name", self.author.role), host) if part)
+        return file_name(wanted_name(str(of_the_fleet), host) if of_the_fleet else name, about, now)
+
+    def _write_history(self, verdict: Verdict, found: Found, files: Mapping[str, str]) -> str:
+        if not self.history:
+            return ""
+        # An unknown outcome gets no id, so that a later run can still add the move.
+        own = [
+            move.of_run(self.run_id) if move.name and move.outcome != "unknown" else move
+            for move in history_of(verdict, self._has_one_master)
+        ]
+        earlier = [(move, left.author, files) for moves, left in found for move in moves]
+        recorded = [move for move in verdict.window.recorded if move.id]
+        failure = self.add_to_history([*earlier, *((move, self.author, files) for move in (*recorded, *own))])
+        if not failure:
+            # What cannot be removed does no harm: the history takes no id twice.
+            with contextlib.suppress(OSError):
+                for left in (*(left for _moves, left in found), *self._own_pending(verdict)):
+                    pending.store(self.history, left)
+        return failure
+
+    def _own_pending(self, verdict: Verdict) -> list[pending.Pending]:
+        """The intents of this run stay as long as it is not known what became of them."""
+        stored = pending.load(self.history).get(self.run_id)
+        if stored is None:
+            return []
+        window = verdict.window
+        unknown = {move.name for move in window.moves if move.outcome == "unknown"}
+        intents = [move for move in stored.with_results(window.moves).moves if move.outcome == BEGUN]
+        return [replace(stored, moves=tuple(it for it in intents if window.is_open_ended or it.name in unknown))]
+
+    def _write_final_state(self) -> str:
+        """A rolling maintenance counts as ended only when its report is written."""
+        is_wanted = self.said.get("stores_state") and not self.guard.get("check_mode")
+        return self.write_state(self.said["state"]) if is_wanted else ""
+
+    def _lines(self, verdict: Verdict, result: Mapping[str, Any], headline: str) -> list[str]:
+        if "lines" in self.said:
+            return list(self.said["lines"])
+        if self._has_one_master:
+            name = str(self.options["master_name"])
+            return [*self.said.get("checks", ()), *failover_lines({**result, "way_back": None}, name, headline)]
+        return verdict_lines(verdict, with_masters=not self.said.get("has_shown_masters"))
+
+    def _last_lines(self, verdict: Verdict, note: str, files: Mapping[str, str]) -> list[str]:
+        deadlines = ("not_after", f"{self.author.role}_not_after") if self.said.get("is_late") else ()
+        again = resume(self.invocation, deadlines) if self.said.get("can_resume") else ""
+        withheld = self.invocation.withheld if verdict.failback or again else []
+        facts = [
+            ("note", note),
+            ("way back", verdict.failback),
+            ("resume", again),
+            (
+                "note",
+                withheld and f"Add these variables, which are left out as possible secrets: {', '.join(withheld)}",
+            ),
+            *(("report", path) for path in files.values()),
+        ]
+        return [labelled(label, str(text)) for label, text in facts if text]
+
+    def _artifact(self, verdict: Verdict, files: Mapping[str, str]) -> dict[str, Any] | None:
+        own = self.said.get("artifact")
+        if own is None and self._has_one_master:
+            own = history.summary(verdict.window.moves[-1], files)
+        ending = {"way_back": verdict.failback or None, "report_files": dict(files)}
+        return {**own, **ending} if isinstance(own, Mapping) else None
+
+    def _stats(self, artifact: Mapping[str, Any] | None, pages: Mapping[str, str]) -> dict[str, Any]:
+        """What ``set_stats`` would return. AWX passes it to the next job of a workflow."""
+        if not self.options.get("set_stats", True):
+            return {}
+        data = {f"redis_ha_{self.author.role}": artifact} if artifact else {}
+        data.update(artifact_of(pages) if pages else {})
+        # With aggregate, Ansible would join the results of two runs into one text.
+        return {"ansible_stats": {"data": data, "per_host": bool(self.author.deployment), "aggregate": False}}

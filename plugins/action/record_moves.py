@@ -1,0 +1,56 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Action plugin record_moves: stores the moves that are about to be made, or their results, so that an interrupted run leaves a record."""
+
+from __future__ import annotations
+
+import time
+from typing import Any
+
+from ..module_utils._input.times import in_utc
+from ..plugin_utils._action.window import WindowAction
+from ..plugin_utils._roles import pending
+from ..plugin_utils._roles.move import intent, read_move, read_moves
+
+
+class ActionModule(WindowAction):
+    """Writes the file of pending moves beside the history, or the state file of a rolling maintenance."""
+
+    _VALID_ARGS = frozenset({"window", "planned", "results", "state"})
+
+    def work(self) -> dict[str, Any]:
+        """Store what the task has."""
+        if self.guard.get("check_mode"):
+            return {}
+        if "state" in self._task.args:
+            return self._store_state(self._task.args["state"])
+        if self.history:
+            self._store_pending()
+        return {}
+
+    def _store_state(self, state: dict[str, Any]) -> dict[str, Any]:
+        if failure := self.write_state(state):
+            return {"failed": True, "msg": failure}
+        if self.history:
+            # If this fails, the end of the window tries again, and reports it.
+            moves = map(read_move, state.get("moves") or ())
+            self.add_to_history((move, self.author, {}) for move in moves if move.id)
+        return {"changed": True}
+
+    def _store_pending(self) -> None:
+        name, now = str(self.options.get("master_name") or ""), in_utc(time.time())
+        planned = [read_move(row, name) for row in self._task.args.get("planned") or ()]
+        intents = tuple(
+            intent(move.name, move.old_master, now, move.planned_master).of_run(self.run_id)
+            for move in planned
+            if move.old_master and move.outcome not in ("unchanged", "refused")
+        )
+        new = pending.Pending(self.run_id, self.author, self.servers(intents), pending.this_process(), intents)
+        stored = new if planned else pending.load(self.history).get(self.run_id, new)
+        try:
+            pending.store(self.history, stored.with_results(read_moves(self._task.args.get("results") or (), name)))
+        except OSError as error:
+            self._display.warning(
+                f"Cannot write to the folder of history_file ({error.strerror}). If this run is interrupted, the history will lack its moves."
+            )

@@ -1,0 +1,151 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The base of the action plugins that keep the record of a maintenance window on the controller.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import json
+import os
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.plugins.action import ActionBase
+
+from ...module_utils._input import addresses
+from ...module_utils._input.times import in_utc
+from .._common.display import quiet
+from .._common.files import replace_file
+from .._common.results import Result
+from .._guard.resolver import resolver_of
+from .._guard.variables import Variables, evaluate
+from .._roles import history_file
+from .._roles.failback import Invocation, failback
+from .._roles.history import Author, record
+from .._roles.move import Move
+from .invocation import names_of, needed_options, read_invocation, secrets_of_the_host
+
+
+class WindowAction(ActionBase):
+    """Reads the option ``window``. It writes as the user who has started Ansible, whatever the inventory says of ``become``.
+
+    Attributes:
+        said: What the role says of its run.
+        guard: The result of the role's first task.
+        variables: The variables of the task.
+    """
+
+    TRANSFERS_FILES = False
+    _requires_connection = False
+    said: Result
+    guard: Result
+    variables: Mapping[str, Any]
+
+    def work(self) -> dict[str, Any]:
+        """Do the work, and return the result."""
+        raise NotImplementedError
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Read the window, and do the work."""
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        del tmp
+        self.variables, self.said = task_vars or {}, self._task.args["window"]
+        self.guard = self.said["guard"]
+        return quiet({**result, "changed": False, **self.work()}, self._display.verbosity)
+
+    @property
+    def options(self) -> Result:
+        """The options of the role."""
+        found: Result = self.guard["options"]
+        return found
+
+    @property
+    def history(self) -> str:
+        """The file of the history; empty if there is none, or in check mode."""
+        return "" if self.guard.get("check_mode") else str(self.options.get("history_file") or "")
+
+    def value_of(self, name: str) -> Any:
+        """The value of a variable; ``None`` if it is not set."""
+        return evaluate(self._templar, self.variables.get(name))
+
+    def of_awx(self, name: str) -> Any:
+        """A variable that AWX sets for a job."""
+        return self.variables.get(f"awx_{name}") or self.variables.get(f"tower_{name}")
+
+    @functools.cached_property
+    def author(self) -> Author:
+        """Who makes the moves of this window."""
+        is_shared = boolean(self.said.get("run_once", True), strict=False)
+        deployment = "" if is_shared else str(self.variables["inventory_hostname"])
+        user = self.of_awx("user_name") or os.environ.get("USER") or ""
+        return Author(str(self.said["role"]), deployment, str(user), self.of_awx("job_id"))
+
+    @property
+    def run_id(self) -> str:
+        """What tells this run of the role from all others."""
+        key = json.dumps([self.guard.get("began_s"), os.getppid(), self.author.role, self.author.deployment])
+        return hashlib.sha256(key.encode()).hexdigest()[:16]
+
+    @functools.cached_property
+    def connection_options(self) -> Result:
+        """The options of the connection, with their secrets."""
+        return resolver_of(Variables(self._templar, self.variables)).connection(os.environ)
+
+    def servers(self, moves: Iterable[Move]) -> tuple[str, ...]:
+        """The Sentinels and nodes that this run knows."""
+        given = self.connection_options.get("sentinels") or os.environ.get("REDIS_SENTINELS")
+        sentinels = map(str, addresses.sentinels(given, tls=True)) if given else [f"local {self.author.deployment}"]
+        nodes = (it for move in moves for it in (move.old_master, move.new_master, move.planned_master))
+        seen = (self.said.get("before") or {}).get("snapshot") or {}
+        listed = (str(row["address"]) for row in seen.get("nodes") or ())
+        return tuple(sorted({*sentinels, *nodes, *listed} - {""}))
+
+    @functools.cached_property
+    def invocation(self) -> Invocation:
+        """How this run was started."""
+        hooks = {name: path for name, path in self.said.get("task_files", {}).items() if path}
+        connection = self.connection_options
+        needed = needed_options(self.author.role, {**self.options, **hooks}, connection, self.value_of)
+        run = read_invocation(self._loader, needed, connection)
+        host, hostvars = str(self.variables.get("inventory_hostname")), self.variables.get("hostvars") or {}
+        if host == "localhost" or host not in hostvars or not run.playbooks:
+            return run
+        only_there = set(hostvars[host]) - run.in_files - set(run.inline) - set(hostvars["localhost"])
+        return replace(run, needed={**needed, **secrets_of_the_host(host, only_there)})
+
+    def failback(self, moves: Sequence[Move], has_one_master: bool) -> str:
+        """The command that moves these masters back; empty if there is none."""
+        if not any(move.moved for move in moves):
+            return ""
+        return failback(moves, self.invocation, functools.cache(names_of), has_one_master)
+
+    def add_to_history(self, entries: Iterable[tuple[Move, Author, Mapping[str, str]]]) -> str:
+        """Add moves to the history, each with its author and its report. Return why that has failed, or an empty text."""
+        now = in_utc(time.time())
+        records = [
+            record(replace(move, way_back=self.failback([move], has_one_master=True)), author, files, now)
+            for move, author, files in entries
+        ]
+        try:
+            history_file.append(self.history, records)
+        except OSError as error:
+            return f"The history could not be written: {error.filename}: {error.strerror}."
+        return ""
+
+    def write_state(self, state: Result) -> str:
+        """Write the state file of a rolling maintenance. Return why that has failed, or an empty text."""
+        path = Path(history_file.full_path(str(self.options["state_file"])))
+        try:
+            replace_file(path, json.dumps(state), 0o600)
+        except OSError as error:
+            return f"The state file {path} cannot be written: {error.strerror}. Correct rolling_state_file, or its permissions."
+        return ""

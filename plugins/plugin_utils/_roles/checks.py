@@ -1,0 +1,55 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether the pre-check and the post-check have passed, and their lines for the terminal.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from .._common.results import NOT_KNOWN_WHY, Result, unless_skipped
+from .._terminal.checks import check_lines
+
+CURED_BY_A_MOVE = ("master_writable",)
+"""Checks that fail because of the master's own host. They never keep the master from leaving it."""
+
+
+def waivers_for_a_move(health: Result, waivers: Sequence[str]) -> list[str]:
+    """The waivers of a pre-check that a move follows."""
+    failed = {check["name"] for check in health.get("checks") or () if check["status"] == "critical"}
+    return [*waivers, *(name for name in CURED_BY_A_MOVE if name in failed and name not in waivers)]
+
+
+def precheck(health: Result, options: Result, before_a_move: bool = False) -> dict[str, Any]:
+    """The ``lines`` to show, and the message of the ``failure``, which is empty if the pre-check has passed."""
+    waivers = waivers_for_a_move(health, options["waivers"]) if before_a_move else options["waivers"]
+    return _judged(health["checks"], waivers, f"{options['master_name']} is not fit to be moved", before_a_move)
+
+
+def postcheck(health: Result, options: Result, wait: Result, marker: Result, is_brief: bool = False) -> dict[str, Any]:
+    """As ``precheck``. The wait for the replicas and the marker are checks like the others, and can be waived like them."""
+    if "checks" not in health:
+        return {"lines": [], "failure": f"The post-check did not run: {health.get('msg') or NOT_KNOWN_WHY}"}
+    checks = [*(wait.get("unsettled") or ()), *_marker_checks(unless_skipped(marker)), *health["checks"]]
+    return _judged(checks, options["waivers"], f"{options['master_name']} failed the post-check", is_brief)
+
+
+def _marker_checks(marker: Result) -> list[dict[str, str]]:
+    if not marker:
+        return []
+    # A module that was killed returns no error at all.
+    has_failed = marker.get("error", "module_failed")
+    detail = marker.get("msg") or NOT_KNOWN_WHY if has_failed else "a write on the master has arrived on every replica"
+    return [{"name": "marker", "status": "critical" if has_failed else "ok", "detail": detail, "remedy": ""}]
+
+
+def _judged(checks: Sequence[Result], waivers: Sequence[str], verdict: str, is_brief: bool) -> dict[str, Any]:
+    failed = [check for check in checks if check["status"] == "critical" and check["name"] not in waivers]
+    if not failed:
+        return {"lines": check_lines(checks, waivers, is_brief), "failure": ""}
+    headline = f"{verdict}: {len(failed)} of {len(checks)} checks failed."
+    return {"lines": [], "failure": "\n".join([headline, *check_lines(failed)])}

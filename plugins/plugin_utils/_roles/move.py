@@ -1,0 +1,189 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The record of one move. Verdict, report, history, state file and failback are all made from it.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import math
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import asdict, dataclass, replace
+from typing import Any
+
+from .._common.results import Result, may_have_lost
+from .._common.text import address
+
+BEGUN = "begun"
+"""The outcome of an intent: a move that was about to be made, and whose result is not known yet."""
+NOTHING_LEFT = ("switched", "unchanged", "planned", "fit")
+"""Outcomes after which nothing is left to do for a master."""
+_MOVED = ("switched", "incomplete", "drilled", "not_proven")
+_TEXTS = ("error", "msg", "remedy", "strategy", "lossless_reason", "started_at", "ended_at", "way_back", "id")
+
+
+@dataclass(frozen=True)
+class Move:
+    """What happened to one master. The fields are those of the module ``failover``; addresses are ``host:port``, and unknown text is empty.
+
+    Attributes:
+        interrupted: Whether the run that moved the master left no result, so that a later look has found the move.
+        id: What tells this move from all others, so that it enters the history once.
+    """
+
+    name: str
+    outcome: str
+    changed: bool = False
+    old_master: str = ""
+    new_master: str = ""
+    planned_master: str = ""
+    lossless: bool | None = None
+    lossless_reason: str = ""
+    write_gap_ms: float | None = None
+    agree_ms: float | None = None
+    strategy: str = ""
+    error: str = ""
+    msg: str = ""
+    remedy: str = ""
+    started_at: str = ""
+    ended_at: str = ""
+    way_back: str = ""
+    notes: tuple[str, ...] = ()
+    interrupted: bool = False
+    id: str = ""
+
+    @property
+    def moved(self) -> bool:
+        """Whether the master is known to be on another node than before."""
+        return self.outcome in _MOVED and "" not in (self.old_master, self.new_master) and self._has_left
+
+    @property
+    def _has_left(self) -> bool:
+        return self.old_master != self.new_master
+
+    @property
+    def is_reversible(self) -> bool:
+        """Whether a failback may be offered. The module offers none to an older version, which could lose writes."""
+        return bool(self.way_back) or self.interrupted or self.outcome in ("drilled", "not_proven")
+
+    @property
+    def may_have_lost(self) -> bool:
+        return may_have_lost(self.outcome, self.lossless)
+
+    @property
+    def is_left(self) -> bool:
+        """Whether something is left to do."""
+        return self.outcome not in NOTHING_LEFT
+
+    @property
+    def destination(self) -> str:
+        """Where the master is, or where a plan would move it."""
+        return self.planned_master if self.outcome == "planned" and self.planned_master else self.new_master
+
+    def of_run(self, run: str) -> Move:
+        """This move with the id that it has in a run. An intent and its result get the same one."""
+        key = "\0".join((run, self.name, self.old_master)).encode(errors="replace")
+        return replace(self, id=hashlib.sha256(key).hexdigest()[:16])
+
+    def as_result(self) -> dict[str, Any]:
+        """The move as it is stored and exported."""
+        return {**{key: None if it == "" else it for key, it in asdict(self).items()}, "notes": list(self.notes)}
+
+
+def read_move(row: Result, name: str = "") -> Move:
+    """Read the result of a move, a row of a drain, or a stored move. A value of the wrong type counts as unknown."""
+    lossless, notes = row.get("lossless"), row.get("notes")
+    return Move(
+        name=_text(row.get("name")) or name,
+        outcome=_text(row.get("outcome")) or "unknown",
+        changed=row.get("changed") is True,
+        old_master=_address(row.get("old_master")),
+        new_master=_address(row.get("new_master")),
+        planned_master=_address(row.get("planned_master")),
+        lossless=lossless if isinstance(lossless, bool) else None,
+        write_gap_ms=read_number(row.get("write_gap_ms")),
+        agree_ms=read_number(row.get("agree_ms")),
+        notes=tuple(map(_text, notes)) if isinstance(notes, (list, tuple)) else (),
+        interrupted=row.get("interrupted") is True,
+        **{key: _text(row.get(key)) for key in _TEXTS},
+    )
+
+
+def read_moves(results: Iterable[Any], name: str = "") -> list[Move]:
+    """The moves in some results: a row for each master of a drain, and one for the result of a single move of the master ``name``."""
+    moves = []
+    for result in results:
+        if isinstance(result, Mapping):
+            rows = result.get("masters") or ([result] if result.get("outcome") else ())
+            moves += [read_move(row, name) for row in rows if isinstance(row, Mapping)]
+    return moves
+
+
+def read_number(value: object) -> float | None:
+    """The value as a number; ``None`` if it is not a finite one. It comes from outside, so it can be of any type."""
+    if isinstance(value, bool) or not isinstance(value, (int, float)):
+        return None
+    return float(value) if math.isfinite(value) else None
+
+
+def _text(value: object) -> str:
+    return str(value) if isinstance(value, (str, int, float)) else ""
+
+
+def _address(value: object) -> str:
+    return address(value) if isinstance(value, Mapping) and {"host", "port"} <= value.keys() else _text(value)
+
+
+def intent(name: str, old_master: str, now: str, planned_master: str = "") -> Move:
+    """The record that is stored before a master is moved."""
+    return Move(name, BEGUN, old_master=old_master, planned_master=planned_master, started_at=now)
+
+
+def completed(begun: Move, master: str) -> Move | None:
+    """The move that an interrupted run has made, given where a later run has found the master; ``None`` if it has not moved."""
+    if master in ("", begun.old_master):
+        return None
+    return replace(
+        begun,
+        outcome="switched",
+        changed=True,
+        new_master=master,
+        lossless=False,
+        lossless_reason="the run was interrupted before it could verify the move",
+        ended_at=begun.started_at,
+        notes=(f"the run of {begun.started_at} was interrupted; a later run found the master on {master}",),
+        interrupted=True,
+    )
+
+
+def loss_warning(names: Iterable[str]) -> str:
+    """The sentence that names the masters that may have lost writes; empty if there are none."""
+    named = ", ".join(dict.fromkeys(names))
+    return f"Acknowledged writes may be lost: {named}." if named else ""
+
+
+def cost(moves: Sequence[Move], is_open_ended: bool = False) -> list[str]:
+    """The sentences on what some moves have cost the clients. They cover only what is known.
+
+    Args:
+        moves: The moves. The write pause of one that was rolled back counts, too.
+        is_open_ended: Whether there may be further moves, of which nothing is known.
+    """
+    gaps_ms = [move.write_gap_ms for move in moves if move.write_gap_ms is not None]
+    sentences = []
+    if any(move.outcome == "switched" for move in moves) and not any(move.may_have_lost for move in moves):
+        unproved = is_open_ended or any(it.outcome in ("unknown", "incomplete") and not it.lossless for it in moves)
+        sentences.append(f"No acknowledged write was lost{' where the master was switched' if unproved else ''}.")
+    return [*sentences, *([f"The longest write pause was {max(gaps_ms):g} ms."] if gaps_ms else [])]
+
+
+def shared_notes(moves: Sequence[Move]) -> list[str]:
+    """The notes of some moves. One that several masters share stands once."""
+    names: dict[str, dict[str, None]] = {}
+    for move in moves:
+        for note in move.notes:
+            names.setdefault(note, {})[move.name] = None
+    return [f"{', '.join(them)}: {note}" for note, them in names.items()]

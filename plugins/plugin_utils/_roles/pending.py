@@ -1,0 +1,131 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The moves of a run that the history does not have yet. They wait in a hidden file beside it, which the run removes when it ends.
+
+If the run is interrupted, the next run with the same history finds the file, and completes the record. This module is private to the collection
+redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import glob
+import json
+import os
+import socket
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
+
+from ...module_utils._model.formats import HISTORY_FORMAT, require_format
+from .._common.files import replace_file
+from .history import Author
+from .history_file import full_path
+from .move import BEGUN, Move, completed, read_move
+
+_ENDING = ".pending"
+
+
+@dataclass(frozen=True)
+class Pending:
+    """The moves of one run.
+
+    Attributes:
+        run: The id of the run.
+        servers: Addresses of Sentinels and nodes. They tell two deployments apart whose masters have the same name.
+        process: The controller and the process of Ansible on it, as ``host:pid``.
+    """
+
+    run: str
+    author: Author
+    servers: tuple[str, ...]
+    process: str
+    moves: tuple[Move, ...]
+
+    def with_results(self, results: Iterable[Move]) -> Pending:
+        """Replace each intent whose result is known."""
+        known = [move.of_run(self.run) for move in results if move.outcome != "unknown"]
+        names = {move.name for move in known}
+        kept = [move for move in self.moves if move.name not in names]
+        return replace(self, moves=(*kept, *(move for move in known if move.outcome != "unchanged")))
+
+    def settle(self, seen: Sequence[Move], servers: Iterable[str]) -> tuple[list[Move], Pending]:
+        """The moves that a later run can put on record, and what stays pending.
+
+        Args:
+            seen: What the later run has done with each master. Its ``old_master`` is where it found the master.
+            servers: The Sentinels and nodes that the later run knows.
+        """
+        is_ours = bool(set(self.servers) & set(servers))
+        first = {move.name: move for move in reversed(seen)} if is_ours else {}
+        found, left = [], []
+        for move in self.moves:
+            later = first.get(move.name)
+            if move.outcome != BEGUN:
+                found.append(move)
+            elif later and (made := completed(move, later.old_master)):
+                found.append(made)
+            elif not later or (later.is_left and not later.moved):
+                # The move may be half done.
+                left.append(move)
+        return (found, replace(self, moves=tuple(left))) if is_ours else ([], self)
+
+
+def this_process() -> str:
+    """The value of ``Pending.process`` for this run. A task runs in a child of Ansible's process."""
+    return f"{socket.gethostname()}:{os.getppid()}"
+
+
+def _is_running(process: str) -> bool:
+    host, _colon, pid = process.rpartition(":")
+    if host != socket.gethostname() or process == this_process():
+        return False
+    try:
+        os.kill(int(pid), 0)
+    except PermissionError:
+        return True
+    except (OSError, ValueError, OverflowError):
+        return False
+    return True
+
+
+def _path(history_file: str, run: str) -> Path:
+    history = Path(full_path(history_file))
+    return history.with_name(f".{history.name}.{run}{_ENDING}")
+
+
+def store(history_file: str, pending: Pending) -> None:
+    """Write the file of a run, or remove it if no move is pending.
+
+    Raises:
+        OSError: The folder of the history cannot be written.
+    """
+    path = _path(history_file, pending.run)
+    if pending.moves:
+        stored = {**asdict(pending), "format": HISTORY_FORMAT, "moves": [move.as_result() for move in pending.moves]}
+        replace_file(path, json.dumps(stored), 0o644)
+    else:
+        path.unlink(missing_ok=True)
+
+
+def load(history_file: str) -> dict[str, Pending]:
+    """The pending moves of this process and of those that have ended, by the id of their run. A file that cannot be read is left alone."""
+    history = Path(full_path(history_file))
+    found = {}
+    for path in sorted(glob.glob(glob.escape(f"{history.parent}/.{history.name}.") + f"*{_ENDING}")):
+        try:
+            pending = _parsed(json.loads(Path(path).read_text(encoding="utf-8")))
+        except (OSError, ValueError, KeyError, TypeError, AttributeError):
+            continue
+        if Path(path) == _path(history_file, pending.run) and not _is_running(pending.process):
+            found[pending.run] = pending
+    return found
+
+
+def _parsed(stored: Mapping[str, object]) -> Pending:
+    require_format(stored, HISTORY_FORMAT)
+    author, servers, moves = stored["author"], stored["servers"], stored["moves"]
+    if not (isinstance(author, dict) and isinstance(servers, list) and isinstance(moves, list)):
+        raise TypeError("not a file of pending moves")
+    run = os.path.basename(str(stored["run"]))
+    return Pending(run, Author(**author), tuple(servers), str(stored["process"]), tuple(map(read_move, moves)))

@@ -1,0 +1,87 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The moves in the state file: each is stored as an intent before it is made, and completed by that run or by the next one.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from typing import Any
+
+from ..._common.host_match import host_part
+from ..._common.results import Result
+from ..move import Move, completed, intent, read_moves
+from ..window import concerned
+from .state_file import Record, read_record
+
+
+def finishing_drains(pending: Iterable[Move]) -> list[dict[str, Any]]:
+    """The options of the drains that finish the moves of an interrupted run, one for each host that was being left."""
+    by_host: dict[str, list[Move]] = {}
+    for move in pending:
+        by_host.setdefault(host_part(move.old_master), []).append(move)
+    return [
+        {
+            "host": host,
+            "master_names": [move.name for move in moves],
+            "prefer": sorted({host_part(move.planned_master) for move in moves if move.planned_master}),
+        }
+        for host, moves in sorted(by_host.items())
+    ]
+
+
+def with_results(record: Record, intents: Sequence[Move], rows: Sequence[Move], run: str, is_later: bool) -> Record:
+    """The record in which the results of a drain stand for its intents. Applying the same results again changes nothing.
+
+    Args:
+        record: The record.
+        intents: The pending moves that the results are about.
+        rows: What the drain has done with each master.
+        run: What tells this drain from all others. If it is empty, the moves get no id, and so no line in the history.
+        is_later: Whether the intents are those of an earlier run. If the drain is refused then, the move may still be half done.
+    """
+    by_name = {row.name: row for row in rows if row.outcome != "unknown"}
+    found, settled = [], []
+    for begun in (it for it in intents if it.name in by_name):
+        row = by_name[begun.name]
+        made = completed(begun, row.old_master) if is_later else None
+        found += [made] if made else []
+        settled += [begun] if made or row.moved or not (is_later and row.is_left) else []
+    new = [row.of_run(f"{run} {row.outcome}") if run else row for row in concerned(rows)]
+    known = {move.id for move in record.moves if move.id}
+    return replace(
+        record,
+        moves=(*record.moves, *(move for move in (*found, *new) if move.id not in known)),
+        pending=tuple(move for move in record.pending if move not in settled),
+    )
+
+
+def give_back(seen: Result) -> dict[str, Any]:
+    """What the tasks need that move the masters back at the end. The role ``move_back`` writes the history of these moves.
+
+    Args:
+        seen: ``state`` (the text of the state file), ``now``, ``masters`` (of topology_info), and as soon as they exist the results
+            ``finished`` and ``moved``.
+
+    Returns:
+        ``finish``: the drains for an interrupted run. ``begun`` and ``ended``: the state before and after the moves.
+    """
+    record = read_record(seen.get("state"))
+    places = {name: str(view.get("master") or "") for name, view in seen["masters"].items()}
+    # The role move_back finishes the move of a master that is still reported at its old place.
+    gone = [move for move in record.pending if places.get(move.name) != move.old_master]
+    finished = read_moves((seen.get("finished") or {}).get("results") or ())
+    before = with_results(record, gone, finished, "", is_later=True)
+    places.update({move.name: move.new_master for move in finished if move.moved})
+    away = [name for name, home in record.masters.items() if places.get(name) not in (None, "", home)]
+    intents = [intent(name, places[name], str(seen["now"]), record.masters[name]) for name in away]
+    moved = read_moves((seen.get("moved") or {}).get("results") or ())
+    return {
+        "finish": finishing_drains(gone),
+        "begun": replace(before, pending=(*(it for it in before.pending if it in gone), *intents)).as_result(),
+        "ended": with_results(record, record.pending, moved, "", is_later=False).as_result(),
+    }

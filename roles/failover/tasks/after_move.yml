@@ -1,0 +1,32 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+- name: Record the result of the move
+  redis_ha.sentinel.record_moves:
+    window: "{{ __failover_run }}"
+    results: ["{{ __failover_move }}"]
+  when: __failover_keeps_history
+
+- name: Run the module again
+  ansible.builtin.include_tasks: retry.yml
+  when: __failover_flow.needs.retry
+
+- name: Wait for the replicas
+  ansible.builtin.include_tasks: wait_for_replicas.yml
+  when: __failover_flow.needs.wait_for_replicas
+
+- name: Take a snapshot for the report
+  ansible.builtin.import_tasks: snapshot_after.yml
+  when: __failover_flow.needs.snapshot_after
+
+- name: Verify replication
+  ansible.builtin.import_role:
+    name: redis_ha.sentinel.postcheck
+    tasks_from: marker
+  vars:
+    __postcheck_options: "{{ __failover_guard.postcheck }}"
+    __postcheck_were_down: "{{ __failover_flow.excused }}"
+    postcheck_delegate_to: "{{ failover_delegate_to }}"
+    postcheck_python_interpreter: "{{ failover_python_interpreter }}"
+  when: __failover_flow.needs.postcheck

@@ -1,0 +1,38 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+- name: Fail if a task file does not exist
+  redis_ha.sentinel.say:
+    failure: "{{ __failover_missing | join(' ') }} Nothing was changed."
+    error: option_invalid
+    remedy: Correct the path, or add the file to the project.
+  vars:
+    __failover_missing: "{{ [__failover_hooks.missing.after_tasks, __failover_hooks.missing.failure_tasks] | select | list }}"
+  when: __failover_missing | length > 0
+
+# If the module is interrupted, only the state before the move tells whether it has moved the master.
+- name: Take a snapshot in place of the pre-check
+  ansible.builtin.import_tasks: snapshot_before.yml
+  when: not __failover_options.precheck
+
+# A file that Ansible cannot read ends the whole run at once. After the move, nobody would learn the result.
+- name: Verify that Ansible can read the later hooks
+  ansible.builtin.include_tasks:
+    file: "{{ item }}"
+    apply:
+      # Ansible then drops the tasks before it looks at anything in them, unless they have the tag "always".
+      tags: [never]
+      when: false
+  loop: "{{ __failover_later_hooks }}"
+
+- name: Plan the move first
+  ansible.builtin.include_tasks: plan.yml
+  when: __failover_plans_first
+
+- name: Record the intent
+  redis_ha.sentinel.record_moves:
+    window: "{{ __failover_run | combine({'before': __failover_flow.seen_before}) }}"
+    planned:
+      - old_master: "{{ __failover_flow.seen_before.snapshot.master | default('') }}"
+  when: __failover_keeps_history

@@ -1,0 +1,25 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+# An earlier run was interrupted while it moved these masters. A move that is half done may have left no master that takes writes.
+- name: Finish the moves of the interrupted run
+  redis_ha.sentinel.drain:
+    hosts: ["{{ item.host }}"]
+    master_names: "{{ item.master_names }}"
+    prefer: "{{ item.prefer }}"
+    max_parallel: "{{ __rolling_options.max_parallel }}"
+    waivers: "{{ __rolling_options.waivers }}"
+    rewrite_config: "{{ __rolling_options.rewrite_config }}"
+    min_sentinels: "{{ __rolling_options.min_sentinels | default(omit, true) }}"
+    max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
+  delegate_to: "{{ rolling_delegate_to }}"
+  become: false
+  run_once: true
+  vars:
+    ansible_python_interpreter: "{{ rolling_python_interpreter }}"
+  loop: "{{ __rolling_unfinished }}"
+  loop_control:
+    label: "{{ item.host }}"
+  register: __rolling_finished
+  failed_when: false

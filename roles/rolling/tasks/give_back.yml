@@ -1,0 +1,50 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+- name: Move the masters back, and record the moves
+  module_defaults:
+    group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
+  block:
+    - name: Query the Sentinels and the nodes
+      redis_ha.sentinel.topology_info:
+      delegate_to: "{{ rolling_delegate_to }}"
+      become: false
+      vars:
+        ansible_python_interpreter: "{{ rolling_python_interpreter }}"
+      register: __rolling_topology
+
+    - name: Finish the moves of an interrupted run
+      ansible.builtin.import_tasks: finish.yml
+      vars:
+        __rolling_unfinished: "{{ __rolling_give_back.finish }}"
+
+    - name: Record the intent
+      redis_ha.sentinel.record_moves:
+        window: "{{ __rolling_run }}"
+        state: "{{ __rolling_give_back.begun }}"
+
+    - name: Move the masters back
+      ansible.builtin.include_role:
+        name: redis_ha.sentinel.move_back
+        rolespec_validate: false # The first task checks the variables, and accepts a blank answer.
+      vars:
+        move_back_state_file: "{{ __rolling_options.state_file }}"
+        move_back_max_parallel: "{{ __rolling_options.max_parallel }}"
+        move_back_min_sentinels: "{{ __rolling_options.min_sentinels }}"
+        move_back_max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
+        move_back_not_after: "{{ __rolling_options.not_after }}"
+        move_back_history_file: "{{ __rolling_options.history_file }}"
+        move_back_confirm: false
+        move_back_report: false
+        move_back_waivers: "{{ __rolling_options.waivers }}"
+        move_back_rewrite_config: "{{ __rolling_options.rewrite_config }}"
+        move_back_set_stats: "{{ __rolling_options.set_stats }}"
+        move_back_delegate_to: "{{ rolling_delegate_to }}"
+        move_back_python_interpreter: "{{ rolling_python_interpreter }}"
+  always:
+    - name: Record the moves
+      redis_ha.sentinel.record_moves:
+        window: "{{ __rolling_run }}"
+        state: "{{ __rolling_give_back.ended }}"
+      when: move_back_result | length > 0

@@ -1,0 +1,251 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A run that is killed leaves its moves on record, a rolling maintenance resumes, and the commands that a run prints can be pasted."""
+
+from __future__ import annotations
+
+import json
+import re
+import signal
+from pathlib import Path
+
+import pytest
+
+from lab import Deployment
+from lab.maintenance import RESTART, Away, Restarter, look_often
+from lab.modules import CHECKOUT
+from lab.playbooks import Workspace
+from lab.tripwire import Tripwire
+
+pytestmark = pytest.mark.timeout(1800)
+HOSTS = A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
+NAMES = ("shop", "cart")
+PASSWORD = "correct-horse"
+
+
+@pytest.fixture
+def workspace():
+    with Workspace() as made:
+        yield made
+
+
+def write(workspace, files):
+    for name, text in files.items():
+        (workspace.folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (workspace.folder / name).write_text(text)
+
+
+def kill(workspace, command, task, count=1):
+    """Run a command until a task begins, and kill Ansible there."""
+    killer = {"ANSIBLE_CALLBACK_PLUGINS": str(CHECKOUT / "tests/lab/callbacks"), "LAB_KILL_COUNT": str(count)}
+    status, output = workspace.type(f"exec {command} >killed.log 2>&1", LAB_KILL_AT=task, **killer)
+    assert status == -signal.SIGKILL, output + (workspace.folder / "killed.log").read_text()
+
+
+def succeed(workspace, command):
+    status, output = workspace.type(command)
+    assert status == 0, output
+    return output
+
+
+def printed(label, output):
+    (text,) = re.findall(rf"^{label} +(.*?)\r?$", output, re.MULTILINE)
+    return text
+
+
+def markdown(output):
+    return Path(re.findall(r"^report +(.*\.md)$", output, re.MULTILINE)[-1]).read_text()
+
+
+def switchovers(workspace):
+    lines = map(json.loads, (workspace.folder / "moves.jsonl").read_text().splitlines())
+    return [(it["master_name"], it["old_master"], it["new_master"]) for it in lines if it["outcome"] == "switched"]
+
+
+def places(deployment):
+    return {name: deployment.master(name).address for name in deployment.master_names}
+
+
+def test_a_failover_that_was_killed_is_on_record_and_its_failback_can_be_pasted(workspace):
+    """The password is in a vault, the name of the master has a vertical bar, and the file of the run names a host to leave and a hook."""
+    name = "shop|eu"
+    with Deployment(
+        masters=(name,),
+        replicas=1,
+        host=HOSTS,
+        node_config=[f"requirepass {PASSWORD}", f"masterauth {PASSWORD}"],
+        sentinel_master_config=[f"sentinel auth-pass {{name}} {PASSWORD}"],
+        node_auth=(None, PASSWORD),
+    ) as deployment:
+        deployment.ask_every_second()
+        old = deployment.master(name)
+        window = {"master_name": name, "avoid": old.host, "not_after": "2h", "failover_after_tasks": "after.yml"}
+        files = {
+            "inventory/hosts": "localhost ansible_connection=local\n",
+            "inventory/group_vars/all.yml": f"redis_ha_redis_password: {PASSWORD}\n",
+            "vault-password": "open sesame\n",
+            "window.yml": json.dumps({**window, "sentinels": deployment.sentinel_addresses}),
+            "after.yml": "- debug:\n    msg: hook with {{ failover_result.outcome }}\n",
+        }
+        write(workspace, files)
+        succeed(workspace, "ansible-vault encrypt --vault-password-file vault-password inventory/group_vars/all.yml")
+        command = "ansible-playbook redis_ha.sentinel.failover -i inventory --vault-password-file vault-password -e @window.yml -e history_file=moves.jsonl"
+        kill(workspace, command, "Record the result of the move")
+        new = deployment.master(name)
+        assert new is not old
+
+        output = succeed(workspace, command)
+        assert switchovers(workspace) == [(name, old.address, new.address)]
+        failback = printed("way back", output)
+        assert f"\n{failback}\n" in markdown(output)
+        deployment.wait_ready()
+        back = succeed(workspace, f"cd home && {failback}")
+        assert deployment.master(name) is old
+    assert "hook with switched" in back
+    assert "No acknowledged write was lost" in markdown(back)
+    assert switchovers(workspace)[1:] == [(name, new.address, old.address)]
+    assert PASSWORD not in output + back + (workspace.folder / "moves.jsonl").read_text()
+    assert not list(workspace.folder.glob(".*.pending"))
+
+
+def test_a_missing_hook_is_named_and_the_report_is_an_artifact(workspace):
+    given = {"sentinels": "127.0.0.1:1", "master_name": "shop", "failover_precheck": False}
+    run = workspace.run("failover.yml", {**given, "failover_after_tasks": "after.yml"})
+    assert run.message.startswith("failover_after_tasks: the file after.yml was not found. Searched: ")
+    assert str(CHECKOUT / "awx/after.yml") in run.message
+    exported = run.artifacts["redis_ha_failover"]
+    assert (exported["outcome"], exported["error"]) == ("refused", "option_invalid")
+    assert run.artifacts["redis_ha_report"]["markdown"] == Path(exported["report_files"]["markdown"]).read_text()
+
+
+@pytest.fixture
+def two_masters():
+    """The hosts A and B have a master each."""
+    with Deployment("redis-7.0", masters=NAMES, host=HOSTS, mixed=True, failover_timeout_ms=20_000) as running:
+        look_often(running.sentinels)
+        assert [running.master(name).host for name in NAMES] == [A, B]
+        yield running
+
+
+def rolling(workspace, deployment, **more):
+    """The command that maintains A and then B. It names only the Sentinel on B."""
+    hosts = "".join(f"{it} ansible_connection=local ansible_python_interpreter={workspace.python}\n" for it in HOSTS)
+    (sentinel,) = (it.address for it in deployment.sentinels if it.host == B)
+    given = {"sentinels": sentinel, "rolling_hosts": [A, B], "rolling_poll_interval": 0.5, **more}
+    write(workspace, {"hosts": hosts, "run.json": json.dumps(given)})
+    return "ansible-playbook redis_ha.sentinel.rolling_maintenance -i hosts -e @run.json -e history_file=moves.jsonl"
+
+
+def assert_every_move_is_on_record(workspace, deployment, before, output):
+    """The history leads without a gap from where each master was to where it is, and the report has as many moves."""
+    moves, where = switchovers(workspace), dict(before)
+    for name, old, new in moves:
+        assert where[name] == old, moves
+        where[name] = new
+    assert where == places(deployment)
+    assert {name for name, _old, _new in moves} == set(NAMES)
+    assert f"Every host is done: {A}, {B}. {len(moves)} moves." in output
+    assert markdown(output).count("| switched |") == len(moves)
+    away = {name: place for name, place in before.items() if where[name] != place}
+    targets = re.findall(r"^way back .*'(\{\"move_back_targets.*)'$", output, re.MULTILINE)
+    assert not away or json.loads(targets[-1]) == {"move_back_targets": away}
+
+
+def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes_there(two_masters, workspace):
+    before = places(two_masters)
+    with Away(two_masters) as away, Restarter(two_masters, away) as restarter:
+        command = rolling(workspace, two_masters, rolling_maintenance_tasks=str(RESTART), restarter=restarter.url)
+        restarter.keeps_down.add(B)
+        kill(workspace, command, "Wait until every server is back", 2)
+        restarter.keeps_down.clear()
+        output = succeed(workspace, command)
+    assert f"not finished: {B}. The run resumes there, and repeats its tasks." in output
+    assert restarter.restarted == [A, B]
+    assert_every_move_is_on_record(workspace, two_masters, before, output)
+    assert "No acknowledged write was lost." in output
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("task", "count", "repeated"),
+    [
+        ("Pass the order to the next play", 1, []),
+        ("Run rolling_before_tasks", 2, []),
+        ("Cordon these hosts", 2, []),
+        ("Move every master away", 2, []),
+        ("Record the moves", 2, []),
+        ("Run rolling_maintenance_tasks", 2, []),
+        ("Run the post-check", 2, [B]),
+        ("Uncordon these hosts", 2, [B]),
+        ("Record that these hosts are done", 2, [B]),
+        ("Fail if hosts are left", 1, []),
+        ("Move the masters", 2, []),
+        ("Record the moves", 3, []),
+        ("Write the report and the history", 2, []),
+    ],
+)
+def test_a_rolling_maintenance_resumes_from_every_stage(two_masters, workspace, task, count, repeated):
+    before = places(two_masters)
+    write(workspace, {"work.yml": f"- shell: echo {{{{ inventory_hostname }}}} >> {workspace.folder}/log\n"})
+    more = {"rolling_maintenance_tasks": "work.yml", "rolling_cordon": True, "rolling_give_back": True}
+    command = rolling(workspace, two_masters, **more)
+    kill(workspace, command, task, count)
+    output = succeed(workspace, command)
+    assert (workspace.folder / "log").read_text().split() == [A, B, *repeated]
+    assert places(two_masters) == before
+    assert_every_move_is_on_record(workspace, two_masters, before, output)
+
+
+@pytest.mark.exhaustive
+def test_a_move_that_is_half_done_is_finished_and_the_printed_commands_work(two_masters, workspace):
+    before = places(two_masters)
+    for sentinel in two_masters.sentinels:
+        sentinel.command("SENTINEL", "SET", "shop", "down-after-milliseconds", "600000")
+    write(
+        workspace, {"work.yml": f"- command: test {{{{ inventory_hostname }}}} = {A} -o -e {workspace.folder}/fixed\n"}
+    )
+    with Tripwire(two_masters.addresses, "SENTINEL FAILOVER shop") as wire:
+        command = rolling(workspace, two_masters, rolling_maintenance_tasks="work.yml", address_map=wire.address_map)
+        kill(workspace, command, "Record the moves")
+    assert wire.struck
+    status, stopped = workspace.type(rolling(workspace, two_masters, rolling_maintenance_tasks="work.yml"))
+    assert (status, f"Stopped at {B}, during the maintenance itself" in stopped) == (2, True), stopped
+    write(workspace, {"fixed": ""})
+    output = succeed(workspace, printed("resume", stopped))
+    assert_every_move_is_on_record(workspace, two_masters, before, output)
+    succeed(workspace, printed("way back", output))
+    assert places(two_masters) == before
+
+
+@pytest.mark.exhaustive
+def test_the_failback_of_a_drill_has_the_options_that_the_drill_needed(deployment, workspace):
+    """One Sentinel is down, and the post-check cannot pass, so that the drill does not move the master back itself."""
+    old, down = deployment.master(), deployment.sentinels[2]
+    given = {
+        "sentinels": deployment.sentinel_addresses[0],
+        "master_name": "mymaster",
+        "expected_master": old.address,
+        "drill": True,
+        "drill_become": False,
+        "drill_stop_command": f"kill -STOP {old.pid}",
+        "drill_start_command": f"kill -CONT {old.pid}",
+        "drill_min_sentinels": 2,
+        "rewrite_config": False,
+        "drill_waivers": "clocks",
+        "postcheck_min_sentinels": 3,
+    }
+    host = f"db ansible_host=127.0.0.1 ansible_connection=local ansible_python_interpreter={workspace.python}\n"
+    write(workspace, {"hosts": host, "drill.json": json.dumps({**given, "postcheck_patience": 0})})
+    down.kill()
+    try:
+        status, output = workspace.type("ansible-playbook redis_ha.sentinel.drill -i hosts -e @drill.json")
+        assert (status, deployment.master() is old) == (2, False), output
+        failback = printed("way back", output)
+        assert failback in markdown(output)
+        back = succeed(workspace, f"{failback} -e postcheck_min_sentinels=2")
+    finally:
+        down.start()
+    assert deployment.master() is old
+    assert all(said in back for said in ("waivers clocks", "rewrite_config no", "min_sentinels 2"))
+    deployment.wait_ready()

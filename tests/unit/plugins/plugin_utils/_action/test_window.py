@@ -1,0 +1,199 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The actions that keep the record of a window: what they print, write and export, also after an interrupted run."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import socket
+from collections import UserDict
+from pathlib import Path
+
+import pytest
+from ansible import context
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
+from ansible_collections.redis_ha.sentinel.plugins.action.close_window import ActionModule as CloseWindow
+from ansible_collections.redis_ha.sentinel.plugins.action.record_moves import ActionModule as RecordMoves
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.invocation import RUNNER
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.report import LONGEST_ARTIFACT_BYTES
+from unit.actions import Started
+
+A, B, C = "a:1", "b:1", "c:1"
+CONNECTION = {"sentinels": ["s"], "redis_password": "hunter2", "tls": "false", "connect_timeout": 3.0}
+
+
+@pytest.fixture(autouse=True)
+def project(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv(RUNNER, raising=False)
+    monkeypatch.setattr(context, "CLIARGS", UserDict(args=("redis_ha.sentinel.drain",)))
+
+
+def moved(name="shop", old=A, new=B, **more):
+    proved = {"outcome": "switched", "changed": True, "lossless": True, "way_back": "ansible localhost"}
+    return {"name": name, "old_master": old, "new_master": new, **proved, **more}
+
+
+def act(kind, role="drain", said=None, *, options=None, run=1, connection=CONNECTION, variables=None, **args):
+    guard = {"began_s": run, "options": {"history_file": "moves.jsonl", "master_name": "shop", **(options or {})}}
+    started = Started(kind, {"window": {"role": role, "title": "Drain", "guard": guard, **(said or {})}, **args})
+    started.plugin._loader = DataLoader()
+    started.plugin._templar = Templar(loader=started.plugin._loader)
+    started.plugin.connection_options = connection
+    return started.run(**{"inventory_hostname": "localhost", **(variables or {})})
+
+
+def drain(*rows, **more):
+    return act(CloseWindow, said={"results": [{"masters": list(rows)}], "artifact": {}}, **more)
+
+
+def history():
+    lines = map(json.loads, Path("moves.jsonl").read_text().splitlines())
+    return [(line["master_name"], line["outcome"], line["new_master"], line["lossless"]) for line in lines]
+
+
+def pending():
+    return list(Path().glob(".*.pending"))
+
+
+def words(ended):
+    return shlex.split(ended["artifact"]["way_back"])[1:]
+
+
+def test_one_record_gives_verdict_report_history_and_artifacts():
+    act(RecordMoves, planned=[{"name": "a|b", "old_master": A}])
+    ended = drain(moved("a|b"), moved("cart", outcome="unchanged"))
+    command = ended["artifact"]["way_back"]
+    assert words(ended) == [
+        *("redis_ha.sentinel.move_back", "-e", "sentinels=s:26379", "-e", f"history_file={Path.cwd()}/moves.jsonl"),
+        *("-e", '{"move_back_targets": {"a|b": "a:1"}}'),
+    ]
+    assert f"way back  {command}" in ended["msg"]
+    page = Path(ended["files"]["markdown"]).read_text()
+    assert f"\n{command}\n" in page
+    assert ended["ansible_stats"]["data"]["redis_ha_report"]["markdown"] == page
+    assert (history(), pending(), ended["failure"]) == ([("a|b", "switched", B, True)], [], "")
+
+
+def test_the_report_as_an_artifact_is_bounded_and_no_template():
+    ended = drain(*(moved(f"{{{{ master-{number}") for number in range(600)), options={"history_file": ""})
+    page = ended["ansible_stats"]["data"]["redis_ha_report"]["markdown"]
+    assert LONGEST_ARTIFACT_BYTES - 200 < len(page.encode()) <= LONGEST_ARTIFACT_BYTES
+    assert page.endswith("left out, because it is too long.\n")
+    assert "{{" not in page
+
+
+def test_the_next_run_completes_the_record_of_an_interrupted_one():
+    act(RecordMoves, planned=[{"name": name, "old_master": A} for name in ("known", "found", "stayed", "half")])
+    act(RecordMoves, results=[{"masters": [moved("known")]}])
+    drain(moved("found", C, C, outcome="unchanged"), run=2, connection={"sentinels": ["another"]})
+    assert [line for line in history() if line[0]] == [], "that is another deployment"
+    rows = [moved("found", B, B, outcome="unchanged"), moved("stayed"), moved("half", A, A, outcome="refused")]
+    ended = drain(*rows, run=3)
+    assert sorted(line for line in history() if line[1] == "switched") == [
+        ("found", "switched", B, False),
+        ("known", "switched", B, True),
+        ("stayed", "switched", B, True),
+    ]
+    assert json.loads(words(ended)[-1]) == {"move_back_targets": dict.fromkeys(("found", "known", "stayed"), A)}
+    drain(moved("half", C, C, outcome="unchanged"), run=4)
+    assert (history()[-2], pending()) == (("half", "switched", C, False), [])
+
+
+@pytest.mark.parametrize("result", [{"rc": -9}, {"masters": [moved(outcome="unknown")]}])
+def test_an_intent_stays_until_its_result_is_known(result):
+    act(RecordMoves, planned=[{"name": "shop", "old_master": A}])
+    act(CloseWindow, said={"results": [result], "failure": "killed"})
+    drain(moved(old=B, outcome="unchanged"), run=2)
+    assert ("shop", "switched", B, False) in history()
+
+
+def test_the_files_of_a_running_process_and_damaged_ones_are_left_alone():
+    act(RecordMoves, planned=[{"name": "shop", "old_master": A}])
+    (path,) = pending()
+    path.write_text(json.dumps({**json.loads(path.read_text()), "process": f"{socket.gethostname()}:{os.getpid()}"}))
+    Path(".moves.jsonl.torn.pending").write_text('{"run": ')
+    drain(moved(old=B, outcome="unchanged"), run=2)
+    assert (history(), len(pending())) == ([(None, "unchanged", None, None)], 2)
+
+
+def test_the_moves_of_a_state_file_enter_the_history_once():
+    state, options = {"hosts": ["a"], "done": [], "moves": [moved(id="one")]}, {"state_file": "state"}
+    for _twice in range(2):
+        act(RecordMoves, "rolling", state=state, options=options)
+    context.CLIARGS["extra_vars"] = ("not_after=1h env=prod",)
+    said = {"state": state, "failure": "late", "can_resume": True, "is_late": True, "stores_state": True}
+    ended = act(CloseWindow, "rolling", said, options=options)
+    assert [line[:2] for line in history()] == [("shop", "switched"), (None, "stopped")]
+    assert (json.loads(Path("state").read_text()), Path("state").stat().st_mode & 0o777) == (state, 0o600)
+    assert "resume    ansible-playbook redis_ha.sentinel.drain -e env=prod" in ended["msg"]
+    assert "cannot be written" in act(RecordMoves, "rolling", state=state, options={"state_file": "no/state"})["msg"]
+
+
+def test_the_failback_reaches_the_deployment_as_the_run_did_and_asks_for_something_else():
+    Path("hosts").touch()
+    Path("pw").touch()
+    Path("window.yml").write_text("sentinels: s\navoid: a\nfailover_target: b\ndrain_hosts: a\nown: 1\n")
+    inline = "redis_password=hunter2 api_token=t url=https://u:p@h other=xhunter2 env=prod not_after=10m"
+    context.CLIARGS.update(
+        inventory=("hosts",),
+        vault_ids=("prod@pw",),
+        vault_password_files=("pw",),
+        ask_vault_pass=True,
+        extra_vars=("@window.yml", inline, '{"postcheck_marker": true}'),
+    )
+    options = {"master_name": "{{x}}", "waivers": ["clocks"], "rewrite_config": False, "history_file": ""}
+    options |= {"strategy": "plain", "accept_loss": True, "avoid": ["a"]}
+    result = {key: value for key, value in moved().items() if key != "name"}
+    ended = act(CloseWindow, "failover", {"result": result}, options=options, connection={**CONNECTION, "tls": True})
+    here, found = Path.cwd(), words(ended)
+    assert found[:10] == [
+        *("redis_ha.sentinel.failover", "-i", f"{here}/hosts", "--vault-id", f"prod@{here}/pw"),
+        *("--vault-password-file", f"{here}/pw", "--ask-vault-pass", "-e", f"@{here}/window.yml"),
+    ]
+    assert set(found[11::2]) == {
+        *('{"avoid": []}', "drain_hosts=", "failover_target=a:1", "expected_master=b:1", "env=prod", "tls=true"),
+        *("postcheck_marker=true", "waivers=clocks", "rewrite_config=false", '{"master_name": !unsafe "{{x}}"}'),
+    }
+    assert any(line.endswith("possible secrets: redis_password, api_token, url, other") for line in ended["msg"])
+    assert ended["result"]["way_back"] == ended["artifact"]["way_back"]
+
+
+def test_the_failback_of_a_job_names_none_of_its_files(monkeypatch):
+    monkeypatch.setenv(RUNNER, "/runner")
+    Path("extravars").write_text("awx_job_id: 7\nredis_password: hunter2\nmove_back_max_parallel: 2\nwaivers: ''\n")
+    context.CLIARGS.update(inventory=("/runner/inventory",), extra_vars=("@extravars",))
+    found = words(drain(moved(), options={"history_file": ""}))
+    assert found[1:5] == ["-e", "move_back_max_parallel=2", "-e", "sentinels=s:26379"]
+    assert len(found) == 7
+
+
+def test_a_password_of_the_play_s_host_is_referred_to():
+    variables = {"inventory_hostname": "db", "hostvars": {"db": {"redis_ha_redis_password": "x"}, "localhost": {}}}
+    reference = {"redis_password": '{{ hostvars["db"].redis_ha_redis_password }}'}
+    assert json.dumps(reference) in words(drain(moved(), variables=variables))
+
+
+@pytest.mark.parametrize(
+    "rows",
+    [[moved(), moved(old=B, new=A)], [moved(way_back=None)], [moved(old="********:1")]],
+    ids=["back already", "to an older version", "masked"],
+)
+def test_no_failback_is_offered(rows):
+    assert drain(*rows)["artifact"]["way_back"] is None
+
+
+def test_what_could_not_be_written_is_said_after_the_verdict():
+    Path("reports").touch()
+    unasked = drain(moved())
+    assert unasked["failure"] == ""
+    assert any(line.startswith("note      The report could not be written: ") for line in unasked["msg"])
+    asked = drain(moved(), options={"history_file": "no/file"}, variables={"report_directory": "reports/here"})
+    verdict, report, no_history = asked["failure"].splitlines()
+    assert (verdict, "report_directory" in report) == ("1 move. No acknowledged write was lost.", True)
+    assert no_history.startswith("The history could not be written: ")
+    assert "redis_ha_report" in asked["ansible_stats"]["data"]
