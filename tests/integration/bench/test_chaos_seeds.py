@@ -22,7 +22,10 @@ SEEDS = {
     16: "cut after order 3",
     43: "kill_module before order 3",
     113: "kill_module before order 5",
+    143: "restart master after order 1",
     149: "kill_module after order 4",
+    179: "restart target before order 1",
+    272: "restart sentinel-2 after order 1",
 }
 _DOWN_AFTER_MS = 30_000
 """So long that a busy machine adds no fault of its own."""

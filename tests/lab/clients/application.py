@@ -172,12 +172,6 @@ class Application:
         moves_ms = [1000 * moment_s for moment_s in moves_s]
         return {work.name: tally(work, calls[work.name], stored, moves_ms) for work in self.works}
 
-    def received(self, name: str) -> int:
-        """How many elements or jobs the reader or worker of a work has got."""
-        self._read()
-        (work,) = (work for work in self.works if work.name == name)
-        return sum(call.status == GOT for call in self._calls_of(work))
-
     def _environment(self) -> dict[str, str]:
         inherited = {name: value for name, value in os.environ.items() if not name.startswith(("PYTHON", "REDIS_"))}
         return {
