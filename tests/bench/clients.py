@@ -36,6 +36,7 @@ from lab.errors import NotAvailableError
 from lab.modules import run_in_subprocess
 
 _READY_S = 90.0
+_AFTER_A_JOB_S = 0.3
 _OF_THE_MOVE = ("outcome", "msg", "promotion", "write_gap_ms", "notes", "timeline")
 _interrupted = threading.Event()
 
@@ -150,6 +151,8 @@ def _move(deployment: Deployment, applications: Sequence[Application], code: Cod
     if _interrupted.is_set():
         raise LabError("interrupted")
     wait_ready(deployment, _READY_S)
+    # A job that was recorded has not been finished yet.
+    time.sleep(_AFTER_A_JOB_S * any(work.is_idle for it in applications for work in it.works))
     began_s = time.time()
     for application in applications:
         application.go()

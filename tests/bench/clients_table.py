@@ -93,10 +93,15 @@ def _texts(lines: Sequence[Line]) -> Iterator[str]:
     for (library, work, code), own in _grouped(lines, "library", "work", "code").items():
         texts = [text for line in own for text in line["errors"]]
         ends = [it["trouble"] for it in own if it["trouble"]]
-        texts += [f"{it['kind']}: {it['said'].strip().rpartition(chr(10))[2]}" for it in ends]
+        texts += [f"{it['kind']}: {_last_error(it['said'])}" for it in ends]
         # Ports and the numbers of calls would make each text unique.
-        for text, count in Counter(re.sub(r"\d[\d.:]{2,}", "N", text)[:_TEXT_LENGTH] for text in texts).most_common(3):
+        for text, count in Counter(re.sub(r"\d[\d.:]{2,}", "N", text)[:_TEXT_LENGTH] for text in texts).most_common(5):
             yield f"{library} {work} {code}: {count} x {text}"
+
+
+def _last_error(log: str) -> str:
+    lines = log.splitlines() or [""]
+    return next((line for line in reversed(lines) if "Error" in line), lines[-1])
 
 
 def _grouped(lines: Iterable[Line], *keys: str) -> dict[tuple[Any, ...], list[Line]]:

@@ -11,7 +11,6 @@ import sys
 import time
 from contextlib import ExitStack
 from pathlib import Path
-from typing import Any
 
 import pytest
 import yaml
@@ -25,7 +24,6 @@ from lab.pages import blocks
 from lab.playbooks import Workspace
 from lab.servers import specs_to_test
 
-WORKERS = ("celery-5.5", "rq-2.6")
 _PATIENCE_S = 60
 _DOWN_AFTER_MS = 30_000
 """So long that a busy machine adds no fault of its own."""
@@ -51,11 +49,14 @@ def waiting(deployment: Deployment) -> int:
 )
 def test_idle_workers_do_not_exit_and_run_a_job_afterwards(server: str) -> None:
     with Deployment(server, down_after_ms=_DOWN_AFTER_MS) as deployment, ExitStack() as stack:
-        applications = [stack.enter_context(Application(find(name), deployment, ["idle"])) for name in WORKERS]
+        # Celery pops anew each second, and at its defaults it exits if a fence by settings refuses that pop. docs/clients.md has the setting.
+        by_settings = deployment.server.version < (6, 2, 6)
+        names = ("celery-5.5/channel-retry" if by_settings else "celery-5.5", "rq-2.6")
+        applications = [stack.enter_context(Application(find(name), deployment, ["idle"])) for name in names]
         for application in applications:
             application.wait_until_all_is_read(_PATIENCE_S)
         deployment.wait_ready()
-        deployment.wait_for(lambda: waiting(deployment) == len(WORKERS), _PATIENCE_S, "the workers to wait for jobs")
+        deployment.wait_for(lambda: waiting(deployment) == len(names), _PATIENCE_S, "the workers to wait for jobs")
 
         began_s = time.time()
         result = run_module("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
@@ -89,7 +90,7 @@ def celery_command(application: Application, folder: Path) -> Path:
 @pytest.mark.parametrize("name", ["celery", "celery-5.5"])
 def test_the_hooks_of_the_manual_pause_and_resume_celery(name: str, workspace: Workspace, tmp_path: Path) -> None:
     library = find(name)
-    with Deployment(down_after_ms=_DOWN_AFTER_MS) as deployment, Application(library, deployment, ["idle"]) as celery:
+    with Deployment(down_after_ms=_DOWN_AFTER_MS) as deployment, Application(library, deployment, ["light"]) as celery:
         old_master, queue = deployment.master(), celery.works[0].queue
         # The queue fills up only if the worker has paused.
         argv = [sys.executable, "-c", _WAIT_FOR_A_BACKLOG, str(old_master.port), queue]
@@ -116,6 +117,6 @@ def test_the_hooks_of_the_manual_pause_and_resume_celery(name: str, workspace: W
         assert run.succeeded, run.stdout
         assert deployment.master() is not old_master
         assert not celery.troubles(time.time(), _PATIENCE_S)
-        (jobs,) = celery.tallies([began_s], _PATIENCE_S)["idle"]
+        (jobs,) = celery.tallies([began_s], _PATIENCE_S)["light"]
         assert jobs.acknowledged
         assert jobs.lost == 0

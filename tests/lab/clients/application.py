@@ -12,7 +12,7 @@ import subprocess
 import tempfile
 import time
 from collections import defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -21,7 +21,7 @@ from typing import Self
 from lab.clients.libraries import Library
 from lab.clients.runtimes import runtime
 from lab.clients.tally import ERROR, GOT, OK, Call, Tally, failures_key, tally
-from lab.clients.works import Pace, Work, work_of
+from lab.clients.works import Lane, Pace, Work, work_of
 from lab.deployment import Deployment
 from lab.errors import LabError
 from lab.haproxy import Haproxy
@@ -124,19 +124,21 @@ class Application:
         self._stack.close()
 
     def go(self) -> None:
-        """Let the lanes call."""
+        """Let the lanes call, except those of an idle work."""
         if self._proxy:
             self._proxy.wait_ready()
         (self._folder / "go").touch()
 
     def rest(self) -> None:
         """Let the lanes begin no further call."""
-        (self._folder / "go").unlink(missing_ok=True)
+        for name in ("go", "go-idle"):
+            (self._folder / name).unlink(missing_ok=True)
 
     def troubles(self, since_s: float, patience_s: float) -> dict[str, Trouble]:
         """Wait until each work has succeeded with a call that began after a moment of the wall clock, and rest. Return those that have not, by name."""
         since_ms = 1000 * since_s
-        (self._folder / "go").touch()
+        for name in ("go", "go-idle"):
+            (self._folder / name).touch()
         self._wait(lambda work: self._has_written(work, since_ms) or self._only_fails(work, since_ms), patience_s)
         self.rest()
         self._wait(lambda work: not self._has_written(work, since_ms) or self._has_read(work, since_ms), patience_s)
@@ -185,11 +187,11 @@ class Application:
 
     def _add_programs(self) -> None:
         servers = self._proxy.address if self._proxy else self.environment["LAB_SENTINELS"]
-        words = (self.library.driver, servers, self.environment["LAB_MASTER_NAME"], str(self._folder / "go"))
-        lanes = [lane for work in self.works for lane in work.lanes]
-        for number, group in enumerate([lanes] if self._runtime.concurrent else [[lane] for lane in lanes]):
+        words = (self.library.driver, servers, self.environment["LAB_MASTER_NAME"])
+        for number, (go_file, group) in enumerate(self._lanes_by_process()):
+            before = (*self._runtime.application, *words, str(self._folder / go_file))
             program = _Program(
-                lambda first, group=group: [*self._runtime.application, *words, str(first), *map(str, group)],
+                lambda first, before=before, group=group: [*before, str(first), *map(str, group)],
                 self.environment,
                 self._folder / f"application-{number}.log",
             )
@@ -202,6 +204,13 @@ class Application:
                 environment = {**self.environment, "LAB_QUEUE": work.queue}
                 log = self._folder / f"{work.queue}.log"
                 self._programs[work.name].append(_Program(lambda _first, command=command: command, environment, log))
+
+    def _lanes_by_process(self) -> Iterator[tuple[str, list[Lane]]]:
+        """Yield the lanes of each process, with the file that lets them call."""
+        for go_file, idle in (("go", False), ("go-idle", True)):
+            lanes = [lane for work in self.works if work.is_idle is idle for lane in work.lanes]
+            groups = [lanes] if self._runtime.concurrent else [[lane] for lane in lanes]
+            yield from ((go_file, group) for group in groups if group)
 
     def _programs_of(self, works: Sequence[Work]) -> list[_Program]:
         return list(dict.fromkeys(program for work in works for program in self._programs[work.name]))

@@ -13,7 +13,8 @@ from lab.errors import LabError
 from lab.haproxy import AS_ADVISED, AS_IN_CHARTS
 
 OF_A_CLIENT = ("single", "pool", "pipeline", "transaction", "blocking")
-OF_A_QUEUE = ("idle", "busy")
+OF_A_QUEUE = ("idle", "light", "busy")
+"""While the master moves, the worker gets no job, five jobs a second, or more than it can do."""
 USUAL_WORKS = (*OF_A_CLIENT, *OF_A_QUEUE)
 WORKS = (*USUAL_WORKS, "unawaited")
 """The last one keeps a processor busy, so it is done only when it is asked for."""
@@ -85,6 +86,7 @@ def _with(name: str, label: str, **settings: Any) -> Library:
 AS_THE_MANUAL_ADVISES = (
     _with("redis-py", "retry", retry_refused=True),
     _with("valkey-py", "retry", retry_refused=True),
+    _with("celery-5.5", "channel-retry", broker_channel_error_retry=True),
     _with("ioredis", "reconnectOnError", reconnect_on_readonly=True),
     _with("iovalkey", "reconnectOnError", reconnect_on_readonly=True),
     _with("redis.pm", "new-client", new_client=True),

@@ -61,6 +61,11 @@ class Work:
         return (*self.writers, self.reader) if self.reader else self.writers
 
     @property
+    def is_idle(self) -> bool:
+        """Whether it makes no call while the master moves, but only afterwards."""
+        return self.name == "idle"
+
+    @property
     def is_consumed(self) -> bool:
         return bool(self.reader or self.queue)
 
@@ -75,7 +80,7 @@ def work_of(library: Library, name: str, pace: Pace) -> Work:
         return Work(name, (Lane("single", _MESSAGE_MS, 1, "sender", key),), Lane("pop", 10, 0, name, key))
     if name == "unawaited":
         return Work(name, (Lane(name, _TURN_MS, 1, name, key),))
-    if name == "idle":
+    if name in ("idle", "light"):
         return Work(name, (Lane("enqueue", _MESSAGE_MS, 0, name, key),), queue=key)
     if name == "busy":
         # A job takes as long as the pause between two, so the worker falls behind.
