@@ -144,7 +144,7 @@ def master_loads_an_older_snapshot(deployment: Deployment) -> Broken:
     a, b, c = deployment.nodes()
     a.command("CONFIG", "SET", "rdbcompression", "no")
     # A node that loads answers after so many bytes, and sleeps after each key. Before 7.0 the number of bytes is fixed.
-    count, size, delay_us = (3000, 1100, 50_000) if knows_histories(deployment) else (120, 2**21, 300_000)
+    count, size, delay_us = (3000, 1100, 50_000) if knows_histories(deployment) else (90, 2**21, 300_000)
     keys = write(deployment, a, "saved", [b, c], count, size)
     a.command("SAVE", timeout_s=60)
     keys |= write(deployment, a, "replicated", [b, c], count=500)
@@ -156,7 +156,12 @@ def master_loads_an_older_snapshot(deployment: Deployment) -> Broken:
     configure(a, add=[f"key-load-delay {delay_us}", *answering])
     a.launch()
     deployment.wait_for(lambda: info(a)["loading"] == 1, 30, "the master to load")
-    return Broken(b, keys, meanwhile=lambda: a.command("CONFIG", "SET", "key-load-delay", 0))
+
+    def finish_loading() -> None:
+        if knows_histories(deployment):
+            a.command("CONFIG", "SET", "key-load-delay", 0)
+
+    return Broken(b, keys, meanwhile=finish_loading)
 
 
 def sentinels_were_reset(deployment: Deployment) -> Broken:

@@ -46,6 +46,7 @@ class Node:
     backlog: bool = False
     linked: bool = False
     alive: bool = True
+    started_s: float = 0.0
     loads_until_s: float = 0.0
     changes: int = 0
     saves: int = 0
@@ -142,6 +143,7 @@ class Model(Clock):
     def start(self, node: int, as_master: bool, source: str, loading_s: float = 0.0) -> None:
         old = self.node(node)
         new = Node(self._id(), self._id(), None if as_master else NOWHERE, loads_until_s=self.time_s + loading_s)
+        new.started_s = self.time_s
         if source == "append-only":
             new.keys, new.changes, new.dump = set(old.keys), len(old.keys), old.dump
         elif source == "snapshot":
@@ -237,6 +239,8 @@ class Model(Clock):
             raise LinkError(str(address), "Connection refused")
         if self.refused & {words[0], " ".join(words[:2])}:
             return ReplyError(str(address), "NOPERM", "no permission")
+        if words[:2] == ["CONFIG", "SET"] and isinstance(server, Node) and self._is_loading(server) and not self.modern:
+            return ReplyError(str(address), "ERR", "Only CONFIG GET is allowed during loading")
         if changes([words]):
             self.before_order(address, " ".join(words))
             self.orders.append(f"{address} {' '.join(words)}")
@@ -271,7 +275,7 @@ class Model(Clock):
             "loading": int(is_loading),
             "role": "slave" if node.master else "master",
             "master_replid": node.replid,
-            "uptime_in_seconds": 9,
+            "uptime_in_seconds": int(self.time_s - node.started_s),
             "rdb_changes_since_last_save": node.changes,
             "rdb_last_bgsave_time_sec": -1,
             "sync_full": node.served,

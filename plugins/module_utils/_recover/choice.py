@@ -18,7 +18,7 @@ from .._model.errors import FailoverError, failure
 from .._model.identity import holds_data
 from .._model.replies import Position
 from .._model.snapshot import NodeView, Snapshot
-from .history import Histories, replication_of
+from .history import Histories, replication_of, was_promoted
 from .members import followed, follows_itself, is_linked, is_marked, is_reported
 
 
@@ -69,8 +69,9 @@ def given_up(snapshot: Snapshot, nodes: Sequence[NodeView]) -> frozenset[Address
 
 
 def _has_outlived(snapshot: Snapshot, replica: NodeView, master: NodeView) -> bool:
-    """Whether a replica still has what it got from a master. One that has restarted, too, has no backlog."""
+    """Whether a replica, promoted since or not, still has what it got from a master. One that has restarted, too, has no backlog."""
     waits = snapshot.same(followed(replica), master.address) or follows_itself(snapshot, replica)
+    waits = waits or (was_promoted(replica) and (replica.uptime_s or 0) > (master.uptime_s or 0))
     return waits and holds_data(replica) and not is_loading(replica) and replication_of(replica).backlog_active
 
 

@@ -35,6 +35,13 @@ def key_count(node: NodeView) -> int:
     return sum(int(found[1]) for row in rows if (found := re.match(r"keys=(\d+)", row)))
 
 
+def was_promoted(node: NodeView) -> bool:
+    """Whether a master got its role by a command, and so did not start as one."""
+    return (
+        node.is_master and node.profile is not None and not node.profile.commands.isdisjoint(("replicaof", "slaveof"))
+    )
+
+
 def is_unwritten(node: NodeView) -> bool:
     """Whether no key has changed since the node started. Its offset does not show that: pings and Sentinel's hellos count there, too.
 

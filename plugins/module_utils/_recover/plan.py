@@ -22,7 +22,7 @@ from .._model.errors import failure
 from .._model.identity import holds_data
 from .._model.snapshot import NodeView, Snapshot, is_loopback
 from .choice import Choice, RecoverRequest
-from .history import replication_of
+from .history import replication_of, was_promoted
 from .members import Members, followed, is_linked, is_reported
 
 MARKED_SETTINGS = ("min-replicas-to-write", "min-replicas-max-lag", "replica-priority")
@@ -173,7 +173,7 @@ def overwriting(addresses: Iterable[Address]) -> str:
 
 
 def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> str:
-    """Why an acknowledged write may be missing afterwards. Empty only if one master has run on, with every other node as its replica.
+    """Why an acknowledged write may be missing afterwards. Empty only if a promoted master has run on, with every other node as its replica.
 
     Anywhere else a master has died, restarted or been replaced, and no server shows what it had acknowledged last.
     """
@@ -186,10 +186,8 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> st
         return f"{joined(it.address for it in members.silent)} does not answer, and writes that only it has are lost"
     if len(snapshot.monitoring_sentinels) <= len(snapshot.present_sentinels) // 2:
         return "most Sentinels do not answer, and may have another master"
-    # A master that was promoted since its start has not loaded an older state.
-    was_promoted = master.profile is not None and not master.profile.commands.isdisjoint(("replicaof", "slaveof"))
     if (
-        was_promoted
+        was_promoted(master)
         and choice.others
         and all(is_linked(it) and is_in_place(snapshot, master, it) for it in choice.others)
     ):

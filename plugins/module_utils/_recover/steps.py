@@ -112,6 +112,7 @@ class Recovery:
                     self._mark([node])
                     self.job.say("hold", f"{node.address} is loading its data, and will refuse writes")
                 except ServerError as error:
+                    # Servers before 7.0 take no CONFIG SET while they load.
                     self.job.note(f"{node.address} could not be fenced while it loads: {error.message}")
 
     def _fence(self) -> None:

@@ -232,7 +232,7 @@ def killed_and_finished(name: str, spec: str | None, at: int | str) -> bool:
                 deployment.wait_for(
                     lambda: wire.struck or reported(deployment.sentinels[0]) == state.master.address, 60, "the kill"
                 )
-                if info(state.master)["role"] == "master":
+                if info(state.master)["role"] == "master" and broken.knows_histories(deployment):
                     state.meanwhile()
                     state.meanwhile = None
                     deployment.nodes()[0].wait_up()

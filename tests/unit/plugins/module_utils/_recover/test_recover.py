@@ -119,10 +119,13 @@ def test_the_order_of_the_steps():
 
 def test_a_write_that_the_restarted_master_accepted_is_reported():
     model = loading_master(modern=False)
-    model.events.append((model.time_s + 5, lambda: model.write(0, "by a script")))
+    model.events.append((model.time_s + 5, lambda: model.write(0, "late")))
     result = model.recover()
     assert result["outcome"] == "switched"
-    assert result["notes"] == [f"warning: {A} accepted 1 write after its restart, which the new master does not have"]
+    assert "could not be fenced" in result["notes"][0]
+    assert result["notes"][1:] == [
+        f"warning: {A} accepted 1 write after its restart, which the new master does not have"
+    ]
 
 
 @pytest.mark.parametrize("accept_loss", [False, True])
@@ -364,8 +367,8 @@ def test_a_role_that_cannot_be_saved_and_a_sentinel_that_cannot_be_told_are_left
 
 
 def test_a_master_that_loads_beyond_the_timeout_is_left_to_the_next_run():
-    model = dead_master(modern=False)
-    model.start(0, True, "snapshot", loading_s=30)
+    model = dead_master()
+    model.start(0, True, "append-only", loading_s=30)
     assert f"{A} is still loading" in model.recover()["msg"]
     model.sleep(30)
     assert model.recover()["outcome"] == "switched"
