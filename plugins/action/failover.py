@@ -21,7 +21,7 @@ class ActionModule(LiveAction):
 
     def formatter(self) -> MoveFormatter:
         """The object that turns the entries of the module into lines."""
-        return MoveFormatter(boolean(self._task.args.get("brief", False), strict=False))
+        return MoveFormatter(boolean(self._task.args.get("brief", False), strict=False), self.shows_every_step)
 
     def ended(self, result: dict[str, Any]) -> str:
         """The outcome, with the new master or with what went wrong."""

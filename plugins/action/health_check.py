@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils._action.inventory_names import NamingAction
+from ..plugin_utils._action.installed import ModuleAction
 from ..plugin_utils._common.display import quiet
 
 
-class ActionModule(NamingAction):
+class ActionModule(ModuleAction):
     """Runs the module, which does the work."""
 
     TRANSFERS_FILES = False
@@ -20,5 +20,5 @@ class ActionModule(NamingAction):
         """Run the module."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
-        result.update(self._execute_module(module_name="redis_ha.sentinel.health_check", task_vars=task_vars))
+        result.update(self.run_module("redis_ha.sentinel.health_check", task_vars))
         return quiet(result, self._display.verbosity)

@@ -9,12 +9,12 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..plugin_utils._action.inventory_names import NamingAction
+from ..plugin_utils._action.installed import ModuleAction
 from ..plugin_utils._common.display import quiet, show
 from ..plugin_utils._terminal.status import status_lines
 
 
-class ActionModule(NamingAction):
+class ActionModule(ModuleAction):
     """Runs the module, which does the work."""
 
     TRANSFERS_FILES = False
@@ -23,7 +23,7 @@ class ActionModule(NamingAction):
         """Run the module, and show the table."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
-        result.update(self._execute_module(module_name="redis_ha.sentinel.status_info", task_vars=task_vars))
+        result.update(self.run_module("redis_ha.sentinel.status_info", task_vars))
         if "masters" in result and not self._task.no_log and not self._is_brief():
             show(self._display, "\n".join(status_lines(result["masters"])))
         return quiet(result, self._display.verbosity)

@@ -31,8 +31,9 @@ PYTHON = os.environ.get("REDIS_HA_LAB_PYTHON") or sys.executable
 
 
 def modules_that_run() -> list[str]:
-    """Return the names of the modules that do something. The other files beside them only document an action plugin."""
-    return sorted(path.stem for path in (CHECKOUT / "plugins/modules").glob("*.py") if "def main(" in path.read_text())
+    """Return the names of the modules that do something. The other files beside them only document an action plugin, or start one of these."""
+    texts = {path.stem: path.read_text() for path in (CHECKOUT / "plugins/modules").glob("*.py")}
+    return sorted(name for name, text in texts.items() if "def main(" in text and name != "run_installed")
 
 
 class RunningModule:

@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
 from ansible.playbook.task import Task
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.installed import LAUNCHER, MODULE_FILE
 
 Module = Callable[[Any], dict[str, Any]]
 """A function in the place of a module. It gets the task, and returns the result of the module."""
@@ -76,5 +78,7 @@ class Started:
 
     def _execute(self, module_name: str, task_vars: Any) -> dict[str, Any]:
         assert self._module is not None, f"it starts {module_name}"
+        if module_name == LAUNCHER:
+            module_name = f"redis_ha.sentinel.{Path(self.task.environment.pop(0)[MODULE_FILE]).stem}"
         self.modules.append(module_name)
         return self._module(self.task)

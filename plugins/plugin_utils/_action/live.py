@@ -19,16 +19,20 @@ from ansible import constants
 
 from ...module_utils._client.progress_file import ENTRIES_FILE
 from .._common.display import quiet, show
-from .inventory_names import NamingAction
+from .installed import ModuleAction
 from .progress import ProgressFormatter
 from .progress_printer import ProgressPrinter
 
+ONLY_EVENTS = "__redis_ha_only_events"
+"""The variable by which a role asks for what has happened, without the beginning of each step. With -v the steps are shown, too."""
 
-class LiveAction(NamingAction):
+
+class LiveAction(ModuleAction):
     """Runs a module and prints its steps. A module itself cannot print while it runs."""
 
     TRANSFERS_FILES = False
     module_name: str
+    shows_every_step = True
 
     def formatter(self) -> ProgressFormatter:
         """The object that turns the entries of the module into lines."""
@@ -42,25 +46,22 @@ class LiveAction(NamingAction):
         """Run the module, and show what it does."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
+        self.shows_every_step = bool(self._display.verbosity) or not (task_vars or {}).get(ONLY_EVENTS)
         run_module = self._run_here if self._connection.transport == "local" else self._run_elsewhere
         result.update(run_module(task_vars or {}))
         return quiet(result, self._display.verbosity)
 
     def _run_here(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         with self._entries_file() as path, ProgressPrinter(self._show, self._where(task_vars), path, self.formatter()):
-            return self._run_module(task_vars)
+            return self.run_module(self.module_name, task_vars)
 
     def _run_elsewhere(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Run the module on another host. Its file of entries cannot be read from here, so only the beginning and the end are shown."""
         where = self._where(task_vars)
         self._show(f"The run is on {where}. Its steps cannot be shown before it has ended.")
         with ProgressPrinter(self._show, where, None, self.formatter()):
-            result = self._run_module(task_vars)
+            result = self.run_module(self.module_name, task_vars)
         self._show(f"The run on {where} has ended, {self.ended(result)}")
-        return result
-
-    def _run_module(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        result: dict[str, Any] = self._execute_module(module_name=self.module_name, task_vars=task_vars)
         return result
 
     @contextmanager

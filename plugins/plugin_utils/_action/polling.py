@@ -16,7 +16,7 @@ from ...module_utils._client.clock import Clock
 from ...module_utils._client.polling import polling_loop
 from ...module_utils._wait.deadline import Verdict
 from .._common.display import show
-from .inventory_names import NamingAction
+from .installed import ModuleAction
 
 
 class Wait(Protocol):
@@ -29,7 +29,7 @@ class Wait(Protocol):
         """Seconds since the first poll."""
 
 
-class PollingAction(NamingAction):
+class PollingAction(ModuleAction):
     """Repeats a module and prints what it sees. A module itself cannot print while it runs.
 
     Attributes:
@@ -53,7 +53,7 @@ class PollingAction(NamingAction):
         shown: list[str] = []
         changed: dict[str, bool] = {}
         for _waited_s in polling_loop(Clock(), lambda _s: self._seconds("poll_interval")):
-            seen = self._execute_module(module_name=self.module_name, task_vars=task_vars)
+            seen = self.run_module(self.module_name, task_vars)
             # A later poll does not undo what an earlier one has changed.
             changed = {"changed": True} if seen.get("changed") else changed
             seen = {**seen, **changed}

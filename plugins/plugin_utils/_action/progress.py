@@ -59,9 +59,9 @@ _SENTENCES = (
 class MoveFormatter:
     """Turns the entries of one run into lines, in the order in which they arrive."""
 
-    def __init__(self, is_brief: bool = False) -> None:
+    def __init__(self, is_brief: bool = False, with_steps: bool = True) -> None:
         self.step = ""
-        self._hidden = USUAL if is_brief else frozenset()
+        self._hidden = USUAL if is_brief else frozenset(() if with_steps else (EntryKind.STEP_BEGINS,))
         self._fenced_ms: float | None = None
 
     def line(self, entry: Mapping[str, Any]) -> str | None:

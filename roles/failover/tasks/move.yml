@@ -27,6 +27,7 @@
   become: false
   vars:
     ansible_python_interpreter: "{{ failover_python_interpreter }}"
+    __redis_ha_only_events: true
   register: __failover_move
   changed_when: (__failover_move.changed | default(false)) and not __failover_plan_only | default(false)
   failed_when: false

@@ -227,11 +227,8 @@ def test_the_host_in_hand_is_cordoned_until_it_is_done(fleet: Deployment, worksp
 KILLS_DRAIN = """\
 #!/bin/bash
 # Runs modules with Python, and ends `drain` as the kernel ends a process when memory is short.
-module=$(mktemp)
-trap 'rm -f "$module"' EXIT
-cat >"$module"
-grep -q 'plugins.modules.drain' "$module" && kill -9 $$
-{python} "$@" <"$module"
+[[ $REDIS_HA_MODULE_FILE = */drain.py ]] && kill -9 $$
+exec {python} "$@"
 """
 
 

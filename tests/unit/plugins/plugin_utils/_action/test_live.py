@@ -53,6 +53,13 @@ def test_a_run_on_the_controller_is_told_step_by_step() -> None:
     assert {name: result[name] for name in SWITCHED} == SWITCHED
 
 
+@pytest.mark.parametrize(("verbosity", "lines"), [(0, []), (1, [FENCE_LINE])])
+def test_a_role_shows_the_beginning_of_each_step_only_with_v(verbosity: int, lines: list[str]) -> None:
+    started = Started(Failover, {}, begins_the_fence, verbosity=verbosity)
+    started.run(__redis_ha_only_events=True)
+    assert started.terminal.lines == lines
+
+
 def test_the_lines_come_while_the_module_works() -> None:
     def waits_to_be_told(task: Any) -> dict[str, Any]:
         begins_the_fence(task)

@@ -1,0 +1,65 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Runs another module of this collection from its installed files."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: run_installed
+short_description: '[INTERNAL] Run a module of this collection from its installed files'
+version_added: 0.1.0
+author:
+  - The redis_ha.sentinel authors (@redis-ha)
+extends_documentation_fragment:
+  - redis_ha.sentinel.internal
+  - redis_ha.sentinel.attributes
+description:
+  - The action plugins use it for modules that run on the controller. Ansible then need not pack and unpack all files of the module, which takes
+    longer than a switchover. The module still runs in a process of its own, with the Python that Ansible chooses.
+  - The environment variable E(REDIS_HA_MODULE_FILE) names the file of the module, which gets all options of the task.
+"""
+
+EXAMPLES = r"""
+- name: Run topology_info
+  redis_ha.sentinel.run_installed:
+  environment:
+    REDIS_HA_MODULE_FILE: /usr/share/ansible/collections/ansible_collections/redis_ha/sentinel/plugins/modules/topology_info.py
+"""
+
+RETURN = r"""
+not_installed:
+  description: The files cannot be read here, as by another user or in a container, and nothing was run.
+  returned: if the module was not run
+  type: bool
+"""
+
+import importlib
+import os
+import sys
+
+from ansible.module_utils.basic import AnsibleModule
+
+
+def main() -> None:
+    """Run the module that the environment names."""
+    path = os.environ.get("REDIS_HA_MODULE_FILE", "")
+    if not path:
+        AnsibleModule({}, supports_check_mode=True).exit_json(not_installed=True)
+    if not os.access(path, os.R_OK):
+        # AnsibleModule would refuse the options of the other module, and might quote a secret.
+        sys.stdout.write('{"not_installed": true}\n')
+        raise SystemExit(0)
+    folder, file = os.path.split(path)
+    modules = str(__package__)
+    sys.modules[modules].__path__.append(folder)
+    sys.modules[modules.rpartition(".")[0]].__path__.append(os.path.dirname(folder))
+    # ansible-galaxy would take a new folder in the collection for a modification.
+    sys.dont_write_bytecode = True
+    importlib.import_module(f"{modules}.{os.path.splitext(file)[0]}").main()
+
+
+if __name__ == "__main__":
+    main()
