@@ -25,6 +25,7 @@ from .._checks.markers import (
     plain_priority,
     without_override,
 )
+from .._checks.node_state import node_state
 from .._checks.result import Check, joined, refuse
 from .._model.address import Address
 from .._model.identity import own_nodes
@@ -125,7 +126,7 @@ def _access_checks(snapshot: Snapshot, nodes: list[NodeView], request: CordonReq
 
 def _change(snapshot: Snapshot, node: NodeView, request: CordonRequest) -> NodeChange:
     if "replica-priority" not in node.config:
-        why = f"it is unreachable ({node.error})" if node.error else "it is loading its data"
+        why = f"it {node_state(snapshot, node.address).cause}"
         return NodeChange(snapshot.master_name, node.address, None, None).skipped(why)
     change = change_from(snapshot.master_name, node.address, int(node.config["replica-priority"]), request)
     why = _move_in_progress(snapshot)

@@ -10,6 +10,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._checks.difference import Pair, Weight
+from .._checks.node_state import is_loading
 from .._checks.result import joined
 from .._checks.takeover_data import databases_beyond
 from .._checks.takeover_modules import compare_modules
@@ -83,7 +84,7 @@ def what_is_at_stake(snapshot: Snapshot, master: NodeView, node: NodeView) -> li
     # A replica of ours that was detached, or that follows another replica, has nothing that the master lacks.
     has_only_our_data = not replication.is_master and replication.read_only and _is_behind(master, node)
     found = []
-    if (holds_data(node) or node.info.get("loading", "0") != "0") and not has_only_our_data:
+    if (holds_data(node) or is_loading(node)) and not has_only_our_data:
         found.append("it holds data")
     if replication.attached:
         found.append(f"it has replicas ({joined(it.address for it in replication.attached)})")

@@ -13,12 +13,13 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from .._checks.markers import OVERRIDE_PRIORITY, without_override
+from .._checks.node_state import Condition, node_state
 from .._checks.replication_login import by_certificate
 from .._checks.result import CRITICAL, Check, joined
 from .._client.logins import try_logins
 from .._client.polling import polling_loop
 from .._client.snapshots import take_snapshot
-from .._client.views import ask_node, ask_settings
+from .._client.views import ask_node, ask_settings, text_and_code
 from .._model.address import Address
 from .._model.errors import ServerError, failure
 from .._model.notes import warning
@@ -29,7 +30,7 @@ from .admission import is_member, require_compatible, risks, what_is_at_stake
 from .follow_itself import follows_itself
 from .job import Job, refusal_of
 from .named_node import query_node, require_commands, with_node
-from .stable_master import require_stable_master
+from .stable_master import diagnosing, require_stable_master
 
 POLL_S = 0.5
 
@@ -50,7 +51,11 @@ class AttachRequest(NamedTuple):
 def attach(job: Job, request: AttachRequest) -> str:
     """Attach a server, unless it follows already, and wait for it. Return the sentence for ``msg``."""
     name, address = request.master_name, request.address
-    snapshot, node = admit(job, take_snapshot(job.pool, name), request)
+    # The state is that without the new server, which would count as a second master.
+    before = take_snapshot(job.pool, name)
+    job.note_state([before])
+    with diagnosing(before):
+        snapshot, node = admit(job, before, request)
     master = require_stable_master(snapshot)
     if snapshot.same(address, master):
         return f"{address} is the master of {name}."
@@ -92,7 +97,8 @@ def admit(job: Job, snapshot: Snapshot, request: AttachRequest) -> tuple[Snapsho
         raise refusal_of("node", address, error) from error
     snapshot = with_node(job, snapshot, node)
     master = snapshot.node(master_address)
-    if master is None or is_member(snapshot, node):
+    cannot_read = node_state(snapshot, address).condition == Condition.CANNOT_READ_FORMAT
+    if master is None or (is_member(snapshot, node) and not cannot_read):
         return snapshot, node
     master = ask_settings(job.pool.node(master.address), master, _ANY_PROBE)
     require_compatible(master, node, job.pool.options.node_access.tls is not None)
@@ -171,7 +177,7 @@ def _progress(job: Job, request: AttachRequest) -> Progress:
     try:
         node = ask_node(job.pool.node(address))
     except ServerError as error:
-        node = NodeView(address, error=error.message, error_code="unreachable")
+        node = NodeView(address, *text_and_code(error))
     snapshot = with_node(job, take_snapshot(job.pool, request.master_name), node)
     others = [it.address for it in snapshot.nodes if not snapshot.same(it.address, address)]
     progress = replication_progress(snapshot, request.max_lag_bytes, others)

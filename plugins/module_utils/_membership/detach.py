@@ -23,6 +23,7 @@ from .forget import carry_out, prepare, survey
 from .job import Job
 from .named_node import query_node, require_commands, with_node
 from .removal import leaving_nodes, require_enough_replicas
+from .stable_master import diagnosing
 from .stale_entries import ResetPlan, Selection, plan_reset
 
 COMMANDS = ("REPLICAOF", "CONFIG GET", "CONFIG SET", "CLIENT KILL")
@@ -61,9 +62,10 @@ def _plan(job: Job, snapshot: Snapshot, selection: Selection, min_replicas: int)
     if not any(selection.names(snapshot, node.address) for node in snapshot.nodes):
         return None
     snapshot = with_settings(job.pool, {"": snapshot})[""]
-    leaving = leaving_nodes(snapshot, selection)
-    plan = plan_reset(snapshot, selection, [node.address for node in leaving])
-    require_enough_replicas(snapshot, leaving, min_replicas)
+    with diagnosing(snapshot):
+        leaving = leaving_nodes(snapshot, selection)
+        plan = plan_reset(snapshot, selection, [node.address for node in leaving])
+        require_enough_replicas(snapshot, leaving, min_replicas)
     return plan
 
 

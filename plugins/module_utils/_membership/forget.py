@@ -23,7 +23,7 @@ from .._model.notes import warning
 from .._model.snapshot import Snapshot
 from .job import Job, refusal_of
 from .reset import reset_one_by_one
-from .stable_master import require_known_master
+from .stable_master import diagnosing, require_known_master
 from .stale_entries import ResetPlan, Selection, plan_reset, too_recent
 
 HELLOS_S = 3.0
@@ -48,18 +48,20 @@ def survey(job: Job, master_name: str, hosts: Iterable[str] = ()) -> list[Snapsh
             break
     for snapshot in snapshots:
         require_known_master(snapshot)
-    unlisted = [{view.address for view in snapshot.unlisted_sentinels} for snapshot in snapshots]
-    if unlisted and (gone := set.intersection(*unlisted)):
-        text = f"the option sentinels names {joined(sorted(gone))}, which does not answer and which no Sentinel lists"
-        job.note(warning(f"{text}. If it is gone for good, remove it from sentinels"))
+    if not job.has_changed:
+        job.note_state(snapshots)
     return snapshots
 
 
 def forget(job: Job, master_name: str, selection: Selection) -> str:
     """Forget the selected servers, and the second addresses of any. Return the sentence for ``msg``."""
 
+    def plan_one(snapshot: Snapshot) -> ResetPlan | None:
+        with diagnosing(snapshot):
+            return plan_reset(snapshot, selection)
+
     def plan(snapshots: Iterable[Snapshot]) -> list[ResetPlan]:
-        return [found for snapshot in snapshots if (found := plan_reset(snapshot, selection))]
+        return list(filter(None, map(plan_one, snapshots)))
 
     snapshots = survey(job, master_name, selection.hosts)
     recent = _recently_down(snapshots, selection)

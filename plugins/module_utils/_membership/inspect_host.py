@@ -14,12 +14,13 @@ from typing import Any
 
 from .._checks.commands import PROBED_COMMANDS
 from .._checks.difference import Weight, described
+from .._checks.node_remedies import node_remedy
+from .._checks.node_state import Condition, node_state
 from .._checks.result import joined, refuse
 from .._checks.takeover import compare
 from .._client.snapshots import with_settings
 from .._model.errors import failure
 from .._model.snapshot import Snapshot
-from .admission import is_member
 from .attach import AttachRequest, admit
 from .detach import COMMANDS
 from .forget import prepare, survey
@@ -34,6 +35,7 @@ from .replacement import (
     sentinels_on,
     too_new_for_a_master,
 )
+from .stable_master import diagnosing, is_linked
 from .stale_entries import Selection, plan_reset
 
 
@@ -70,7 +72,8 @@ def inspect_host(job: Job, request: ReplaceRequest) -> dict[str, Any]:
             # The Sentinels may report different masters, so the old node need not count as the master.
             _avoid_newer_hosts(found, snapshot, request)
         elif pairs or sentinels:
-            _add(found, _with_successors(job, snapshot, pairs, request), pairs, request)
+            with diagnosing(snapshot):
+                _add(found, _with_successors(job, snapshot, pairs, request), pairs, request)
     is_avoided = any(job.pool.resolve(host) == job.pool.resolve(new) for host in found["avoid"])
     found["prefer"] = [new] if (found["has_master"] or found["unfinished"]) and not is_avoided else []
     left = [*(row["old"] for row in found["nodes"]), *found["sentinels"]]
@@ -117,10 +120,12 @@ def _with_successors(job: Job, snapshot: Snapshot, pairs: Sequence[Pair], reques
 
 
 def _require_takeover(job: Job, snapshot: Snapshot, pair: Pair, request: ReplaceRequest) -> None:
-    node = snapshot.node(pair.new)
-    is_linked = node is not None and node.replication is not None and (node.is_master or node.replication.link_up)
-    if node is None or not is_linked or not is_member(snapshot, node):
-        raise failure("target_link_down", f"{pair.new} does not replicate the master of {snapshot.master_name}")
+    if not (snapshot.same(pair.new, snapshot.master_address) or is_linked(snapshot, pair.new)):
+        state = node_state(snapshot, pair.new)
+        text = f"{pair.new} does not replicate the master of {snapshot.master_name}"
+        if state.condition in (Condition.SECOND_MASTER, Condition.FOREIGN):
+            raise failure("target_link_down", text, remedy="Attach it first, with the module replica.")
+        raise failure("target_link_down", f"{text}: it {state.cause}", remedy=node_remedy(snapshot, state))
     comparison = compare(snapshot, pair.new)
     if obstacles := comparison.obstacles(request.waivers):
         raise refuse(obstacles)

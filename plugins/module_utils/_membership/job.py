@@ -9,17 +9,20 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Callable, NamedTuple
 
 from .._checks.access import access_check
-from .._checks.result import refuse
+from .._checks.diagnosis import diagnose
+from .._checks.node_state import is_loading
+from .._checks.result import joined, refuse
 from .._client.clock import Clock
 from .._client.pool import ConnectionPool
 from .._model.address import Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
-from .._model.snapshot import NodeView
+from .._model.notes import warning
+from .._model.snapshot import NodeView, Snapshot
 from .stale_entries import StaleEntry
 
 
@@ -83,6 +86,18 @@ class Job:
         if text not in self.notes:
             self.notes.append(text)
 
+    def note_state(self, snapshots: Sequence[Snapshot]) -> None:
+        """Warn of each deployment that is not one working master, and of addresses in ``sentinels`` that are out of date."""
+        for snapshot in snapshots:
+            if found := diagnose(snapshot):
+                self.note(warning(f"{snapshot.master_name}: {found.headline}. {found.remedy}".strip()))
+        unlisted = [{view.address for view in snapshot.unlisted_sentinels} for snapshot in snapshots]
+        if unlisted and (gone := set.intersection(*unlisted)):
+            text = (
+                f"the option sentinels names {joined(sorted(gone))}, which does not answer and which no Sentinel lists"
+            )
+            self.note(warning(f"{text}. If it is gone for good, remove it from sentinels"))
+
     def record(self, subject: str, before: object, after: object) -> None:
         """Record a change before it is sent: a command whose reply is lost may have run."""
         self._changes[subject] = (self._changes.get(subject, (str(before), ""))[0], str(after))
@@ -104,7 +119,7 @@ class Job:
                     "check mode cannot tell whether the configuration files are writable. The run fails before any change if"
                     " one is not; for read-only files, set rewrite_config: false"
                 )
-            elif node.info.get("loading", "0") == "0":
+            elif not is_loading(node):
                 try:
                     self.save(node.address)
                 except ReplyError as error:

@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from .._checks.commands import PROBED_COMMANDS, command_checks
+from .._checks.node_state import is_loading
 from .._checks.result import refuse
 from .._client.snapshots import snapshot_of
 from .._client.views import ask_node, ask_settings
@@ -46,7 +47,7 @@ def require_commands(job: Job, node: NodeView, names: Sequence[str]) -> None:
         RefusedError: The node refuses one of them.
         ServerError: It cannot be asked.
     """
-    if node.info.get("loading", "0") != "0":
+    if is_loading(node):
         # It refuses nearly everything until it has loaded its data.
         return
     wanted = [*names, *(["CONFIG REWRITE"] if job.rewrite_config else [])]

@@ -11,12 +11,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from .._checks.access import node_check
 from .._checks.min_replicas import wanted_replicas
-from .._checks.result import joined, refuse
+from .._checks.node_state import SILENT, Condition, node_state
+from .._checks.result import counted, joined, refuse
 from .._model.errors import failure
 from .._model.identity import own_nodes
 from .._model.snapshot import NodeView, Snapshot
+from .stable_master import is_linked, unreachable_check
 from .stale_entries import Selection, is_attached
 
 
@@ -36,8 +37,11 @@ def leaving_nodes(snapshot: Snapshot, selection: Selection) -> list[NodeView]:
             remedy = "Attach them to the master first, with the module replica."
             raise failure("server_in_use", f"{node.address} has replicas of its own: {followers}", remedy=remedy)
         # A node that refuses our login runs, and would attach itself again.
-        if not node.reachable and (is_attached(snapshot, node.address) or node.error_code != "unreachable"):
-            raise refuse([node_check(snapshot, node.address, node.error, node.error_code)])
+        state = node_state(snapshot, node.address)
+        if state.condition == Condition.NO_ACCESS or (
+            state.condition in SILENT and is_attached(snapshot, node.address)
+        ):
+            raise refuse([unreachable_check(snapshot, state)])
     return [node for node in selected if node.reachable]
 
 
@@ -51,17 +55,16 @@ def require_enough_replicas(snapshot: Snapshot, leaving: Sequence[NodeView], min
     if master is None or not any(is_attached(snapshot, node.address) for node in leaving):
         return
     gone = {node.address for node in leaving}
-    staying = [
-        node.replication
-        for node in own_nodes(snapshot)
-        if node.address not in gone and node.replication is not None
-        if node.replication.link_up and is_attached(snapshot, node.address)
-    ]
-    promotable = sum(it.priority != 0 for it in staying)
+    others = [it for it in own_nodes(snapshot) if it is not master and it.address not in gone]
+    staying = [node for node in others if is_linked(snapshot, node.address)]
+    promotable = sum(node.replication is not None and node.replication.priority != 0 for node in staying)
     without = f"without {joined(sorted(gone))}, {snapshot.master_name} would have"
+    causes = "".join(f"; {it.address} {node_state(snapshot, it.address).cause}" for it in others if it not in staying)
     if promotable < min_replicas:
-        text = f"{without} {promotable} replicas in sync that can be promoted, and min_replicas is {min_replicas}"
+        text = (
+            f"{without} {counted(promotable, 'promotable replica')} in sync, and min_replicas is {min_replicas}{causes}"
+        )
         raise failure("too_few_replicas", text)
     if len(staying) < wanted_replicas(master):
-        text = f"{without} {len(staying)} replicas in sync, and min-replicas-to-write is {wanted_replicas(master)}"
+        text = f"{without} {counted(len(staying), 'replica')} in sync, and min-replicas-to-write is {wanted_replicas(master)}{causes}"
         raise failure("too_few_replicas", text, remedy="Attach another replica first, or lower min-replicas-to-write.")

@@ -12,6 +12,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
+from .._checks.deployment_state import Situation, deployment_state
+from .._checks.node_state import SILENT, Condition, node_state
 from .._checks.result import joined
 from .._model.address import Address
 from .._model.errors import failure
@@ -72,18 +74,16 @@ def require_quorum_without(snapshot: Snapshot, host: str) -> None:
 
 def has_unfinished_move(snapshot: Snapshot, pairs: Sequence[Pair]) -> bool:
     """Whether an earlier run has attached the new server, and was killed while it moved the master. A dead master does not count."""
-    named = [snapshot.node(view.current) for view in snapshot.monitoring_sentinels]
-    if not pairs or not all(snapshot.node(it.new) for it in pairs) or not all(it and it.reachable for it in named):
+    deployment = deployment_state(snapshot)
+    is_master_silent = any(node_state(snapshot, it).condition in SILENT for it in deployment.reported)
+    if not pairs or not all(snapshot.node(it.new) for it in pairs) or is_master_silent:
         return False
-    master, old = snapshot.node(snapshot.master_address), {snapshot.identity(it.old) for it in pairs}
-    if (
-        master is None
-        or not master.is_master
-        or any(it.master and it.master.failover_in_progress for it in snapshot.sentinels)
-    ):
+    if snapshot.master_address is None or deployment.situation in (Situation.FAILING_OVER, Situation.FAILOVER_STUCK):
         return True
-    staying = [it for it in own_nodes(snapshot) if it is not master and snapshot.identity(it.address) not in old]
-    return any(it.role is not None and not snapshot.same(it.role.master, master.address) for it in staying)
+    old = {snapshot.identity(it.old) for it in pairs}
+    staying = [it.address for it in own_nodes(snapshot) if snapshot.identity(it.address) not in old]
+    astray = (Condition.DEMOTED, Condition.SECOND_MASTER, Condition.FOLLOWS_ANOTHER)
+    return any(node_state(snapshot, it).condition in astray for it in (snapshot.master_address, *staying))
 
 
 def too_new_for_a_master(snapshot: Snapshot, old_host: str) -> list[str]:

@@ -9,14 +9,19 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import sys
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 
 from .._checks.access import node_check
-from .._checks.result import critical, refuse
+from .._checks.deployment_state import Situation, deployment_state
+from .._checks.diagnosis import diagnosed
+from .._checks.node_state import SILENT, Condition, NodeState, node_state
+from .._checks.result import Check, critical, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_agree, check_sentinels_reachable
 from .._model.address import Address
-from .._model.errors import failure
-from .._model.snapshot import SentinelView, Snapshot
+from .._model.errors import RefusedError, failure
+from .._model.snapshot import NodeView, SentinelView, Snapshot
 
 
 def require_known_master(snapshot: Snapshot) -> None:
@@ -41,14 +46,34 @@ def require_stable_master(snapshot: Snapshot) -> Address:
     if disputed := critical(check_sentinels_agree(snapshot)):
         raise refuse(disputed)
     address = snapshot.master_address
-    node = snapshot.node(address)
-    if address is not None and node is not None and not node.reachable:
-        raise refuse([node_check(snapshot, address, node.error, node.error_code)])
-    if address is None or node is None or not node.is_master:
-        raise failure(
-            "master_unstable", f"the Sentinels report {address} for {snapshot.master_name}, which is not a master"
-        )
+    if address is None:
+        raise failure("master_unstable", f"the Sentinels report no master for {snapshot.master_name}")
+    state = node_state(snapshot, address)
+    if state.condition in SILENT:
+        raise refuse([unreachable_check(snapshot, state)])
+    if state.condition == Condition.DEMOTED or deployment_state(snapshot).situation == Situation.NO_MASTER:
+        raise failure("master_unstable", f"{snapshot.master_name}: {address} {state.cause}")
     return address
+
+
+def unreachable_check(snapshot: Snapshot, state: NodeState) -> Check:
+    """The failed check for a node that could not be asked."""
+    node = snapshot.node(state.address) or NodeView(state.address, error=state.cause, error_code="unreachable")
+    return node_check(snapshot, node.address, node.error, node.error_code)
+
+
+@contextmanager
+def diagnosing(snapshot: Snapshot) -> Iterator[None]:
+    """Let a refusal begin with the state of the deployment, if that is not one working master."""
+    try:
+        yield
+    except RefusedError as error:
+        raise diagnosed(snapshot, error) from error
+
+
+def is_linked(snapshot: Snapshot, address: Address) -> bool:
+    """Whether a replica is in sync, if lag does not count: a busy one may be far behind for a moment."""
+    return node_state(snapshot, address, max_lag_bytes=sys.maxsize).in_sync
 
 
 def instability(views: Iterable[SentinelView]) -> str:

@@ -138,7 +138,7 @@ def test_a_node_that_is_down_fails_the_task() -> None:
     world.nodes[R].alive = False
     result = set_state(world, R, S)
     assert (result["failed"], result["changed"], result["nodes"][0]["cordoned"]) == (True, True, None)
-    assert f"{R}: it is unreachable" in result["msg"]
+    assert f"{R}: it does not answer" in result["msg"]
 
 
 def test_a_dead_master_and_a_dead_sentinel_do_not_stop_it() -> None:

@@ -150,6 +150,35 @@ def test_a_removal_is_refused(prepare, code):
     assert (model.nodes[OLD].master, model.nodes[OLD].settings["replica-priority"]) == (MASTER, "100")
 
 
+def test_a_removal_names_the_state_of_the_replica_that_does_not_count():
+    model = Model()
+    model.nodes[OTHER].copies_until_s = 999
+    assert f"min_replicas is 1; {OTHER} has no link to {MASTER}" in absent(model)["msg"]
+
+
+def test_a_refusal_begins_with_a_dead_master_and_does_not_advise_starting_it():
+    model = with_a_new_server()
+    del model.nodes[MASTER]
+    for tables in model.tables.values():
+        tables["m0"].flags = "master,s_down"
+    for result in (present(model), absent(model)):
+        assert result["msg"].startswith(f"No node takes writes: the master {MASTER} does not answer"), result
+        assert (result["error"], result["remedy"][:19]) == ("master_unstable", "Do not start it yet")
+
+
+def test_a_second_master_is_a_warning_and_the_new_server_is_none():
+    model = with_a_new_server()
+    assert present(model, check_mode=True)["notes"][0].startswith("check mode")
+    model.nodes[OTHER].master = None
+    result = present(model)
+    assert result["notes"][0].startswith(f"warning: m0: Two nodes take writes: {MASTER}, {OTHER}."), result
+
+
+def test_a_replica_that_cannot_read_the_masters_format_is_refused_at_once():
+    model = with_a_new_server(master=MASTER, version="6.2.14", copies_until_s=999)
+    assert present(model)["error"] == "replica_incompatible"
+
+
 def plan(model, old_host=A, **request):
     return inspect_host(model.job(check_mode=True), ReplaceRequest(old_host, D, {}, **request))
 
