@@ -32,7 +32,7 @@ _START_S = 60.0
 _POLL_S = 0.05
 _NUMBERS_OF_A_START = 10_000_000
 _CALLS_AFTER_A_MOVE = 2
-_ERRORS_OF_A_HANG = 2000
+_FAILING_MS = 10_000
 _USUAL_PACE = Pace()
 
 
@@ -260,7 +260,7 @@ class Application:
 
     def _only_fails(self, work: Work, since_ms: float) -> bool:
         """Whether a lane has failed so often that a busy machine cannot be the reason."""
-        return any(len(self._since(lane.key, since_ms, ERROR)) > _ERRORS_OF_A_HANG for lane in work.writers)
+        return any(len(self._since(lane.key, since_ms, ERROR)) * lane.pause_ms > _FAILING_MS for lane in work.writers)
 
     def _has_read(self, work: Work, since_ms: float) -> bool:
         return not work.is_consumed or bool(self._sent(work, since_ms) & self._got(work))

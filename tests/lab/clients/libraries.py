@@ -67,7 +67,7 @@ AT_THEIR_DEFAULTS = (
     Library("predis", "php", "predis", "php-predis", ("single", "pool", "pipeline", "blocking")),
     Library("phpredis", "php", "phpredis", "php-redis"),
     Library("redis.pm", "perl", "redis", "libredis-perl"),
-    Library("haproxy", "python", "proxied", "redis", pooled=True, settings={"proxy": AS_IN_CHARTS}),
+    Library("redis-py-haproxy", "python", "proxied", "redis", pooled=True, settings={"proxy": AS_IN_CHARTS}),
     Library("celery", "python", "celery", "celery", OF_A_QUEUE),
     Library("celery-5.5", "python-older", "celery", "celery", OF_A_QUEUE),
     # RQ starts a process for each job.
@@ -90,7 +90,7 @@ AS_THE_MANUAL_ADVISES = (
     _with("ioredis", "reconnectOnError", reconnect_on_readonly=True),
     _with("iovalkey", "reconnectOnError", reconnect_on_readonly=True),
     _with("redis.pm", "new-client", new_client=True),
-    _with("haproxy", "shutdown-sessions", proxy=AS_ADVISED),
+    _with("redis-py-haproxy", "shutdown-sessions", proxy=AS_ADVISED),
 )
 LIBRARIES = (*AT_THEIR_DEFAULTS, *AS_THE_MANUAL_ADVISES)
 

@@ -97,7 +97,7 @@ def retry(write: Callable[[], Any]) -> Any:
         try:
             return write()
         except Exception as error:
-            if not any(words in repr(error) for words in refusals):
+            if not any(words in f"{type(error).__name__}: {error}" for words in refusals):
                 raise
             time.sleep(0.01)
     return write()
