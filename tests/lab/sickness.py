@@ -32,7 +32,8 @@ def break_disk(deployment: Deployment, node: Process) -> None:
     """Let BGSAVE fail on a node that has save points. A folder in the place of the file stops root, too."""
     _dump_file(node).unlink(missing_ok=True)
     _dump_file(node).mkdir()
-    node.command("CONFIG", "SET", "save", "3600 1")
+    for each in deployment.nodes():
+        each.command("CONFIG", "SET", "save", "3600 1")
     node.client().bgsave()
     deployment.wait_for(lambda: node.client().info()["rdb_last_bgsave_status"] == "err", 30, "a failed BGSAVE")
 

@@ -114,7 +114,9 @@ def test_a_master_that_stays_and_does_not_answer_is_named() -> None:
     world.nodes[OM].alive = False
     result = run(world, target=OM)
     assert result["outcome"] == "unchanged"
-    assert result["notes"][-1] == f"the Sentinels report {OM}, but it could not be asked: Connection refused"
+    assert result["notes"][-1] == (
+        f"warning: The master {OM} cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 hears it."
+    )
 
 
 def test_promoted_by_sentinel_it_loses_nothing_either() -> None:
