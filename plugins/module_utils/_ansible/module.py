@@ -11,9 +11,10 @@ from __future__ import annotations
 import os
 import signal
 import threading
+from dataclasses import replace
 from typing import Any, Callable
 
-from ansible.module_utils.basic import AnsibleModule, missing_required_lib
+from ansible.module_utils.basic import AnsibleModule, env_fallback, missing_required_lib
 
 from .._client.options import ConnectionOptions
 from .._client.pool import ConnectionPool
@@ -32,6 +33,20 @@ from .read_options import blank_guards
 Run = Callable[[AnsibleModule, ConnectionPool], "dict[str, Any]"]
 
 
+class _Fallback:
+    """Tells whether an option was given nowhere. Its value cannot tell, because the default may have been given."""
+
+    found_nothing = False
+
+    def in_spec(self, spec: dict[str, Any]) -> dict[str, Any]:
+        """The spec of the option with this fallback in place of Ansible's own."""
+        return {**spec, "fallback": (self._from_environment, spec["fallback"][1])}
+
+    def _from_environment(self, *names: str) -> Any:
+        self.found_nothing = not any(name in os.environ for name in names)
+        return env_fallback(*names)
+
+
 def run_module(
     own_options: dict[str, dict[str, Any]],
     run: Run,
@@ -47,8 +62,14 @@ def run_module(
         answer: Makes ``msg`` for a run that has not failed, and the result for the option ``brief``.
     """
     answer = answer or Answer()
+    sentinels = _Fallback()
     module = AnsibleModule(
-        argument_spec={**CONNECTION, **own_options, **(BRIEF if answer.shortened else {})},
+        argument_spec={
+            **CONNECTION,
+            "sentinels": sentinels.in_spec(CONNECTION["sentinels"]),
+            **own_options,
+            **(BRIEF if answer.shortened else {}),
+        },
         supports_check_mode=True,
         **CONNECTION_CONSTRAINTS,
     )
@@ -77,7 +98,7 @@ def run_module(
     for warning in blank_guards(module.params):
         module.warn(warning)
     try:
-        options = _read_connection(module)
+        options = replace(_read_connection(module), is_default=sentinels.found_nothing)
         pool = ConnectionPool(options)
         try:
             result = run(module, pool)

@@ -17,6 +17,7 @@ from .node_state import Condition, heard_by, node_state
 from .result import CRITICAL, WARNING, Check, counted, finding, ok
 from .spec import CheckSpec
 
+NONE_GIVEN = "no Sentinel was given, and this is the default address"
 IS_A_DATA_NODE = "this is a data node, not a Sentinel"
 BREAKS_RFC_5280 = "Python 3.13 and later reject its certificate chain, which does not follow RFC 5280"
 EXPIRED = "its certificate has expired"
@@ -81,6 +82,11 @@ def access_check(kind: str, address: Address, error: str, error_code: str) -> Ch
     remedy = next((text for cause, text in _TLS_REMEDIES.items() if cause in error), remedy)
     if IS_A_DATA_NODE in error:
         remedy = "Name a Sentinel in sentinels, not a data node. A Sentinel usually listens on port 26379."
+    if NONE_GIVEN in error:
+        remedy = (
+            "Name a Sentinel as host:port: with the option sentinels (-e sentinels=... for a playbook), with redis_ha_sentinels in group_vars/all, "
+            "or with the environment variable REDIS_SENTINELS."
+        )
     if "protected mode" in error:
         remedy = PROTECTED_MODE
     prefix = "sentinel" if kind == "sentinel" else "redis"

@@ -31,6 +31,7 @@ class ConnectionOptions:
     ``address_map`` maps a ``host:port`` or a ``host``, as Sentinel announces it, to the ``host:port`` or ``host`` that this host can reach.
     An IPv6 address has brackets, except for an announced one without a port.
     ``renamed_commands`` maps a command, in capitals, to its name on the nodes (``rename-command``).
+    ``is_default`` says that nobody has named ``sentinels``.
     """
 
     sentinels: tuple[Address, ...]
@@ -39,6 +40,7 @@ class ConnectionOptions:
     connect_timeout_s: float = 3.0
     address_map: Mapping[str, str] = field(default_factory=dict)
     renamed_commands: Mapping[str, str] = field(default_factory=dict)
+    is_default: bool = False
 
     def reachable(self, address: Address) -> Address:
         """The address at which this host reaches the server that Sentinel announces as ``address``."""

@@ -14,7 +14,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Callable
 
-from .._checks.access import IS_A_DATA_NODE, access_check
+from .._checks.access import IS_A_DATA_NODE, NONE_GIVEN, access_check
 from .._checks.limits import require_few_masters, require_few_servers
 from .._checks.result import refuse
 from .._model.address import Address
@@ -102,7 +102,7 @@ def watched_masters(pool: ConnectionPool) -> list[str]:
     if failures and len(failures) == len(answers):
         address, error = next(iter(failures.items()))
         is_data_node = isinstance(error, ReplyError) and "unknown command" in error.message.lower()
-        text, code = (IS_A_DATA_NODE, "unreachable") if is_data_node else text_and_code(error)
+        text, code = (IS_A_DATA_NODE, "unreachable") if is_data_node else _why_silent(pool, address, error)
         raise refuse([access_check("sentinel", address, text, code)]) from error
     return sorted({name for answer in answers.values() if not isinstance(answer, ServerError) for name in answer})
 
@@ -146,7 +146,7 @@ def ask_sentinels(
         for address, answer in pool.gather(to_ask, ask).items():
             for name in to_ask[address]:
                 asked[name].add(pool.endpoint(address))
-                _add_view(views[name], _view_of(address, answer, name))
+                _add_view(views[name], _view_of(pool, address, answer, name))
         to_ask = {}
         for name, of_master in views.items():
             unasked = _unasked_peers(pool, of_master, asked[name])
@@ -163,9 +163,18 @@ def _first_of_each(pool: ConnectionPool, addresses: Iterable[Address]) -> list[A
     return list(found.values())
 
 
-def _view_of(address: Address, answer: Mapping[str, SentinelView] | ServerError, master_name: str) -> SentinelView:
+def _why_silent(pool: ConnectionPool, address: Address, error: ServerError) -> tuple[str, str]:
+    """The text and the code of a Sentinel's error. Whoever forgot to name one must not be told to start one at the default address."""
+    text, code = text_and_code(error)
+    is_default = pool.options.is_default and address in pool.options.sentinels and code == "unreachable"
+    return f"{text.rstrip('.')}; {NONE_GIVEN}" if is_default and text != IS_A_DATA_NODE else text, code
+
+
+def _view_of(
+    pool: ConnectionPool, address: Address, answer: Mapping[str, SentinelView] | ServerError, master_name: str
+) -> SentinelView:
     if isinstance(answer, ServerError):
-        error, code = text_and_code(answer)
+        error, code = _why_silent(pool, address, answer)
         return SentinelView(address, error=error, error_code=code)
     return answer[master_name]
 
