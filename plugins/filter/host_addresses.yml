@@ -10,7 +10,7 @@ DOCUMENTATION:
   short_description: '[INTERNAL] The addresses of each host of the inventory'
   description:
     - Serves the roles that have to know on which host of the inventory a server stands. Takes the variables of all hosts.
-  positional: _input
+  positional: _input, servers
   extends_documentation_fragment:
     - redis_ha.sentinel.internal
   options:
@@ -19,6 +19,10 @@ DOCUMENTATION:
         - The variables of each host, by its name.
       type: dict
       required: true
+    servers:
+      description: If given, only the hosts that these C(host:port) name are returned.
+      type: list
+      elements: str
 
 EXAMPLES: |
   - name: Show by which addresses each host is known

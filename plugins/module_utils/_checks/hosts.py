@@ -14,6 +14,8 @@ from .._model.address import Address
 from .._model.snapshot import Snapshot
 from .result import CRITICAL, Check, refuse
 
+NAME_THE_HOST = "Name the host as Sentinel shows it, or use a host of the inventory (-i) whose ansible_host or redis_ha_address is among these."
+
 
 def servers_on(snapshot: Snapshot, hosts: Iterable[str]) -> list[Address]:
     """The nodes and Sentinels of a master that are on one of these hosts."""
@@ -37,8 +39,7 @@ def require_known_hosts(snapshots: Collection[Snapshot], hosts: Sequence[str], o
                 "hosts_unknown",
                 CRITICAL,
                 f"{option}: no server is on {', '.join(hosts)}; the servers are on {', '.join(known)}",
-                "Name the host as Sentinel shows it, or by its name in the inventory (-i), with one of these addresses as its ansible_host or "
-                "redis_ha_address.",
+                NAME_THE_HOST,
             )
         ]
     )

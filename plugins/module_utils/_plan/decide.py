@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from .._checks.deployment_state import Situation, deployment_state
 from .._checks.diagnosis import diagnose, diagnosed
+from .._checks.hosts import NAME_THE_HOST
 from .._checks.master import (
     check_last_copies,
     check_master_node,
@@ -223,7 +224,7 @@ def _require_known_hosts(snapshot: Snapshot, request: Request) -> None:
             refusal(
                 "avoid_unknown",
                 f"no server of {request.master_name} is on {', '.join(request.avoid)}; its servers are on {hosts}",
-                "Name the host as Sentinel shows it. All addresses of a host may be given (ansible_all_ipv4_addresses): one of them must be among these.",
+                NAME_THE_HOST,
             )
         ]
     )

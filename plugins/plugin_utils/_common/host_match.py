@@ -8,7 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from .text import listed
@@ -17,17 +17,21 @@ ADDRESS = "redis_ha_address"
 """The host variable for the address that Sentinel shows. It is needed if that is neither the host's name nor its ``ansible_host``."""
 
 
-def host_addresses(hostvars: Mapping[str, Mapping[str, Any]]) -> dict[str, list[str]]:
+def host_addresses(
+    hostvars: Mapping[str, Mapping[str, Any]], servers: Iterable[str] | None = None
+) -> dict[str, list[str]]:
     """Inventory host -> the names and addresses by which Sentinel may show it.
 
     Args:
         hostvars: The variables of each host of the inventory.
+        servers: If given, only the hosts that these ``host:port`` name are looked at.
     """
+    named = None if servers is None else {server.rpartition(":")[0] for server in servers}
     return {
         str(name): list(
             dict.fromkeys([*listed(values.get(ADDRESS)), *listed(values.get("ansible_host")), str(name)]),
         )
-        for name, values in ((name, hostvars[name]) for name in hostvars)
+        for name, values in ((name, hostvars[name]) for name in hostvars if named is None or name in named)
     }
 
 
@@ -50,3 +54,16 @@ def hosts_of(address: str, hosts: Mapping[str, Iterable[str]]) -> list[str]:
 def host_of(address: str, hosts: Mapping[str, Iterable[str]]) -> str:
     """The inventory host that a server runs on, the first if there are several; empty if no host has its address. The arguments are as for ``hosts_of``."""
     return next(iter(hosts_of(address, hosts)), "")
+
+
+def as_listed(address: str, servers: Collection[str], hosts: Mapping[str, Iterable[str]]) -> str:
+    """The server that ``host:port`` means if its host is a name of the inventory; the address itself if it is among the servers, or means none.
+
+    Args:
+        address: What the operator has named.
+        servers: The servers as Sentinel shows them.
+        hosts: What ``host_addresses`` returned.
+    """
+    name, _colon, port = address.rpartition(":")
+    meant = (it for it in servers if it.endswith(f":{port}") and name in hosts_of(it, hosts))
+    return address if address in servers else next(meant, address)

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .._common.host_match import host_of, hosts_of
+from .._common.host_match import as_listed, host_of, hosts_of
 from .._common.results import NOT_KNOWN_WHY, Result, unless_skipped, waive
 from .._common.text import address, listed
 from .._terminal.drill import drill_lines
@@ -35,7 +35,7 @@ def refusal(seen: Result) -> str:
     if seen.get("not_after") and str(seen["now"]) >= str(seen["not_after"]):
         return f"It is past not_after ({seen['not_after']}). Run again in the next window. Nothing was done."
     master = address_in(seen.get("precheck"))
-    if master and master != expected:
+    if master and master != _expected(seen):
         return f"The master is {master}, not {expected} as expected. Somebody moved the master: look again. Nothing was done."
     if not seen.get("host") and len(names := hosts_of(expected, seen.get("hosts") or {})) > 1:
         return f"In the inventory {' and '.join(names)} have the address of {expected}. Name the right one in drill_host. Nothing was done."
@@ -45,6 +45,13 @@ def refusal(seen: Result) -> str:
             "redis_ha_address. Nothing was done."
         )
     return ""
+
+
+def _expected(seen: Result) -> str:
+    """``expected_master`` as Sentinel shows it, if the operator has named a host of the inventory."""
+    return as_listed(
+        str(seen.get("expected_master") or ""), [address_in(seen.get("precheck"))], seen.get("hosts") or {}
+    )
 
 
 def host_to_stop(seen: Result) -> str:
@@ -89,14 +96,14 @@ def conclude(seen: Result) -> dict[str, Any]:
         "changed": bool(unless_skipped(seen.get("stop"))),
         "master_name": seen.get("master_name"),
         "proven": not failed and bool(new),
-        "old_master": str(seen.get("expected_master") or "") or None,
+        "old_master": _expected(seen) or None,
         "new_master": new or None,
         "stopped_at": watch.get("stopped_at"),
         "figures_ms": watch.get("figures_ms") or {},
         "write_gap_ms": watch.get("write_gap_ms"),
         "missing_bytes": watch.get("missing_bytes"),
         "timeline": list(watch.get("timeline") or ()),
-        "given_back": address(back.get("new_master")) == seen.get("expected_master") if back else None,
+        "given_back": address(back.get("new_master")) == _expected(seen) if back else None,
         "planned": planned(back, str(seen.get("history") or ""), str(seen.get("master_name") or "")),
         "error": (watch.get("error") or "drill_failed") if failed else None,
         "msg": _message(seen) if failed else "",

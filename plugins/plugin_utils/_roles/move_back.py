@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .._common.host_match import host_part
+from .._common.host_match import as_listed, host_part
 from .._common.results import Result
 from .rolling.order import RefusalError
 from .rolling.state_file import read_record
@@ -23,11 +23,15 @@ def way_back(seen: Result) -> dict[str, Any]:
     Each host is drained by a run of its own, because a master from another host may have to move to it.
 
     Args:
-        seen: ``targets`` (name -> ``host:port``), ``state`` (text of a state file, for a run without targets), ``masters`` of topology_info.
+        seen: ``targets`` (name -> ``host:port``), ``state`` (text of a state file, for a run without targets), ``masters`` of topology_info,
+            ``hosts`` (inventory host -> its addresses).
     """
     nothing: dict[str, Any] = {"refusal": "", "drains": [], "planned": [], "lines": []}
-    wanted = dict(seen.get("targets") or {})
     masters = seen.get("masters") or {}
+    wanted = {
+        name: as_listed(str(target), _nodes(masters.get(name) or {}), seen.get("hosts") or {})
+        for name, target in (seen.get("targets") or {}).items()
+    }
     try:
         wanted = wanted or dict(read_record(seen.get("state")).masters)
         if not wanted:
@@ -54,6 +58,10 @@ def way_back(seen: Result) -> dict[str, Any]:
     }
 
 
+def _nodes(master: Result) -> list[str]:
+    return [row["address"] for row in master.get("nodes") or ()]
+
+
 def _refuse_unknown_target(name: str, address: str, masters: Mapping[str, Result]) -> None:
     """Refuse a master, or a target for it, that the Sentinels do not know.
 
@@ -64,5 +72,5 @@ def _refuse_unknown_target(name: str, address: str, masters: Mapping[str, Result
         raise RefusalError(f"No Sentinel knows a master {name}.")
     if not masters[name].get("master"):
         raise RefusalError(f"The Sentinels do not report one master of {name}.")
-    if address not in {row["address"] for row in masters[name].get("nodes") or ()}:
+    if address not in _nodes(masters[name]):
         raise RefusalError(f"{name} has no node {address}.")

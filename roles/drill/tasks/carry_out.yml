@@ -5,7 +5,7 @@
 - name: Record the intent
   redis_ha.sentinel.record_moves:
     window: "{{ __drill_run }}"
-    planned: [{old_master: "{{ __drill_options.expected_master }}"}]
+    planned: [{old_master: "{{ precheck_result.snapshot.master }}"}]
   when: __drill_options.history_file | length > 0
 
 - name: Create a temporary directory

@@ -9,6 +9,7 @@ __move_back_state: "{{ query('ansible.builtin.file', __move_back_path, errors='i
 __move_back_no_state: "{{ 'unreadable' if __move_back_path is ansible.builtin.exists else '' }}"
 __move_back_seen:
   targets: "{{ __move_back_options.targets }}"
+  hosts: "{{ hostvars | redis_ha.sentinel.host_addresses(__move_back_options.targets.values() | list) }}"
   state: "{{ __move_back_state if __move_back_options.state_file else '' }}"
   masters: "{{ __move_back_topology.masters | default({}) }}"
 # This uses the snapshot before the moves. From a later one it would follow that there is nothing to do.

@@ -68,6 +68,8 @@ BACK = {
     [
         ({}, ""),
         ({"precheck": {}}, ""),
+        ({"expected_master": "redis-1:6379"}, ""),
+        ({"expected_master": "redis-1:6380"}, "not redis-1:6380 as expected"),
         (
             {"allowed": False},
             "Set drill: true (drill_allowed in a role or a survey) if this deployment may be disrupted",

@@ -1,0 +1,24 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which server an operator means by a name of the inventory."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.host_match import as_listed, host_addresses
+
+HOSTS = {"a": ["10.0.0.1", "a"], "b": ["10.0.0.1", "b"], "six": ["2001:db8::1", "six"]}
+SERVERS = ["10.0.0.1:1", "10.0.0.1:2", "b:2", "[2001:db8::1]:1"]
+
+
+@pytest.mark.parametrize(
+    ("named", "meant"),
+    [("a:2", "10.0.0.1:2"), ("b:2", "b:2"), ("six:1", "[2001:db8::1]:1"), ("a:3", "a:3"), ("c:1", "c:1"), ("", "")],
+)
+def test_a_name_means_the_server_on_its_host_unless_sentinel_shows_that_name(named, meant):
+    assert as_listed(named, SERVERS, HOSTS) == meant
+
+
+def test_only_the_hosts_that_are_named_are_looked_at():
+    assert host_addresses({"a": {"ansible_host": "10.0.0.1"}, "b": None}, ["a:1", "c:1"]) == {"a": HOSTS["a"]}
