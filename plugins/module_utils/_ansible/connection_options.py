@@ -68,6 +68,7 @@ OPTIONS = {
             "An IPv6 address is written C([address]:port). Commas, semicolons, blanks and line ends separate. C(host port), URLs such as "
             "C(redis+sentinel://one:26379,two:26379/mymaster), pairs, and mappings with C(host) and C(port) are read, too. A URL with a password is "
             "refused.",
+            "Here and in every other option that names a host or a server, a module also takes hosts and groups of the inventory.",
             "All Sentinels that are known must answer, whichever are named here.",
         ),
         default=["127.0.0.1:26379"],

@@ -58,7 +58,7 @@ def folder(deployment: Deployment, workspace: Workspace) -> Path:
     """The folder in which the commands run. It holds what the pages assume there: a checkout, and the files that they show or mention."""
     checkout = workspace.folder / "checkout"
     shutil.copytree(CHECKOUT, checkout, ignore=shutil.ignore_patterns(".*", "__pycache__", "output", "*.tar.gz"))
-    source = next(block for block in BLOCKS if block.page == "docs/inventory.md")
+    source = next(block for block in BLOCKS if block.text.startswith("# sentinel.yml"))
     (checkout / "sentinel.yml").write_text(with_addresses(deployment, source.text))
     rows = (f"redis-{host[-1]} ansible_host={host} ansible_connection=local" for host in HOSTS)
     (checkout / "inventory").write_text(

@@ -6,13 +6,19 @@
 from __future__ import annotations
 
 import json
+import re
 import socket
+from dataclasses import replace
 
 import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
 
 from lab import Deployment
 from lab.adhoc import read_results
+from lab.modules import run_module
+from lab.pages import blocks, command_of_a_page, with_addresses
 from lab.playbooks import as_awx_writes
+from lab.ports import PortReservation
 
 pytestmark = pytest.mark.timeout(600)
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
@@ -183,18 +189,41 @@ def alias(process):
     return f"{ALIASES[host(process)]}:{process.port}"
 
 
-def test_a_playbook_takes_the_names_of_the_inventory(site, workspace, tmp_path):
-    old, (avoided, wanted) = site.master("search"), site.replicas("search")
-    given = {
-        "sentinels": alias(site.sentinels[0]),
-        "master_name": "search",
-        "expected_master": alias(old),
-        "avoid": f"{ALIASES[host(old)]},{ALIASES[host(avoided)]}",
+class OnePortForSentinels(Deployment):
+    """As on real hosts, all Sentinels listen on the same port."""
+
+    def _new_place(self, name, index, offset):
+        place = super()._new_place(name, index, offset)
+        if name is None and index == 0:
+            self.sentinel_port = place.port
+        return replace(place, port=self.sentinel_port) if name is None else place
+
+
+def test_the_inventory_of_the_manual_with_its_aliases_and_its_vault(workspace):
+    passwords = {"vault_redis_password": "of-the-nodes", "vault_sentinel_password": "of-the-sentinels"}
+    logins = {
+        "node_config": ["requirepass of-the-nodes", "masterauth of-the-nodes"],
+        "sentinel_config": ["requirepass of-the-sentinels"],
+        "sentinel_master_config": ["sentinel auth-pass {name} of-the-nodes"],
+        "node_auth": (None, "of-the-nodes"),
+        "sentinel_auth": (None, "of-the-sentinels"),
     }
-    status, output = play(workspace, "failover", inventory(workspace, tmp_path), extra(tmp_path, **given, **QUICK))
-    assert status == 0, output
-    assert site.master("search") is wanted
-    site.wait_ready()
+    with OnePortForSentinels("redis-7.0", host=HOSTS, **logins) as site:
+        site.ask_every_second()
+        for block in blocks():
+            if named := re.match(r"# (site/\S+)", block.text):
+                file = workspace.folder / named[1]
+                file.parent.mkdir(parents=True, exist_ok=True)
+                file.write_text(with_addresses(site, block.text).replace("26379", str(site.sentinels[0].port)))
+        secret = VaultLib().encrypt(json.dumps(passwords), VaultSecret(b"open"))
+        (workspace.folder / "site/group_vars/all/vault.yml").write_bytes(secret)
+        (workspace.home / ".vault-password").write_text("open")
+        status, output = workspace.type(
+            command_of_a_page("ansible-playbook redis_ha.sentinel.failover -i site/hosts.yml")
+        )
+        assert status == 0, output
+        assert host(site.master()) != HOSTS[0]
+    assert "of-the-" not in output
 
 
 def test_an_ad_hoc_command_takes_hosts_and_groups_of_the_inventory(site, workspace, tmp_path):
@@ -237,3 +266,30 @@ def test_a_drain_and_its_failback_take_the_names_of_the_inventory(site, workspac
     assert status == 0, output
     assert {name: site.master(name) for name in NAMES} == old
     site.wait_ready()
+
+
+@pytest.fixture
+def nobody():
+    """An address_map that leads the default address to a port on which nothing listens, whatever runs on this machine."""
+    with PortReservation() as ports:
+        yield {"127.0.0.1:26379": f"127.0.0.1:{ports.take()}"}
+
+
+@pytest.mark.parametrize("module", ["failover", "status_info", "forget"])
+def test_a_module_says_that_no_sentinel_was_given_only_if_none_was(nobody, module):
+    options = {"address_map": nobody, **({"master_name": "shop"} if module == "failover" else {})}
+    result = run_module(module, **options)
+    assert result["error"] == "sentinel_unreachable"
+    assert "no Sentinel was given" in result["msg"]
+    assert result["remedy"].startswith("Name a Sentinel as host:port")
+    for named in ({"sentinels": "127.0.0.1:26379"}, {"environment": {"REDIS_SENTINELS": "127.0.0.1:26379"}}):
+        assert run_module(module, **options, **named)["remedy"].startswith("Start it")
+
+
+def test_a_playbook_says_how_to_give_a_sentinel(nobody, workspace, tmp_path):
+    hosts = inventory(workspace, tmp_path, redis_ha_address_map=nobody, master_name="shop")
+    status, output = play(workspace, "precheck", hosts)
+    assert status == 2
+    assert "no Sentinel was given" in output
+    assert "Start it" not in output
+    assert "-e sentinels=" in output
