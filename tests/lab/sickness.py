@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 import contextlib
+import re
+import shlex
 import socket
 from collections.abc import Iterator
 from pathlib import Path
@@ -72,3 +74,10 @@ def cut_off(node: Process) -> Iterator[dict[str, str]]:
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         yield {node.address: f"127.0.0.1:{closed.getsockname()[1]}"}
+
+
+def printed(remedy: str) -> tuple[str, dict[str, str]]:
+    """The module and the options of the command in a remedy."""
+    found = re.search(r"ansible localhost -m redis_ha\.sentinel\.(\w+) -a ('[^']*')", remedy)
+    assert found, remedy
+    return found[1], dict(word.split("=", 1) for word in shlex.split(found[2])[0].split())

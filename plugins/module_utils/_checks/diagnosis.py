@@ -15,14 +15,16 @@ from typing import NamedTuple
 
 from .._model.errors import FailoverError, RefusedError
 from .._model.identity import holds_data, own_nodes
-from .._model.request import Request, command
+from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .deployment_state import DeploymentState, Situation, deployment_state
 from .eligibility import assess_replicas
 from .master import has_restarted_as_replica
+from .next_commands import failover_command, recover_command
 from .node_remedies import FIX_THE_DISK, has_own_writes, node_remedy
 from .node_state import Condition, NodeState, node_state, why_cannot_save
 from .result import CRITICAL, OK, Check
+from .stuck_leader import stuck_leader_in
 
 _OF_SENTINELS = {
     *("sentinels_missing", "sentinel_unreachable", "sentinels_disagree", "sentinels_apart", "no_quorum"),
@@ -92,8 +94,8 @@ def diagnose(snapshot: Snapshot, request: Request | None = None) -> Diagnosis | 
 def diagnosed(snapshot: Snapshot, error: FailoverError, request: Request | None = None) -> FailoverError:
     """A refusal that begins with the state of the deployment. Its code stays, and ``seen`` keeps every reason."""
     found = diagnose(snapshot, request)
-    if found is None or deployment_state(snapshot).situation == Situation.FAILOVER_STUCK:
-        # The result of a run names a stuck failover itself, also one that gets stuck later.
+    if found is None or (request is not None and stuck_leader_in(snapshot)):
+        # The result of a move names a stuck failover itself, also one that gets stuck later.
         return error
     message, remedy = error.message, error.remedy
     if found.explains(error.code):
@@ -123,11 +125,11 @@ def _if_refusing(snapshot: Snapshot, request: Request) -> str:
         return ""
     if not _has_eligible_replica(snapshot, request):
         return FIX_THE_DISK
-    return f"{FIX_THE_DISK} Or move the master away: {_failover(snapshot, request)}"
+    return f"{FIX_THE_DISK} Or move the master away: {failover_command(snapshot, request)}"
 
 
 def _if_two_masters(snapshot: Snapshot, state: DeploymentState) -> str:
-    choose = f"To see what each node has and to choose the master, run: {_recover(snapshot)}"
+    choose = f"To see what each node has and to choose the master, run: {recover_command(snapshot)}"
     others = [snapshot.node(it) for it in state.masters if not snapshot.same(it, snapshot.master_address)]
     named = snapshot.node(snapshot.master_address)
     if named is None or not named.is_master:
@@ -144,11 +146,17 @@ def _without_master(snapshot: Snapshot, state: DeploymentState, request: Request
     if state.situation == Situation.MASTER_LOADING:
         if not any(holds_data(it) and not it.is_master for it in own_nodes(snapshot)):
             return "Wait until it has loaded its data."
-        return f"This is urgent: once it has loaded its files, the replicas copy them and lose every newer write. Run at once: {_recover(snapshot)}"
-    if state.situation == Situation.FAILOVER_STUCK or _is_half_moved(snapshot):
+        return f"This is urgent: once it has loaded its files, the replicas copy them and lose every newer write. Run at once: {recover_command(snapshot)}"
+    if stuck := stuck_leader_in(snapshot):
+        return stuck.remedy
+    if _is_half_moved(snapshot):
         return ""
     if state.situation == Situation.NO_MASTER:
-        return f"Do not make it a master by hand: the others would copy its data. To promote the node with the newest data, run: {_recover(snapshot)}"
+        return f"Do not make it a master by hand: the others would copy its data. To promote the node with the newest data, run: {recover_command(snapshot)}"
+    return _if_sentinels_are_wrong(snapshot, state)
+
+
+def _if_sentinels_are_wrong(snapshot: Snapshot, state: DeploymentState) -> str:
     if any(snapshot.same(it, state.masters[0]) for it in state.reported):
         # Why some Sentinels differ from the others is the finding of ``sentinels_agree``.
         return ""
@@ -156,7 +164,7 @@ def _without_master(snapshot: Snapshot, state: DeploymentState, request: Request
     dead = (
         f"Do not start {named.address} yet: it would be a second master. " if named.condition == Condition.DEAD else ""
     )
-    return f"{dead}To lead the Sentinels to {state.masters[0]}, run: {_recover(snapshot)}"
+    return f"{dead}To lead the Sentinels to {state.masters[0]}, run: {recover_command(snapshot)}"
 
 
 def _is_half_moved(snapshot: Snapshot) -> bool:
@@ -171,10 +179,10 @@ def _is_half_moved(snapshot: Snapshot) -> bool:
 def _if_dead(snapshot: Snapshot, request: Request) -> str:
     can_fail_over = _has_majority(snapshot) and all(view.quorum_ok for view in snapshot.monitoring_sentinels)
     if snapshot.master_address is None or not can_fail_over or not _has_eligible_replica(snapshot, request):
-        return f"{DO_NOT_START} Sentinel cannot replace it. To promote the node with the newest data, run: {_recover(snapshot)}"
+        return f"{DO_NOT_START} Sentinel cannot replace it. To promote the node with the newest data, run: {recover_command(snapshot)}"
     return (
         f"{DO_NOT_START} Sentinel replaces it after {snapshot.down_after_ms // 1000} s of silence. To promote a replica sooner, without the writes"
-        f" that were not replicated, run: {_failover(snapshot, request, 'plain')}"
+        f" that were not replicated, run: {failover_command(snapshot, request, 'plain')}"
     )
 
 
@@ -187,39 +195,6 @@ def _has_eligible_replica(snapshot: Snapshot, request: Request) -> bool:
         it.eligible and node_state(snapshot, it.address).condition != Condition.DEAD
         for it in assess_replicas(snapshot, request.max_lag_bytes)
     )
-
-
-def _failover(snapshot: Snapshot, request: Request, strategy: str = "") -> str:
-    answering = [view.address for view in snapshot.reachable_sentinels]
-    return command(
-        "failover",
-        answering,
-        snapshot.master_name,
-        expected_master=snapshot.master_address,
-        strategy=strategy,
-        min_sentinels=len(answering) if len(answering) < len(snapshot.sentinels) else None,
-        target=request.target,
-        avoid=",".join(request.avoid),
-        waivers=",".join(request.waivers),
-        rewrite_config="" if request.rewrite_config else "false",
-    )
-
-
-def _recover(snapshot: Snapshot) -> str:
-    minority = not _has_majority(snapshot)
-    text = command(
-        "recover",
-        [view.address for view in snapshot.monitoring_sentinels],
-        snapshot.master_name,
-        min_sentinels=len(snapshot.monitoring_sentinels) if minority else None,
-        accept_loss="true" if minority else "",
-    )
-    more = []
-    if not any(view.replicas for view in snapshot.monitoring_sentinels) and not deployment_state(snapshot).masters:
-        more.append("The Sentinels list no replica, so add nodes=HOST:PORT,... with every data node.")
-    if minority:
-        more.append("First make sure that the other Sentinels are down: if they have a master, its writes are lost.")
-    return " ".join([text, *more])
 
 
 def state_result(snapshot: Snapshot) -> dict[str, str]:

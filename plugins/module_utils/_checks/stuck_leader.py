@@ -14,6 +14,7 @@ from collections.abc import Mapping, Sequence
 from .._model.address import Address
 from .._model.replies import MasterEntry
 from .._model.snapshot import Snapshot
+from .next_commands import recover_command
 from .result import Check, refusal
 
 
@@ -33,10 +34,8 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
                 "no_failover",
                 f"No node takes writes: the new master {master} is down, and Sentinel {leader} stays in the state reconf_slaves until it is back."
                 " Without this Sentinel the others are too few to replace it",
-                f"Waiting does not help, and do not start it yet: the replicas would copy what it had saved last. Send SENTINEL FAILOVER {entry.name}"
-                f" to Sentinel {next(iter(others))}: it promotes another replica, and writes that only {master} had are lost. Only if it then"
-                f" reports {entry.address}, which the leader still watches, send SENTINEL RESET {entry.name} to Sentinel {leader} at once."
-                " The module forget cannot do that: it refuses during a failover.",
+                "Waiting does not help, and do not start it yet: the replicas would copy what it had saved last. To promote the node with the newest"
+                f" data, run: {recover_command(snapshot, list(replies))}",
             )
     return None
 

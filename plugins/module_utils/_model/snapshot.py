@@ -169,7 +169,8 @@ class Snapshot:
     heard to say on a node. The module listens only on nodes whose connections do not fit what the Sentinels tell. ``master_hosts`` maps
     the name of every master that the Sentinels monitor to its host. It is filled if the Sentinels were asked for their other masters. ``stuck`` has
     the replicas that did not keep up while the module waited for them, each with what was seen. ``unlisted_sentinels`` has the addresses in the option
-    ``sentinels`` that do not answer and that no Sentinel lists. They count for nothing.
+    ``sentinels`` that do not answer and that no Sentinel lists. They count for nothing. ``connection`` has the options with which the
+    servers were reached, for the commands that remedies print. The value of a secret is empty.
     """
 
     master_name: str
@@ -181,6 +182,7 @@ class Snapshot:
     master_hosts: Mapping[str, Host] = field(default_factory=dict)
     stuck: Mapping[Address, str] = field(default_factory=dict)
     unlisted_sentinels: tuple[SentinelView, ...] = ()
+    connection: Mapping[str, str] = field(default_factory=dict)
 
     def identity(self, address: Address) -> Address:
         return self.identities.get(address, address)

@@ -15,6 +15,7 @@ import redis
 from lab import Deployment, Process
 from lab.disturbed_run import run_with
 from lab.modules import run_in_subprocess, run_module
+from lab.sickness import fill, printed
 from lab.unwritable import unwritable_files
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
@@ -229,11 +230,10 @@ def test_a_joined_failover_keeps_mapped_addresses_to_itself_and_saves_the_roles(
         assert_roles_are_saved(deployment)
 
 
-@pytest.mark.parametrize("back_to_old", [True, False])
-def test_a_leader_that_waits_for_a_dead_new_master_is_named_with_a_way_out_that_works(back_to_old: bool) -> None:
+def test_a_leader_that_waits_for_a_dead_new_master_is_named_with_a_way_out_that_works() -> None:
     with Deployment("redis-7.0", host=HOSTS) as deployment:
-        old, (leader, dying, last) = deployment.master(), deployment.sentinels
-        old.command("CONFIG", "SET", "replica-priority", 100 if back_to_old else 300)
+        leader, dying, last = deployment.sentinels
+        fill(deployment)
         for sentinel in deployment.sentinels:
             sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", 2000)
         new, other = begin_failover_that_lingers(deployment, leader)
@@ -247,15 +247,9 @@ def test_a_leader_that_waits_for_a_dead_new_master_is_named_with_a_way_out_that_
         later = ask(deployment)
         for result in (joined, later):
             assert result["msg"].startswith(f"No node takes writes: the new master {new.address} is down"), result
-            assert f"Send SENTINEL FAILOVER mymaster to Sentinel {last.address}" in result["remedy"]
-            assert (
-                f"{old.address}, which the leader still watches, send SENTINEL RESET mymaster to Sentinel {leader.address}"
-                in result["remedy"]
-            )
-        master = old if back_to_old else other
-        last.command("SENTINEL", "FAILOVER", "mymaster")
-        deployment.wait_for(lambda: named_by(last) == master.address, 30, "the promotion")
-        if back_to_old:
-            assert named_by(leader) == new.address
-            leader.command("SENTINEL", "RESET", "mymaster")
-        deployment.wait_for(lambda: named_by(leader) == deployment.master().address == master.address, 30, "one master")
+            assert result["remedy"].startswith("Waiting does not help, and do not start it yet")
+        module, options = printed(later["remedy"])
+        assert (module, printed(joined["remedy"])[0]) == ("recover", "recover")
+        recovered = run_module(module, **options)
+        assert not recovered.get("failed"), recovered["msg"]
+        deployment.wait_for(lambda: named_by(leader) == named_by(last) == deployment.master().address, 30, "one master")

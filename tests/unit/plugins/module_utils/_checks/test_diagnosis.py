@@ -41,7 +41,7 @@ SICK: dict[str, tuple[Snapshot, str]] = {
         f"{RECOVER} 'sentinels={L2} master_name=mymaster min_sentinels=1 accept_loss=true' First make sure",
     ),
     "no replica is listed": (
-        dead_master(replicas=()),
+        snapshot(views(master=SILENT, replicas=()), [unreachable(OM)]),
         f"{RECOVER} '{ALL}' The Sentinels list no replica, so add nodes=",
     ),
     "links down for too long": (

@@ -32,7 +32,7 @@ def test_it_is_named_only_if_waiting_does_not_help(
     replies = {it: (replace(entry, address=R, flags=frozenset(flags)), R) for it in others}
     check = stuck_leader(Snapshot(NAME, (), ()), {L0: (replace(entry, address=OM, failover_state=state), R), **replies})
     assert (check is not None) is is_stuck
-    assert check is None or f"Send SENTINEL FAILOVER {NAME} to Sentinel {L1}" in check.remedy
+    assert check is None or f"recover -a 'sentinels={L0},{L1}" in check.remedy
 
 
 def test_a_node_that_answers_is_not_called_dead_for_its_role() -> None:

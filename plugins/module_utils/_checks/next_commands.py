@@ -1,0 +1,52 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The commands that remedies print, with every option that they need. A secret is named, and never printed.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from .._model.address import Address
+from .._model.request import Request, command
+from .._model.snapshot import Snapshot
+
+
+def failover_command(snapshot: Snapshot, request: Request, strategy: str = "") -> str:
+    """The command that moves the reported master as ``request`` asks, with the Sentinels that answer."""
+    answering = [view.address for view in snapshot.reachable_sentinels]
+    return _command(
+        snapshot,
+        "failover",
+        answering,
+        expected_master=snapshot.master_address,
+        strategy=strategy,
+        min_sentinels=len(answering) if len(answering) < len(snapshot.sentinels) else None,
+        target=request.target,
+        avoid=",".join(request.avoid),
+        waivers=",".join(request.waivers),
+        rewrite_config="" if request.rewrite_config else "false",
+    )
+
+
+def recover_command(snapshot: Snapshot, answering: Sequence[Address] = ()) -> str:
+    """The command that recovers a deployment. ``answering`` has the Sentinels that answer, if that is known from a later poll."""
+    sentinels = answering or [view.address for view in snapshot.monitoring_sentinels]
+    minority = 2 * len(sentinels) <= len(snapshot.sentinels)
+    options = {"min_sentinels": len(sentinels), "accept_loss": "true"} if minority else {}
+    words = [_command(snapshot, "recover", sentinels, **options)]
+    listed = any(view.replicas for view in snapshot.monitoring_sentinels)
+    if not listed and not any(node.reachable for node in snapshot.nodes):
+        words.append("The Sentinels list no replica, so add nodes=HOST:PORT,... with every data node.")
+    if minority:
+        words.append("First make sure that the other Sentinels are down: if they have a master, its writes are lost.")
+    return " ".join(words)
+
+
+def _command(snapshot: Snapshot, module: str, sentinels: Sequence[Address], **options: object) -> str:
+    text = command(module, sentinels, snapshot.master_name, **options, **snapshot.connection)
+    secrets = [name for name, value in snapshot.connection.items() if not value]
+    return f"{text} Give it {' and '.join(secrets)} as for this run." if secrets else text
