@@ -98,7 +98,7 @@ def test_it_lasts_over_a_restart_or_a_note_says_so(deployment: Deployment) -> No
     with unwritable_files(deployment):
         result = cordon(deployment, unsaved)
     assert (result["changed"], result["error"]) == (True, None), result
-    assert any(note.startswith(f"after a restart {unsaved.address} has the priority of") for note in result["notes"])
+    assert any(note.startswith(f"after a restart, {unsaved.address} takes the priority") for note in result["notes"])
     for node in (saved, unsaved):
         node.restart()
     assert (priority(saved), priority(unsaved)) == (CORDON + 100, 100)
