@@ -42,6 +42,29 @@ class ConnectionOptions:
     renamed_commands: Mapping[str, str] = field(default_factory=dict)
     is_default: bool = False
 
+    def as_options(self) -> dict[str, str]:
+        """The options, beside ``sentinels``, that another command needs to reach the same servers. The value of a secret is empty."""
+        nodes, sentinels = self.node_access, self.sentinel_access
+        tls = nodes.tls or sentinels.tls
+        plain = {
+            "redis_username": nodes.username,
+            "sentinel_username": sentinels.username,
+            "tls": nodes.tls and "true",
+            "sentinel_tls": None if bool(sentinels.tls) == bool(nodes.tls) else str(bool(sentinels.tls)).lower(),
+            "validate_certs": "false" if tls and not tls.validate_certs else None,
+            **{name: getattr(tls, name, None) for name in ("ca_certs", "client_cert_file", "client_key_file")},
+            "address_map": ",".join(f"{announced}={reached}" for announced, reached in self.address_map.items()),
+        }
+        secrets = {
+            "redis_password": nodes.password,
+            "sentinel_password": sentinels.password,
+            "renamed_commands": self.renamed_commands,
+        }
+        return {
+            **{name: str(value) for name, value in plain.items() if value},
+            **{name: "" for name, value in secrets.items() if value},
+        }
+
     def reachable(self, address: Address) -> Address:
         """The address at which this host reaches the server that Sentinel announces as ``address``."""
         reached = self.address_map.get(str(address), self.address_map.get(address.host))

@@ -387,6 +387,7 @@ def snapshot_of(
         nodes=tuple(sorted(nodes, key=lambda node: node.address)),
         identities={address: merged.get(endpoint, endpoint) for address, endpoint in endpoints.items()},
         hosts=hosts,
+        connection=pool.options.as_options(),
     )
 
 

@@ -10,6 +10,8 @@ from dataclasses import replace
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import diagnose
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import critical
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access, ConnectionOptions
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import Tls
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import warnings_of
@@ -87,6 +89,18 @@ def test_the_command_keeps_what_was_asked_for() -> None:
     with pytest.raises(RefusedError) as refused:
         decide(dead_master(1), request)
     assert refused.value.remedy.endswith(f"target={S} avoid={OM.host} waivers=takeover_users rewrite_config=false'")
+
+
+def test_the_command_has_the_options_of_the_connection_and_no_secret() -> None:
+    tls = Tls(validate_certs=False, ca_certs="/etc/ca.pem")
+    options = ConnectionOptions((L0,), Access(), Access("ops", "hunter2", tls), address_map={"a:1": "b:2", "c": "d"})
+    found = diagnose(replace(dead_master(replicas=()), connection=options.as_options()))
+    assert found is not None
+    assert (
+        f"'{ALL} redis_username=ops tls=true sentinel_tls=false validate_certs=false ca_certs=/etc/ca.pem address_map=a:1=b:2,c=d'"
+        " Give it redis_password as for this run."
+    ) in found.remedy
+    assert "hunter2" not in found.remedy
 
 
 def test_a_refusal_of_the_request_keeps_its_remedy() -> None:

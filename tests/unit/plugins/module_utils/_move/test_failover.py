@@ -1541,7 +1541,7 @@ def test_a_master_that_an_interrupted_run_demoted_is_not_called_the_master(reque
     result = run(world, **request_of)
     assert masters(world) == []
     assert (result["outcome"], result["error"], result["new_master"]) == ("refused", "master_is_replica", None)
-    assert f"says it is a replica of {R}" in result["msg"]
+    assert f"which is a replica of {R}" in result["msg"]
 
 
 # ---- a Sentinel comes back and has not heard yet -----------------------------------------------------------------------

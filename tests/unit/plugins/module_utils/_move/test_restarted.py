@@ -260,7 +260,9 @@ def test_the_old_master_is_not_told_to_copy_an_empty_replica_that_sentinel_has_p
     assert f"{OM} still has its data, and follows itself" in result["msg"]
     second = run(world, target=R)
     assert not second["repaired"], "a second run leaves it alone, too"
-    assert any(note.startswith(f"{OM} follows itself, and has data that the master") for note in second["notes"])
+    assert any(
+        note.startswith(f"warning: {OM} follows itself, and has data that the master") for note in second["notes"]
+    )
     assert run(world)["error"] == "last_copy", "no move overwrites it"
     world.advance(5)
     assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
