@@ -19,6 +19,7 @@ from ..plugin_utils._action.report import artifact_of, save, wanted_name
 from ..plugin_utils._action.window import WindowAction
 from ..plugin_utils._common.display import show_lines
 from ..plugin_utils._common.text import listed
+from ..plugin_utils._guard.approval import PlannedMove, artifacts
 from ..plugin_utils._guard.catalog import own_specs
 from ..plugin_utils._guard.variables import evaluate
 from ..plugin_utils._report.files import ENDINGS, distinct, file_name
@@ -27,7 +28,7 @@ from ..plugin_utils._report.moves import moves_report
 from ..plugin_utils._roles import history, pending
 from ..plugin_utils._roles.failback import origins, resume
 from ..plugin_utils._roles.move import BEGUN, Move, shared_notes
-from ..plugin_utils._roles.window import Verdict, history_of, judge, labelled, read_window, verdict_lines
+from ..plugin_utils._roles.window import Verdict, concerned, history_of, judge, labelled, read_window, verdict_lines
 from ..plugin_utils._terminal.failover import failover_lines
 
 REPORT_OPTIONS = ("title", "operator", "job", "directory", "name", "formats")
@@ -61,7 +62,7 @@ class ActionModule(WindowAction):
         ]
         if self._task.args.get("show", True):
             show_lines(self._display, self._task, self.variables, lines)
-        artifact = self._artifact(verdict, files)
+        artifact, plan = self._artifact(verdict, files), self._plan(verdict)
         failures = [window.failure or verdict.headline, *filter(None, problems)]
         return {
             "msg": [printable(line) for line in lines],
@@ -70,7 +71,8 @@ class ActionModule(WindowAction):
             "files": files,
             "headline": headline,
             "artifact": artifact,
-            **self._stats(artifact, pages),
+            "plan": plan,
+            **self._stats(plan, artifact, pages),
         }
 
     @property
@@ -217,11 +219,22 @@ class ActionModule(WindowAction):
         ending = {"way_back": verdict.failback or None, "report_files": dict(files)}
         return {**own, **ending} if isinstance(own, Mapping) else None
 
-    def _stats(self, artifact: Mapping[str, Any] | None, pages: Mapping[str, str]) -> dict[str, Any]:
-        """What ``set_stats`` would return. AWX passes it to the next job of a workflow."""
-        if not self.options.get("set_stats", True):
+    def _plan(self, verdict: Verdict) -> dict[str, Any]:
+        """The artifact that binds the next job. A workflow gets it whatever ``set_stats`` says, because an approval is worth nothing without it."""
+        if not self.of_awx("workflow_job_id") and not self.options.get("set_stats", True):
             return {}
-        data = {f"redis_ha_{self.author.role}": artifact} if artifact else {}
-        data.update(artifact_of(pages) if pages else {})
+        moves = verdict.window.moves if self._has_one_master else concerned(verdict.window.moves)
+        planned = (PlannedMove(it.name, it.old_master, it.destination or it.old_master) for it in moves)
+        return artifacts(self.guard, planned, has_failed=bool(verdict.window.failure))
+
+    def _stats(
+        self, plan: Mapping[str, Any], artifact: Mapping[str, Any] | None, pages: Mapping[str, str]
+    ) -> dict[str, Any]:
+        """What ``set_stats`` would return. AWX passes it to the next job of a workflow."""
+        data = dict(plan)
+        if self.options.get("set_stats", True):
+            data.update({f"redis_ha_{self.author.role}": artifact} if artifact else {})
+            data.update(artifact_of(pages) if pages else {})
         # With aggregate, Ansible would join the results of two runs into one text.
-        return {"ansible_stats": {"data": data, "per_host": bool(self.author.deployment), "aggregate": False}}
+        stats = {"data": data, "per_host": bool(self.author.deployment), "aggregate": False}
+        return {"ansible_stats": stats} if data else {}

@@ -39,6 +39,11 @@ DOCUMENTATION:
         - Whether nothing is begun if a master cannot be moved.
       type: bool
       default: false
+    approval:
+      description:
+        - What the first task of the role has found of an approved plan.
+      type: dict
+      default: {}
 
 EXAMPLES: |
   - name: Fail if a master is left

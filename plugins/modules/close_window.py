@@ -75,6 +75,10 @@ headline:
   description: The headline of the report.
   returned: always
   type: str
+plan:
+  description: The artifact that binds the next job of a workflow to a dry run. Empty if there is none.
+  returned: always
+  type: dict
 artifact:
   description: What is exported for the role.
   returned: always

@@ -24,12 +24,15 @@ def flow(
     stop_on_failure: bool = False,
     cause: str = "",
     all_masters: Result | None = None,
+    approval: Result | None = None,
 ) -> dict[str, Any]:
     """Whether to stop, why the role has failed, and the summary for the next job.
 
-    ``all_masters`` is a plan without ``master_names``, if these limit the drain.
+    ``all_masters`` is a plan without ``master_names``, if these limit the drain. ``approval`` is from the result of the role's first task.
     """
     stay = not_asked_for(plan, all_masters or {})
+    if not must_stop(plan, stop_on_failure) and (failure := not_approved(plan, approval or {})):
+        return {"stop": True, "failure": failure, "summary": drain_summary({"error": "expected_master_mismatch"}, stay)}
     if cause and not moved and not must_stop(plan, stop_on_failure):
         # Between the plan and the move, only the question to a person can fail.
         return {"stop": False, "failure": cause, "summary": drain_summary({"error": NOT_CONFIRMED}, stay)}
@@ -39,6 +42,17 @@ def flow(
         "summary": drain_summary(moved or plan, stay),
         "postscript": f"These masters were not asked for, and stay on the hosts: {', '.join(stay)}." if stay else "",
     }
+
+
+def not_approved(plan: Result, approval: Result) -> str:
+    """Why this is not the plan of an earlier dry run in the same workflow; empty if it is, or if there was none."""
+    planned = {row["name"]: row["old_master"] for row in plan["masters"] if row["outcome"] == "planned"}
+    approved = approval.get("masters", planned)
+    others = sorted(name for name in {*planned, *approved} if planned.get(name) != approved.get(name))
+    return (
+        f"These masters have moved since the approved plan was made, or cannot go where it says: {', '.join(others)}. Nothing was changed. "
+        "Launch the workflow again, and approve its new plan."
+    ) * bool(others)
 
 
 def not_asked_for(plan: Result, all_masters: Result) -> list[str]:

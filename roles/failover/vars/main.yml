@@ -12,10 +12,15 @@ __failover_runs_a_last_hook: "{{ not __failover_guard.check_mode and __failover_
 __failover_last_hook: "{{ 'failure_tasks' if __window_end.result.failure else 'after_tasks' }}"
 __failover_keeps_history: "{{ not __failover_guard.check_mode and __failover_options.history_file | length > 0 }}"
 
+# The replica that an approved plan names. If somebody has moved the master there, it is left out, so that the module refuses for expected_master.
+__failover_approved_target: "{{ __failover_guard.approval.target | default('') }}"
+__failover_master_before: "{{ precheck_result.snapshot.master | default(__failover_snapshot_before.snapshot.master | default(none)) }}"
+__failover_is_there_already: "{{ __failover_master_before == __failover_approved_target != __failover_options.expected_master }}"
+
 # What the first run of the module is asked for. If that run had no end, tasks/retry.yml asks a second run for what is left to do.
 __failover_ask: "{{ __failover_ask_first }}"
 __failover_ask_first:
-  target: "{{ __failover_options.target }}"
+  target: "{{ __failover_options.target or ('' if __failover_is_there_already else __failover_approved_target) }}"
   avoid: "{{ __failover_options.avoid }}"
   expected_master: "{{ __failover_options.expected_master }}"
 

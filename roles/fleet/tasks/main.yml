@@ -20,10 +20,11 @@
     __fleet_job: "{{ '-job' ~ awx_job_id if awx_workflow_job_id is defined else '' }}"
   run_once: true
 
-- name: Reset the results
+- name: Reset the results # noqa: var-naming[no-role-prefix]
   ansible.builtin.set_fact:
     fleet_result: {}
     __fleet_failure: {}
+    __window_end: {}
 
 - name: Process this deployment
   block:
@@ -60,6 +61,13 @@
   when:
     - __fleet_options.set_stats
     - not __fleet_guard.check_mode
+
+# The role has exported it for its host only, and AWX does not pass that on.
+- name: Export the plan
+  ansible.builtin.set_stats:
+    data: "{{ __window_end.plan }}"
+    aggregate: false
+  when: __window_end.plan | default({}) | length > 0
 
 - name: Write the fleet report
   ansible.builtin.include_role:

@@ -11,15 +11,18 @@ from __future__ import annotations
 import json
 import secrets
 import subprocess
+import time
 from collections.abc import Iterator
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from lab import Deployment, jobs
-from lab.jobs import survey_answers
+from lab import Deployment, Process, jobs
+from lab.jobs import Workflow, survey_answers
 from lab.playbooks import CommandLines, PlaybookRun, Workspace, files_with
+from lab.priorities import shown_priorities
 
 NODE_PASSWORD = f"node-{secrets.token_hex(12)}"
 SENTINEL_PASSWORD = f"sentinel-{secrets.token_hex(12)}"
@@ -38,7 +41,8 @@ def workspace() -> Iterator[Workspace]:
 def deployment() -> Iterator[Deployment]:
     """A deployment in which every server requires a password."""
     with Deployment(
-        down_after_ms=2000,
+        host=("127.0.0.2", "127.0.0.3", "127.0.0.4"),
+        down_after_ms=10_000,
         node_config=(f"requirepass {NODE_PASSWORD}", f"masterauth {NODE_PASSWORD}"),
         sentinel_config=(f"requirepass {SENTINEL_PASSWORD}", f"sentinel sentinel-pass {SENTINEL_PASSWORD}"),
         sentinel_master_config=(f"sentinel auth-pass {{name}} {NODE_PASSWORD}",),
@@ -72,40 +76,114 @@ def leaks(workspace: Workspace) -> list[str]:
     return files_with(workspace.folder, SECRETS, but=lambda path: path.name in ("command", "vault-password"))
 
 
-def test_the_workflow_checks_then_moves_the_master_that_was_approved(
+def window(deployment: Deployment, workspace: Workspace, injected: dict[str, str], **answers: Any) -> Workflow:
+    """Launch the switchover workflow."""
+    deployment.wait_ready()
+    asked = {"sentinels": ",".join(deployment.sentinel_addresses), "master_name": "mymaster"}
+    return Workflow("Sentinel maintenance window", workspace, injected, **asked, **answers)
+
+
+def test_the_workflow_plans_then_makes_the_move_that_was_approved(
     deployment: Deployment, workspace: Workspace, injected: dict[str, str]
 ) -> None:
-    old = deployment.master()
+    old, (planned, other) = deployment.master(), deployment.replicas()
+    prefer(deployment, planned)
+    # From 2.21 on, Ansible shows the arguments of a module only on request.
+    shown = {**injected, "ANSIBLE_INJECT_INVOCATION": "true"}
+    answers = {"postcheck_marker": "true", "report_title": "CHG0004711", "precheck_waivers": "", "not_after": "2h"}
+    workflow = window(deployment, workspace, shown, **answers)
     with CommandLines(SECRETS) as processes:
-        checked = workspace.run("precheck.yml", survey("precheck", deployment), environment=injected, verbosity=4)
+        (checked,) = workflow.run("precheck", verbosity=4)
         assert checked.succeeded, checked.stdout
-        assert checked.artifacts["expected_master"] == old.address
-        # Between the two jobs somebody approves the move. AWX hands the artifacts of the first job to the second as extra variables.
-        answers = survey("workflow", deployment, postcheck_marker="true", report_title="CHG0004711")
-        reports = {"report_directory": str(workspace.reports)}
-        # From 2.21 on, Ansible shows the arguments of a module only on request.
-        shown = {**injected, "ANSIBLE_INJECT_INVOCATION": "true"}
-        moved = workspace.run(
-            "failover.yml", {**answers, **reports, **checked.artifacts}, environment=shown, verbosity=4
-        )
+        assert deployment.master() is old
+        assert checked.artifacts["redis_ha_failover"]["outcome"] == "planned"
+        approved = dict(workflow.artifacts)
+        # While the approval waits, another replica becomes the first choice.
+        prefer(deployment, other)
+        (moved,) = workflow.run("failover", verbosity=4)
         assert moved.succeeded, moved.stdout
     result = moved.artifacts["redis_ha_failover"]
     assert (result["outcome"], result["lossless"]) == ("switched", True)
-    assert (result["old_master"], result["new_master"]) == (old.address, deployment.master().address)
+    assert (result["old_master"], result["new_master"]) == (old.address, planned.address)
+    assert deployment.master() is planned
     assert "CHG0004711" in Path(result["report_files"]["html"]).read_text()
+    assert [plan for name, plan in workflow.artifacts.items() if name.startswith("redis_ha_plan_of_")] == [{}], (
+        "the plan must not bind a later node, such as a failback"
+    )
     assert_events_tell_everything(moved)
     assert any("ansible-playbook" in program or "python" in program for program in processes.seen)
     assert not processes.found
-    assert len(list(workspace.folder.rglob("*.html"))) == 1
     assert not leaks(workspace)
     assert files_with(workspace.folder, SECRETS), "the search finds what is there: the runner's notes"
     deployment.wait_ready()
 
-    # The approval is too old: another node than the approved one is the master now.
-    again = workspace.run("failover.yml", {**answers, **reports, **checked.artifacts}, environment=injected)
+    # The job is relaunched, or somebody else has made the move before the approval.
+    workflow.artifacts = approved
+    (again,) = workflow.run("failover")
     assert again.status == "failed"
     assert again.artifacts["redis_ha_failover"]["error"] == "expected_master_mismatch"
+    assert deployment.master() is planned
     assert not leaks(workspace)
+
+
+def prefer(deployment: Deployment, replica: Process) -> None:
+    """Make a replica the first choice, and wait until the Sentinels know that."""
+    wanted = {node: 50 if node is replica else 100 for node in deployment.replicas()}
+    for node, priority in wanted.items():
+        node.command("CONFIG", "SET", "replica-priority", priority)
+    deployment.wait_for(
+        lambda: all(shown_priorities(deployment, node) == {it} for node, it in wanted.items()), 30, "the priorities"
+    )
+
+
+@pytest.mark.exhaustive
+def test_a_target_that_does_not_exist_fails_before_the_approval(
+    deployment: Deployment, workspace: Workspace, injected: dict[str, str]
+) -> None:
+    (checked,) = window(deployment, workspace, injected, target="127.0.0.1:1").run("precheck")
+    assert checked.status == "failed"
+    assert checked.artifacts["redis_ha_failover"]["error"] == "target_unknown"
+
+
+@pytest.mark.exhaustive
+def test_a_duration_counts_from_the_plan(
+    deployment: Deployment, workspace: Workspace, injected: dict[str, str]
+) -> None:
+    old, launched_s = deployment.master(), time.time()
+    workflow = window(deployment, workspace, injected, not_after="1h")
+    (checked,) = workflow.run("precheck")
+    assert checked.succeeded, checked.stdout
+    (plan,) = (it for name, it in workflow.artifacts.items() if name.startswith("redis_ha_plan_of_"))
+    assert launched_s - 1 <= datetime.fromisoformat(plan["not_after"]).timestamp() - 3600 <= time.time()
+    # The hour passes while the approval waits. The survey's answer is still 1h.
+    plan["not_after"] = "2026-01-31T02:00:00Z"
+    (late,) = workflow.run("failover")
+    assert (late.status, late.artifacts["redis_ha_failover"]["error"]) == ("failed", "too_late")
+    assert deployment.master() is old
+
+
+@pytest.mark.exhaustive
+def test_the_targets_of_a_failback_are_launched_through_the_api(
+    deployment: Deployment, workspace: Workspace, injected: dict[str, str]
+) -> None:
+    deployment.wait_ready()
+    target = deployment.replicas()[0]
+    sent = {"sentinels": deployment.sentinel_addresses[0], "move_back_targets": f"mymaster={target.address}"}
+    run = workspace.run(
+        "move_back.yml", jobs.launched("move_back", **sent, rewrite_config="false"), environment=injected
+    )
+    assert run.succeeded, run.stdout
+    assert deployment.master() is target
+
+
+@pytest.mark.exhaustive
+def test_the_status_job_fails_as_fail_on_says(
+    deployment: Deployment, workspace: Workspace, injected: dict[str, str]
+) -> None:
+    deployment.wait_ready()
+    sent = {"sentinels": deployment.sentinel_addresses[0], "min_sentinels": 4, "fail_on": "critical"}
+    run = workspace.run("status.yml", jobs.launched("status", **sent), environment=injected)
+    assert (run.status, run.artifacts["redis_ha_status"]["unhealthy"]) == ("failed", ["mymaster"])
 
 
 def assert_events_tell_everything(run: PlaybookRun) -> None:
