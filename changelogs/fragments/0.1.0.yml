@@ -22,6 +22,8 @@ add object.playbook:
     description: Move every master back to where it was
   - name: replace_host
     description: Replace a host without losing a write
+  - name: recover
+    description: Make the node with the newest data the only master when Sentinel cannot
   - name: drill
     description: Stop a master, time Sentinel's automatic failover, and fail back
   - name: fleet

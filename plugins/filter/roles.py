@@ -10,7 +10,7 @@ from typing import Any, Callable
 from ansible import context
 
 from ..plugin_utils._common.results import Result
-from ..plugin_utils._roles import checks, drain, drill, fleet, move_back, task_files
+from ..plugin_utils._roles import checks, drain, drill, fleet, move_back, recover, task_files
 from ..plugin_utils._roles.failover import flow as failover
 from ..plugin_utils._roles.rolling import flow as rolling
 from ..plugin_utils._roles.rolling import moves, plan
@@ -34,6 +34,7 @@ class FilterModule:
             "move_back_way": move_back.way_back,
             "postcheck_verdict": checks.postcheck,
             "precheck_verdict": checks.precheck,
+            "recover_course": recover.course,
             "rolling_connection": plan.connection,
             "rolling_course": rolling.flow,
             "rolling_end": rolling.end,

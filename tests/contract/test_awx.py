@@ -49,8 +49,9 @@ def test_a_playbook_that_moves_follows_every_answer_and_is_asked_what_a_window_n
     asked = {question["variable"] for question in SURVEYS[name]["spec"]}
     playbook = "failover" if name == "workflow" else name
     assert asked <= {variable for role in ("failover", "drain") for variable in followed(playbook, role) or ()}
-    assert asked & {"waivers", "rolling_waivers"}
-    assert asked >= {"not_after", "history_file", "report_directory", "report_title"}
+    assert asked >= {"history_file", "report_directory", "report_title"}
+    # A recovery runs no checks, and an outage has no deadline.
+    assert name == "recover" or (asked & {"waivers", "rolling_waivers"} and "not_after" in asked)
 
 
 @pytest.mark.parametrize("name", WORKFLOWS)

@@ -22,6 +22,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
     HEALTH,
     MARKER,
     MOVE,
+    RECOVER,
     REPLACE_HOST,
     REPLICA,
     SERVERS,
@@ -42,7 +43,7 @@ from tools.generate_options import generated
 
 ROOT = Path(__file__).resolve().parents[2]
 AWX = ROOT / "awx"
-ROLES = ("precheck", "postcheck", "failover", "drain", "drill", "rolling", "move_back", "replace_host")
+ROLES = ("precheck", "postcheck", "failover", "drain", "drill", "rolling", "move_back", "replace_host", "recover")
 PLAYBOOKS = (
     "status",
     "precheck",
@@ -50,6 +51,7 @@ PLAYBOOKS = (
     "drain",
     "move_back",
     "replace_host",
+    "recover",
     "rolling_maintenance",
     "drill",
     "history",
@@ -81,6 +83,7 @@ MEANING: dict[str, list[tuple[dict[str, Any], str]]] = {
         ({name: REPLICA[name] for name in ("accept_loss", "timeout", "stall_timeout")}, ""),
         ({"ports": REPLACE_HOST["ports"]}, ""),
     ],
+    "recover": [({**RECOVER, "master_name": {"type": "str"}}, "")],
     "move_back": [({name: DRAIN[name] for name in ("targets", "max_parallel", *OF_EVERY_MOVE)}, "")],
 }
 # The variables of a role that stand for no option of a module.
@@ -102,6 +105,7 @@ OWN = {
         *("services", "packages", "reboot_timeout", "resume", "not_after", *WINDOW),
     },
     "replace_host": {"old", "new", "stop_sentinel_tasks", "set_stats", "not_after", *WINDOW},
+    "recover": {"set_stats", *WINDOW},
     "move_back": {"state_file", "set_stats", "not_after", *WINDOW},
 }
 OTHERS = "redis_ha_other_variables"
@@ -311,7 +315,7 @@ def test_the_roles_decide_nothing_in_jinja() -> None:
     """Filters decide, and a role reads the decision from a field of their result. A role may still choose a text or read a switch."""
     folders = [
         ROOT / f"roles/{role}/{part}"
-        for role in ("failover", "drain", "drill", "rolling", "move_back", "replace_host", "fleet", "window")
+        for role in ("failover", "drain", "drill", "rolling", "move_back", "replace_host", "recover", "fleet", "window")
         for part in ("tasks", "vars")
     ]
     text = "".join(path.read_text() for folder in folders for path in folder.glob("*.yml"))
@@ -445,6 +449,8 @@ def variable_of(name: str) -> dict[str, Any]:
     """The rules of a variable that a survey asks for."""
     if name == "fail_on":
         return status_info.OPTIONS[name]
+    if name == "nodes":
+        return RECOVER[name]
     names = playbook_names()
     if name in names:
         return names[name][0]

@@ -95,7 +95,9 @@ def recover_and_judge(stage: Stage, seed: int) -> str:
     wanted = set().union(*keys.values())
     if first.get("failed"):
         assert first["error"] in ("target_needed", "loss_not_accepted"), first
-        assert (first["changed"], stage.keys(), stage.masters()) == (False, keys, masters), first
+        # A hello that reaches a second master during the run cannot be told from a write. Then the run is rolled back.
+        assert (first["outcome"], first["changed"]) in (("refused", False), ("aborted", True)), first
+        assert (stage.keys(), stage.masters()) == (keys, masters), first
         target = random.Random(seed).choice(masters or sorted(keys))
         result, wanted = stage.recover(nodes=nodes, target=stage.address(target), accept_loss=True), keys[target]
         lost = {stage.address(node) for node in keys if keys[node] - wanted}

@@ -317,7 +317,7 @@ class Model(Clock):
         state = {"name": NAME, "config-epoch": sentinel.epoch, "failover-state": sentinel.failover_state, "quorum": 2}
         master = self._row(sentinel.master, flags) + row(**state)
         return {
-            "MYID": str(address),
+            "MYID": sentinel_id(address),
             "MASTER": master,
             "MASTERS": [master, self._row(sentinel.other_master or NOWHERE, "master") + row(name="other")],
             "GET-MASTER-ADDR-BY-NAME": [reported.host, reported.port],
@@ -327,7 +327,7 @@ class Model(Clock):
 
     def _row(self, address: Address, flags: str) -> list[str]:
         server = self.nodes.get(address) or self.sentinels.get(address)
-        run_id = server.run_id if isinstance(server, Node) else address
+        run_id = server.run_id if isinstance(server, Node) else sentinel_id(address)
         flags += "" if server and server.alive else ",disconnected"
         return row(ip=address.host, port=address.port, runid=run_id, flags=flags, **{"last-ok-ping-reply": 100})
 
@@ -340,6 +340,10 @@ class Model(Clock):
                 sentinel.replicas = [it for it in (*sentinel.replicas, sentinel.master) if it != master]
                 sentinel.master, sentinel.failover_state, sentinel.promoted = master, "", None
         return 1
+
+
+def sentinel_id(address: Address) -> str:
+    return address.host[-1] * 40
 
 
 def _address(text: object) -> Address:

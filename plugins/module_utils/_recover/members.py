@@ -72,7 +72,7 @@ def members_of(snapshot: Snapshot, named: Collection[Address]) -> Members:
     known = listed | {node.address for node in snapshot.nodes if snapshot.identity(node.address) in given}
     strangers: dict[Address, str] = {}
     for group in _groups(snapshot):
-        if why := _why_foreign(snapshot, group, known):
+        if why := _why_foreign(snapshot, group, listed, known):
             strangers.update({node.address: why for node in group})
     for node in snapshot.nodes:
         if node.address not in listed and follows_itself(snapshot, node) and own_priority(node) == 0:
@@ -112,9 +112,14 @@ def _groups(snapshot: Snapshot) -> list[list[NodeView]]:
     return groups
 
 
-def _why_foreign(snapshot: Snapshot, group: list[NodeView], known: Collection[Address]) -> str:
+def _why_foreign(
+    snapshot: Snapshot, group: list[NodeView], listed: Collection[Address], known: Collection[Address]
+) -> str:
     if why := next(filter(None, (_why_monitored_elsewhere(snapshot, node) for node in group)), ""):
         return why
+    watched = [node.address for node in group if node.watchers and node.info.get("replica_announced") != "0"]
+    if watched and not any(node.address in listed for node in group):
+        return f"Sentinels monitor {watched[0]}, but not under this name"
     if len(group) == 1 or any(is_reported(snapshot, node) for node in group):
         return ""
     heads = [node.address for node in group if not node.reachable or replication_of(node).is_master]

@@ -15,7 +15,7 @@ ROLE_RESULTS = frozenset(
         *("report_files", "report_headline"),
         *("drill_result", "rolling_plan", "rolling_result", "move_back_result"),
         *("drain_plan", "drain_result"),
-        *("fleet_result", "replace_host_plan"),
+        *("fleet_result", "replace_host_plan", "recover_result"),
     }
 )
 """Variables in which the roles leave their results. Extra variables of these names are refused, because they would hide the results."""
@@ -37,7 +37,7 @@ INVENTORY_VARIABLES = frozenset(
 
 ARTIFACTS = frozenset(
     {
-        *("redis_ha_failover", "redis_ha_precheck", "redis_ha_status", "redis_ha_report"),
+        *("redis_ha_failover", "redis_ha_precheck", "redis_ha_status", "redis_ha_recover", "redis_ha_report"),
         *("redis_ha_drain", "redis_ha_drill", "redis_ha_rolling", "redis_ha_move_back", "redis_ha_replace_host"),
     }
 )

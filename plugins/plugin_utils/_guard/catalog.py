@@ -71,6 +71,7 @@ ROLES = {
     "rolling": Role(("move_back", "report"), _WINDOW),
     "move_back": Role(("report",), _WINDOW),
     "replace_host": Role(("report",), _WINDOW),
+    "recover": Role(("report",), ("nodes", "target", "accept_loss", "confirm", "history_file")),
     "fleet": Role(("report",)),
 }
 
@@ -83,6 +84,7 @@ PLAYBOOKS = {
     "drill": Playbook(("drill",)),
     "move_back": Playbook(("move_back",)),
     "replace_host": Playbook(("replace_host",)),
+    "recover": Playbook(("recover",)),
     "rolling_maintenance": Playbook(("rolling",)),
     "fleet": Playbook(("fleet", "failover", "drain")),
     "fleet_report": Playbook(("fleet",), only_looks=True),

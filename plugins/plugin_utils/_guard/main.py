@@ -72,7 +72,8 @@ def admit(variables: Source, asked: Asked) -> Admitted:
 
 
 def _admit(variables: Source, asked: Asked) -> Admitted:
-    short = frozenset(catalog.short_names().values())
+    # Many sites have a variable nodes of their own. Only the playbook that takes it minds it, or a name like it.
+    short = frozenset(catalog.short_names().values()) - (set() if asked.playbook == "recover" else {"nodes"})
     others = frozenset(listed(variables.value("redis_ha_other_variables")))
     known = Known(
         catalog.role_variables(), short if asked.playbook else frozenset(), others, catalog.MODULE_OPTIONS | short

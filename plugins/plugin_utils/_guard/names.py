@@ -28,12 +28,13 @@ PREFIXES = (
     "rolling_",
     "move_back_",
     "replace_host_",
+    "recover_",
     "fleet_",
 )
 """The prefixes of this collection's variables."""
 
 INTERNAL = re.compile(
-    r"__(redis_ha|failover|precheck|postcheck|report|history|status|drain|drill|rolling|move_back|replace_host|fleet|window)_"
+    r"__(redis_ha|failover|precheck|postcheck|report|history|status|drain|drill|rolling|move_back|replace_host|recover|fleet|window)_"
 )
 """The prefixes of variables that only the roles and playbooks themselves may set."""
 

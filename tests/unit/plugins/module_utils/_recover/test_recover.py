@@ -12,7 +12,7 @@ from collections import Counter
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from unit.faults import Killed
-from unit.recovery_model import NODES, NOWHERE, SENTINELS, USUAL, Model, Node
+from unit.recovery_model import NODES, NOWHERE, SENTINELS, USUAL, Model, Node, sentinel_id
 
 from lab.mishaps import break_down, recover_and_judge
 
@@ -317,7 +317,7 @@ def test_nodes_that_no_sentinel_lists_are_found_by_their_hosts():
     assert model.recover(nodes=[it.host for it in NODES])["new_master"] == NODES[2].as_result()
 
 
-@pytest.mark.parametrize("sign", ["another name", "other Sentinels", "removed"])
+@pytest.mark.parametrize("sign", ["another name", "other Sentinels", "our Sentinels", "removed"])
 def test_a_node_of_somebody_else_is_never_touched(sign):
     model, address = dead_master(), Address("10.0.0.4", 6379)
     stranger = model.nodes[address] = Node("f" * 40, "e" * 40, keys={"theirs"})
@@ -325,6 +325,8 @@ def test_a_node_of_somebody_else_is_never_touched(sign):
         model.sentinels[SENTINELS[0]].other_master = address
     elif sign == "other Sentinels":
         stranger.clients = "id=9 name=sentinel-abcdef12-pubsub flags=P"
+    elif sign == "our Sentinels":
+        stranger.clients = f"id=9 name=sentinel-{sentinel_id(SENTINELS[0])[:8]}-pubsub flags=P"
     else:
         stranger.master, stranger.settings["replica-priority"] = address, "0"
     result = model.recover(nodes=(address,), target=C, accept_loss=True)

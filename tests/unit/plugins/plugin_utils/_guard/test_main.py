@@ -258,3 +258,8 @@ def test_one_line_says_what_was_understood():
     assert understood({**defaults, "prefer": ["a", "b"]}, defaults).endswith("; preferably to a, b")
     drain = options("drain", drain_hosts="b, a", drain_targets={"m": "c:1"})
     assert understood(drain, options("drain", drain_hosts="a")) == "drain: away from b, a; targets m=c:1"
+
+
+def test_only_the_playbook_recover_minds_the_name_nodes():
+    assert options("recover", nodes="redis")["nodes"] == ["redis"]
+    assert admitted(master_name="cache", nodes="a,b", notes="by hand").warnings == ()

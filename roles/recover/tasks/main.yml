@@ -1,0 +1,108 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+- name: Check the variables
+  redis_ha.sentinel.guard:
+    role: recover
+    playbook: "{{ redis_ha_playbook | default(false) }}"
+  register: __recover_guard
+
+- name: Open the window
+  ansible.builtin.import_role:
+    name: redis_ha.sentinel.window
+
+- name: Reset the results
+  ansible.builtin.set_fact:
+    __recover_status: {}
+    __recover_plans: {}
+    __recover_runs: {}
+    __recover_failure: {}
+
+- name: Recover every master that needs it
+  module_defaults:
+    group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
+  run_once: true
+  vars:
+    ansible_python_interpreter: "{{ recover_python_interpreter }}"
+  block:
+    - name: Find the masters that are not healthy
+      redis_ha.sentinel.status_info:
+      delegate_to: "{{ recover_delegate_to }}"
+      become: false
+      register: __recover_status
+      when: __recover_options.master_name | length == 0
+
+    - name: Fail if the target is ambiguous
+      ansible.builtin.fail:
+        msg: "{{ __recover_course.refusal }}"
+      when: __recover_course.refusal | length > 0
+
+    - name: Plan the recovery
+      redis_ha.sentinel.recover:
+        master_name: "{{ item }}"
+        nodes: "{{ __recover_options.nodes }}"
+        target: "{{ __recover_options.target | default(omit, true) }}"
+        accept_loss: "{{ __recover_options.accept_loss }}"
+        min_sentinels: "{{ __recover_options.min_sentinels | default(omit, true) }}"
+        rewrite_config: "{{ __recover_options.rewrite_config }}"
+        timeout: "{{ __recover_options.timeout }}"
+      delegate_to: "{{ recover_delegate_to }}"
+      become: false
+      check_mode: true
+      changed_when: __recover_guard.check_mode and __recover_plans.changed
+      # One master that is refused does not hold up the others. The window fails at its end.
+      failed_when: false
+      register: __recover_plans
+      loop: "{{ __recover_course.names }}"
+
+    - name: Show the plan
+      redis_ha.sentinel.say:
+        lines: "{{ __recover_course.lines }}"
+
+    - name: Carry out the plan
+      when:
+        - not __recover_guard.check_mode
+        - __recover_course.planned | length > 0
+      block:
+        - name: Ask for confirmation
+          ansible.builtin.include_role:
+            name: redis_ha.sentinel.window
+            tasks_from: confirm
+          when: __recover_options.confirm
+
+        - name: Record the intent
+          redis_ha.sentinel.record_moves:
+            window: "{{ __recover_run }}"
+            planned: "{{ __recover_course.planned }}"
+          when: __recover_options.history_file | length > 0
+
+        - name: Recover the masters
+          redis_ha.sentinel.recover:
+            master_name: "{{ item }}"
+            nodes: "{{ __recover_options.nodes }}"
+            target: "{{ __recover_options.target | default(omit, true) }}"
+            accept_loss: "{{ __recover_options.accept_loss }}"
+            min_sentinels: "{{ __recover_options.min_sentinels | default(omit, true) }}"
+            rewrite_config: "{{ __recover_options.rewrite_config }}"
+            timeout: "{{ __recover_options.timeout }}"
+          delegate_to: "{{ recover_delegate_to }}"
+          become: false
+          register: __recover_runs
+          loop: "{{ __recover_course.planned | map(attribute='name') | list }}"
+  rescue:
+    - name: Save the error
+      redis_ha.sentinel.keep:
+        value: "{{ ansible_failed_result }}"
+      register: __recover_failure
+  always:
+    - name: Save the result
+      ansible.builtin.set_fact:
+        recover_result: "{{ __recover_course.result }}"
+
+    - name: Close the window
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.window
+        tasks_from: close
+      vars:
+        __window: "{{ __recover_run | combine(__recover_course.window, {'artifact': {'masters': recover_result}}) }}"

@@ -1,0 +1,19 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+# The options as the first task has read them.
+__recover_options: "{{ __recover_guard.options }}"
+__recover_seen:
+  options: "{{ __recover_options }}"
+  status: "{{ __recover_status }}"
+  plans: "{{ __recover_plans }}"
+  runs: "{{ __recover_runs }}"
+  failure: "{{ __recover_failure }}"
+__recover_course: "{{ __recover_seen | redis_ha.sentinel.recover_course }}"
+
+# The option "window" of the actions record_moves and close_window.
+__recover_run:
+  role: recover
+  title: Recovery
+  guard: "{{ __recover_guard }}"

@@ -1,0 +1,70 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The playbook `recover` finds the masters that need it, takes nodes from a group of the inventory, and leaves report and history."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from lab import Deployment
+from lab.broken import NAME, keys_of, patient_deployment, reported, write
+from lab.playbooks import Workspace
+
+HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
+
+
+@pytest.fixture
+def deployment() -> Iterator[Deployment]:
+    """The first master is dead, and the Sentinels have forgotten its replica. The second one is healthy."""
+    with patient_deployment(masters=(NAME, "other"), replicas=1, host=HOSTS) as running:
+        master, replica = running.nodes()
+        write(running, master, "key", [replica])
+        master.kill()
+        for sentinel in running.sentinels:
+            sentinel.command("SENTINEL", "RESET", NAME)
+        yield running
+
+
+def test_every_master_that_needs_it_is_recovered(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
+    dead, replica = deployment.nodes()
+    inventory = "localhost ansible_connection=local\n[redis]\n" + "".join(
+        f"redis-{number} ansible_host={host}\n" for number, host in enumerate(HOSTS[:2])
+    )
+    variables = {
+        "sentinels": ",".join(deployment.sentinel_addresses),
+        "nodes": f"redis:{replica.port}",
+        "history_file": str(tmp_path / "history"),
+        "report_directory": str(tmp_path),
+    }
+    run = workspace.run("recover.yml", variables, inventory=inventory)
+    assert run.succeeded, run.stdout
+    assert (deployment.master(), len(keys_of(replica))) == (replica, 20)
+    assert {reported(it) for it in deployment.sentinels} == {replica.address}
+    assert run.artifacts["redis_ha_recover"]["masters"][NAME]["outcome"] == "switched"
+    (line,) = map(json.loads, (tmp_path / "history").read_text().splitlines())
+    assert (line["outcome"], line["lossless"]) == ("switched", False)
+    report = Path(run.artifacts["redis_ha_recover"]["report_files"]["markdown"]).read_text()
+    assert "writes may be lost" in report
+    assert f"{dead.address} does not answer. Before it starts" in report.replace("\\", "")
+    assert "way back" not in run.stdout
+
+
+@pytest.mark.exhaustive
+def test_a_refusal_a_dry_run_and_a_missing_confirmation_change_nothing(
+    deployment: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    replica = deployment.nodes()[1]
+    variables = {"sentinels": ",".join(deployment.sentinel_addresses), "report_directory": str(tmp_path)}
+    assert "set nodes" in workspace.run("recover.yml", variables).message
+    assert "needs master_name" in workspace.run("recover.yml", {**variables, "target": replica.address}).message
+    named = {**variables, "master_name": NAME, "nodes": replica.address}
+    planned = workspace.run("recover.yml", named, check=True)
+    assert planned.succeeded, planned.stdout
+    assert planned.artifacts["redis_ha_recover"]["masters"][NAME]["outcome"] == "planned"
+    assert "nobody can answer" in workspace.run("recover.yml", {**named, "confirm": True}).message
+    assert replica.command("ROLE")[0] == "slave"
