@@ -16,6 +16,8 @@
 
 - name: Cut the power, and recover without the master's host
   hosts: power
+  vars:
+    inventory_source: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/power_cut.ini"
   tasks:
     - name: Cut the power of every host
       ansible.builtin.raw: docker kill {{ container }}
@@ -30,15 +32,23 @@
       vars:
         before_start: "{{ 'sed -i /^replicaof/d /etc/redis/node.conf' if inventory_hostname == 'power-2' else '' }}"
 
+    - name: Write the operator's inventory
+      ansible.builtin.raw: >-
+        printf '%s\n' '[redis]' {% for host in groups['power'] %}'{{ host }} ansible_host={{ hostvars[host].address }}' {% endfor %}>{{ inventory_source }}
+      changed_when: true
+      delegate_to: localhost
+      when: inventory_hostname == first_host
+      vars:
+        ansible_connection: local
+
     - name: Run the playbook recover
       ansible.builtin.import_tasks: ../shared/tasks/ansible.yml
       when: inventory_hostname == first_host
       vars:
         playbook: redis_ha.sentinel.recover
-        inventory_source: localhost,
         extra:
           sentinels: "{{ sentinels }}"
-          nodes: "{{ nodes }}"
+          nodes: redis
 
     - name: The newest node is the master, and the result names the host that is off
       ansible.builtin.assert:

@@ -11,6 +11,3 @@ power:
     power-1: {saved_keys: 100}
     power-2: {saved_keys: 200}
     power-3: {saved_keys: 300}
-  vars:
-    # Sentinel would promote the only replica by itself, at a moment that depends on how busy this machine is.
-    down_after_ms: 900000

@@ -138,7 +138,7 @@ def _why_lacking(snapshot: Snapshot, histories: Histories, master: NodeView, oth
 
 def _why_ahead(histories: Histories, master: NodeView, lost: NodeView) -> str:
     """A node that was given up counts again if the history shows that it had more than the master, even before its own writes."""
-    if is_loading(lost) or not histories.are_related(master, lost):
+    if is_loading(lost) or not histories.are_related(master, lost) or not histories.why_lacking(master, lost):
         return ""
     it = replication_of(lost)
     loaded = Position(it.replid, it.began_at_offset if lost.was_never_followed else it.offset)

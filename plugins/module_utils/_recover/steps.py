@@ -8,12 +8,12 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 from .._checks.markers import OVERRIDE_PRIORITY
-from .._checks.node_state import is_loading
+from .._checks.node_state import is_loading, node_state
 from .._checks.result import counted, joined
 from .._client.connection import KILL_CLIENTS, raise_first_error
 from .._client.demotion import closing_blocked_workers
@@ -51,6 +51,7 @@ class Recovery:
         is_committed: Whether the promotion may have been sent. From then on nothing is undone.
         left: What is left to do, by the server that it concerns.
         kept: The nodes that were not overwritten, because they turned out to have more than the master; each with the reason.
+        overwritten: The nodes that ``accept_loss`` lets be overwritten, each with the reason.
     """
 
     job: Job
@@ -171,8 +172,10 @@ class Recovery:
 
     def _roll_back(self) -> None:
         """Give the masters their roles and their writes back. Replicas that were held stay so: they may have the best copy."""
-        for address, error in self._attempt(self._undo).items():
-            self.job.note(f"{address} may still refuse writes ({error.message}): rerun to restore it")
+        pool = self.job.pool
+        for address, answer in pool.gather(self._undo, lambda it: pool.node(it).query_many(self._undo[it])).items():
+            if isinstance(answer, ServerError):
+                self.job.note(f"{address} may still refuse writes ({answer.message}): rerun to restore it")
         if self.job.has_changed:
             self.job.note(
                 "the masters have their roles back; a replica that had no link follows itself until the next run, and keeps its data"
@@ -196,9 +199,8 @@ class Recovery:
             view = views[address]
             reset: list[Command] = [] if speaker_for(snapshot, view) else [("SENTINEL", "RESET", as_pattern(name))]
             question = ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)
-            host, port = pool.sentinel(address).query_many([*hellos(snapshot, view, master, epoch), *reset, question])[
-                -1
-            ]
+            commands = [*hellos(snapshot, view, master, epoch), *reset, question]
+            host, port = pool.sentinel(address).query_many(commands)[-1]
             return Address(str(host), int(port))
 
         for view in views.values():
@@ -213,19 +215,15 @@ class Recovery:
 
     def _follow(self) -> None:
         """Lead every other node to the master, a loading one as soon as it takes commands, and wait until they have its data."""
-        judged = {it.address: it.run_id for it in self.choice.others if not is_loading(it)}
+        judged = {it.run_id for it in self.choice.others if not is_loading(it)}
         pending: list[NodeView] = []
-        for _waited_s in polling_loop(
-            self.job.clock, lambda waited_s: min(0.1, 0.005 + waited_s / 4), deadline_s=self.job.deadline_s
-        ):
+        for _waited_s in polling_loop(self.job.clock, _poll_interval_s, deadline_s=self.job.deadline_s):
             choice = self._look_at_the_others()
             others = [node for node in choice.others if node.address not in self.kept]
             ready = [node for node in others if not is_loading(node)]
             late = [node for node in ready if node.is_master]
             self._park("demote", late)
-            judged = {
-                address: run_id for address, run_id in judged.items() if address not in {it.address for it in late}
-            }
+            judged -= {node.run_id for node in late}
             self._lead([it for it in ready if not it.is_master and self._may_copy(choice, it, judged)], choice.master)
             pending = [
                 it
@@ -235,9 +233,7 @@ class Recovery:
             if not pending:
                 return
         for node in pending:
-            self.left[node.address] = f"{node.address} " + (
-                "is still loading its data" if is_loading(node) else "has no link to the master yet"
-            )
+            self.left[node.address] = f"{node.address} {node_state(self.snapshot, node.address).cause}"
 
     def _look_at_the_others(self) -> Choice:
         """Ask everybody again. End the run if the master has crashed, or if the Sentinels have moved on."""
@@ -257,10 +253,10 @@ class Recovery:
                 self.job.note(f"{node.address} has stopped answering: rerun when it is back")
         return with_master(self.snapshot, [node for node in nodes if node.reachable], master, self._lost)
 
-    def _may_copy(self, choice: Choice, node: NodeView, judged: Mapping[Address, str]) -> bool:
+    def _may_copy(self, choice: Choice, node: NodeView, judged: Collection[str]) -> bool:
         """Whether a replica may be overwritten. One that has loaded, restarted or been a master since the decision is judged now."""
         why = choice.lacking.get(node.address)
-        if why and judged.get(node.address) != node.run_id and not is_in_place(self.snapshot, choice.master, node):
+        if why and node.run_id not in judged and not is_in_place(self.snapshot, choice.master, node):
             (self.overwritten if self.request.accept_loss else self.kept)[node.address] = why
         return node.address not in self.kept
 
@@ -350,9 +346,10 @@ class Recovery:
                 raise answer
         return {address: answer for address, answer in answers.items() if isinstance(answer, list)}
 
-    def _attempt(self, orders: Mapping[Address, list[Command]]) -> dict[Address, ServerError]:
-        answers = self.job.pool.gather(orders, lambda address: self.job.pool.node(address).query_many(orders[address]))
-        return {address: answer for address, answer in answers.items() if isinstance(answer, ServerError)}
+
+def _poll_interval_s(waited_s: float) -> float:
+    """It stays short: a master that could not be fenced takes writes from the end of its loading until the next poll."""
+    return min(0.1, 0.005 + waited_s / 4)
 
 
 def _role(node: NodeView) -> str:

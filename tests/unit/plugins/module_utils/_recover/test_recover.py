@@ -371,7 +371,7 @@ def test_a_role_that_cannot_be_saved_and_a_sentinel_that_cannot_be_told_are_left
 def test_a_master_that_loads_beyond_the_timeout_is_left_to_the_next_run():
     model = dead_master()
     model.start(0, True, "append-only", loading_s=30)
-    assert f"{A} is still loading" in model.recover()["msg"]
+    assert f"{A} is loading" in model.recover()["msg"]
     model.sleep(30)
     assert model.recover()["outcome"] == "switched"
     assert list(model.keys().values()) == [{"first", "second"}] * 3
