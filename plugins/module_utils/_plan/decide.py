@@ -129,7 +129,11 @@ def _agreed_master(snapshot: Snapshot, request: Request) -> Address:
     Raises:
         RefusedError: The Sentinels are not eligible to move it, or name no master.
     """
-    _require([*unmet(snapshot, Required.ALWAYS), *check_replicas_exist(snapshot)])
+    failed = critical([*unmet(snapshot, Required.ALWAYS), *check_replicas_exist(snapshot)])
+    if any(check.name == "no_quorum" for check in failed):
+        # Sentinels with one run id count as one, and keep replacing each other in the lists of the others.
+        failed = [*critical(check_sentinel_ids(snapshot)), *failed]
+    _require(failed)
     if snapshot.master_address is None:
         raise refuse(
             [

@@ -115,7 +115,7 @@ def test_sentinels_that_have_one_run_id(server: str) -> None:
         copied.config_path.write_text(copied.config_path.read_text().replace(own, identity))
         copied.start()
         result = refused(deployment)
-        assert result["error"] in ("sentinel_ids", "no_quorum")
+        assert result["error"] == "sentinel_ids"
         assert result["checks"]["sentinel_ids"]["status"] == "critical"
         assert first.address in result["checks"]["sentinel_ids"]["detail"]
 

@@ -794,6 +794,11 @@ def test_nobody_is_told_to_start_a_sentinel_that_came_back_with_another_run_id()
     assert plan(seen, min_sentinels=3).action == "move"
 
 
+def test_a_copied_run_id_is_named_before_the_quorum_that_it_costs() -> None:
+    assert refusal(one_view(quorum_ok=False)).code == "no_quorum"
+    assert refusal(one_view(quorum_ok=False, run_id=sentinel_view(L0).run_id)).code == "sentinel_ids"
+
+
 def test_a_copied_run_id_is_named_before_the_old_one_that_is_missed() -> None:
     copied = one_view(run_id=sentinel_view(L0).run_id)
     assert refusal(snapshot([*copied.sentinels, REPLACED])).code == "sentinel_ids"
