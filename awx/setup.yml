@@ -47,6 +47,8 @@
       - {name: Sentinel move back, playbook: move_back.yml, survey: move_back, check: true}
       - {name: Sentinel replace host, playbook: replace_host.yml, survey: replace_host, check: true}
       - {name: Sentinel recover, playbook: recover.yml, survey: recover, check: true}
+      - {name: Sentinel cordon, playbook: cordon.yml, survey: cordon, check: true}
+      - {name: Sentinel forget, playbook: forget.yml, survey: forget, check: true}
     awx_setup_hosts_job_templates:
       - {name: Sentinel rolling maintenance, playbook: rolling_maintenance.yml, survey: rolling_maintenance, check: true, on_hosts: true}
       - {name: Sentinel drill, playbook: drill.yml, survey: drill, check: true, on_hosts: true}

@@ -50,8 +50,8 @@ def test_a_playbook_that_moves_follows_every_answer_and_is_asked_what_a_window_n
     playbook = "failover" if name == "workflow" else name
     assert asked <= {variable for role in ("failover", "drain") for variable in followed(playbook, role) or ()}
     assert asked >= {"history_file", "report_directory", "report_title"}
-    # A recovery runs no checks, and an outage has no deadline.
-    assert name == "recover" or (asked & {"waivers", "rolling_waivers"} and "not_after" in asked)
+    assert name == "recover" or "not_after" in asked, "only an outage has no deadline"
+    assert name in ("recover", "cordon", "forget") or asked & {"waivers", "rolling_waivers"}, "only these run no checks"
 
 
 @pytest.mark.parametrize("name", WORKFLOWS)

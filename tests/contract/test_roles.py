@@ -17,8 +17,10 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec import (
+    CORDON,
     DRAIN,
     FAILOVER,
+    FORGET,
     HEALTH,
     MARKER,
     MOVE,
@@ -43,7 +45,19 @@ from tools.generate_options import generated
 
 ROOT = Path(__file__).resolve().parents[2]
 AWX = ROOT / "awx"
-ROLES = ("precheck", "postcheck", "failover", "drain", "drill", "rolling", "move_back", "replace_host", "recover")
+ROLES = (
+    "precheck",
+    "postcheck",
+    "failover",
+    "drain",
+    "drill",
+    "rolling",
+    "move_back",
+    "replace_host",
+    "recover",
+    "cordon",
+    "forget",
+)
 PLAYBOOKS = (
     "status",
     "precheck",
@@ -52,6 +66,8 @@ PLAYBOOKS = (
     "move_back",
     "replace_host",
     "recover",
+    "cordon",
+    "forget",
     "rolling_maintenance",
     "drill",
     "history",
@@ -83,6 +99,8 @@ MEANING: dict[str, list[tuple[dict[str, Any], str]]] = {
         ({name: REPLICA[name] for name in ("accept_loss", "timeout", "stall_timeout")}, ""),
         ({"ports": REPLACE_HOST["ports"]}, ""),
     ],
+    "cordon": [(CORDON, "")],
+    "forget": [(FORGET, "")],
     "recover": [({**RECOVER, "master_name": {"type": "str"}}, "")],
     "move_back": [({name: DRAIN[name] for name in ("targets", "max_parallel", *OF_EVERY_MOVE)}, "")],
 }
@@ -105,6 +123,8 @@ OWN = {
         *("services", "packages", "reboot_timeout", "resume", "not_after", *WINDOW),
     },
     "replace_host": {"old", "new", "stop_sentinel_tasks", "set_stats", "not_after", *WINDOW},
+    "cordon": {"set_stats", "not_after", *WINDOW},
+    "forget": {"set_stats", "not_after", *WINDOW},
     "recover": {"set_stats", *WINDOW},
     "move_back": {"state_file", "set_stats", "not_after", *WINDOW},
 }
@@ -176,7 +196,7 @@ def test_defaults_are_as_documented(role: str) -> None:
         elif rules.get("required"):
             assert rendered(real.get(name)) is None, name
         else:
-            assert option == "python_interpreter" or rendered(real[name]) in ("", [], {}), name
+            assert option == "python_interpreter" or rendered(real[name]) in ("", [], {}, None), name
 
 
 @pytest.mark.parametrize("role", catalog.ROLES)

@@ -14,7 +14,7 @@ ROLE_RESULTS = frozenset(
         *("failover_plan", "failover_result", "failover_failure"),
         *("report_files", "report_headline"),
         *("drill_result", "rolling_plan", "rolling_result", "move_back_result"),
-        *("drain_plan", "drain_result"),
+        *("drain_plan", "drain_result", "cordon_result", "forget_result"),
         *("fleet_result", "replace_host_plan", "recover_result"),
     }
 )
@@ -39,6 +39,7 @@ ARTIFACTS = frozenset(
     {
         *("redis_ha_failover", "redis_ha_precheck", "redis_ha_status", "redis_ha_recover", "redis_ha_report"),
         *("redis_ha_drain", "redis_ha_drill", "redis_ha_rolling", "redis_ha_move_back", "redis_ha_replace_host"),
+        *("redis_ha_cordon", "redis_ha_forget"),
     }
 )
 """Variables in which one job exports its results. The next job gets them among its extra variables."""

@@ -49,11 +49,13 @@ class Playbook:
         roles: The roles whose short names it takes. The first is the one that it runs.
         only_looks: Whether it changes nothing. Then it accepts the options of all other playbooks.
         own: Options that no role has, with their defaults. Their variables are ``redis_ha_NAME``.
+        words: Options of its module that it takes only with the role's prefix. It refuses them without; other playbooks leave such names alone.
     """
 
     roles: tuple[str, ...] = ()
     only_looks: bool = False
     own: Mapping[str, Any] = field(default_factory=dict)
+    words: tuple[str, ...] = ()
 
 
 _WINDOW = ("not_after", "confirm", "history_file")
@@ -72,6 +74,8 @@ ROLES = {
     "move_back": Role(("report",), _WINDOW),
     "replace_host": Role(("report",), _WINDOW),
     "recover": Role(("report",), ("nodes", "target", "accept_loss", "confirm", "history_file")),
+    "cordon": Role(("report",), _WINDOW),
+    "forget": Role(("report",), _WINDOW),
     "fleet": Role(("report",)),
 }
 
@@ -85,6 +89,8 @@ PLAYBOOKS = {
     "move_back": Playbook(("move_back",)),
     "replace_host": Playbook(("replace_host",)),
     "recover": Playbook(("recover",)),
+    "cordon": Playbook(("cordon",), words=("state", "hosts")),
+    "forget": Playbook(("forget",), words=("servers", "dead_for")),
     "rolling_maintenance": Playbook(("rolling",)),
     "fleet": Playbook(("fleet", "failover", "drain")),
     "fleet_report": Playbook(("fleet",), only_looks=True),

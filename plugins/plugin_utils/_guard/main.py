@@ -19,7 +19,7 @@ from . import catalog
 from .approval import BOUND_ROLES, bind
 from .names import CUT_OFF, DRY_RUN, Known, examine, not_followed, refusal, unknown_waivers
 from .options import Reader, check_connection, has_connection
-from .resolver import OptionError, Resolver, Source, is_secret
+from .resolver import Found, OptionError, Resolver, Source, is_secret
 from .warnings import MASTER_NAME, asks_for_something, warnings_of
 
 ON_THE_CONTROLLER = "__redis_ha_on_the_controller"
@@ -75,13 +75,12 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
     # Many sites have a variable nodes of their own. Only the playbook that takes it minds it, or a name like it.
     short = frozenset(catalog.short_names().values()) - (set() if asked.playbook == "recover" else {"nodes"})
     others = frozenset(listed(variables.value("redis_ha_other_variables")))
-    known = Known(
-        catalog.role_variables(), short if asked.playbook else frozenset(), others, catalog.MODULE_OPTIONS | short
-    )
+    playbook = asked.playbook if isinstance(asked.playbook, str) else ""
+    words = catalog.MODULE_OPTIONS | short | set(catalog.PLAYBOOKS[playbook].words if playbook else ())
+    known = Known(catalog.role_variables(), short if asked.playbook else frozenset(), others, words)
     _refuse_limit(variables)
     _refuse_cut_value(variables, known, bool(asked.playbook))
     findings = examine(variables.all, variables.extra, known)
-    playbook = asked.playbook if isinstance(asked.playbook, str) else ""
     resolver = Resolver(variables, playbook)
     try:
         roles = Reader(resolver, asked.began_s).roles(asked.role) if asked.role else {}
@@ -91,6 +90,8 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
         raise
     if asked.role == "drain" and playbook in ("drain", "fleet"):
         roles["options"] = _narrowed(resolver, roles["options"])
+    if asked.role in ("cordon", "forget") and not resolver.find(f"{asked.role}_master_name").value:
+        roles["options"]["master_name"] = _explicit_master(resolver).value
     waivers = dict.fromkeys([*asked.waivers, *(name for role in roles.values() for name in role.get("waivers", ()))])
     _refuse_names((*findings.refused, *unknown_waivers(waivers, WAIVABLE)), _ignored(variables, known, playbook))
     connects = asked.connection or bool(asked.role and has_connection(asked.role))
@@ -101,10 +102,10 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
     return Admitted(roles, findings.warnings + warnings_of(resolver, asked.role, connects))
 
 
-def _narrowed(resolver: Resolver, options: dict[str, Any]) -> dict[str, Any]:
-    """The options of a drain that is given a ``master_name`` for this run.
+def _explicit_master(resolver: Resolver) -> Found:
+    """The ``master_name`` that is given for this run; its value is empty if there is none.
 
-    One from the inventory never narrows a drain: the host would be taken down with its other masters.
+    One from the inventory never narrows a run that is about whole hosts: a host would be taken down with its other masters.
     """
     variables = resolver.variables
     # The play's redis_ha_master_name is not among them: as in the inventory, it is there for the other roles.
@@ -114,7 +115,13 @@ def _narrowed(resolver: Resolver, options: dict[str, Any]) -> dict[str, Any]:
         if name in variables.extra or (name == "master_name" and variables.is_set_by_the_play(name))
     )
     spelled = next(explicit, "")
-    name = trimmed(variables.value(spelled)) if spelled else ""
+    return Found(spelled, trimmed(variables.value(spelled)) if spelled else "")
+
+
+def _narrowed(resolver: Resolver, options: dict[str, Any]) -> dict[str, Any]:
+    """The options of a drain that is given a ``master_name`` for this run."""
+    variables = resolver.variables
+    spelled, name = _explicit_master(resolver)
     if name and "drain_master_names" in variables.extra and options["master_names"] != [name]:
         raise OptionError(f"{spelled} and drain_master_names name different masters: give one of them")
     return {**options, "master_names": [name]} if name else options

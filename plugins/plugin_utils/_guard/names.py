@@ -29,12 +29,14 @@ PREFIXES = (
     "move_back_",
     "replace_host_",
     "recover_",
+    "cordon_",
+    "forget_",
     "fleet_",
 )
 """The prefixes of this collection's variables."""
 
 INTERNAL = re.compile(
-    r"__(redis_ha|failover|precheck|postcheck|report|history|status|drain|drill|rolling|move_back|replace_host|recover|fleet|window)_"
+    r"__(redis_ha|failover|precheck|postcheck|report|history|status|drain|drill|rolling|move_back|replace_host|recover|cordon|forget|fleet|window)_"
 )
 """The prefixes of variables that only the roles and playbooks themselves may set."""
 

@@ -48,6 +48,8 @@ _READERS: dict[str, Callable[[Any], Any]] = {
     "avoid": lambda value: list(addresses.hosts(value)),
     "prefer": lambda value: list(addresses.hosts(value)),
     "drain_hosts": lambda value: list(addresses.hosts(value)),
+    "cordon_hosts": lambda value: list(addresses.hosts(value)),
+    "forget_servers": lambda value: list(map(str, addresses.servers_or_hosts(value))),
     "excused": lambda value: list(map(str, addresses.servers(value))),
     "waivers": lambda value: list(checks(value)),
 }

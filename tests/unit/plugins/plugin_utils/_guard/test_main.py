@@ -263,3 +263,20 @@ def test_one_line_says_what_was_understood():
 def test_only_the_playbook_recover_minds_the_name_nodes():
     assert options("recover", nodes="redis")["nodes"] == ["redis"]
     assert admitted(master_name="cache", nodes="a,b", notes="by hand").warnings == ()
+
+
+@pytest.mark.parametrize(
+    ("playbook", "asked"), [("cordon", {"cordon_hosts": "a"}), ("forget", {"forget_servers": "a"})]
+)
+def test_only_an_explicit_name_narrows_a_cordon_or_a_forgetting(playbook, asked):
+    inventory = {"redis_ha_master_name": "m", "master_name": "m"}
+    assert options(playbook, inventory, **asked)["master_name"] == ""
+    assert options(playbook, inventory, **asked, master_name="n")["master_name"] == "n"
+    assert options(playbook, {**inventory, f"{playbook}_master_name": "o"}, **asked)["master_name"] == "o"
+
+
+def test_an_option_of_cordon_or_forget_without_its_prefix_is_refused_only_there():
+    assert "which has cordon_state" in refusal("cordon", cordon_hosts="a", state="absent")
+    assert "which has forget_servers" in refusal("forget", servers="a")
+    assert not admitted(master_name="m", state="absent", servers="a").warnings
+    assert options("forget", forget_servers="a b:1 [::1]:2")["servers"] == ["a", "b:1", "[::1]:2"]

@@ -1,0 +1,7 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+# A job template cannot name a playbook of a collection; it can name this file.
+- name: Cordon hosts, or lift their cordon
+  ansible.builtin.import_playbook: redis_ha.sentinel.cordon

@@ -1,0 +1,53 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+- name: Check the variables
+  redis_ha.sentinel.guard:
+    role: cordon
+    playbook: "{{ redis_ha_playbook | default(false) }}"
+  register: __cordon_guard
+  run_once: "{{ cordon_run_once | redis_ha.sentinel.switch }}"
+
+- name: Open the window
+  ansible.builtin.import_role:
+    name: redis_ha.sentinel.window
+
+- name: Cordon hosts, or lift their cordon
+  module_defaults:
+    group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
+  run_once: "{{ cordon_run_once | redis_ha.sentinel.switch }}"
+  block:
+    - name: Reset the results
+      ansible.builtin.set_fact:
+        cordon_result: {}
+        __cordon_failure: {}
+
+    - name: Show the plan, and ask for confirmation
+      ansible.builtin.include_tasks: confirm.yml
+      when:
+        - __cordon_options.confirm
+        - not __cordon_guard.check_mode
+
+    - name: Fail if the deadline has passed
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.window
+        tasks_from: deadline
+      vars:
+        __window_not_after: "{{ __cordon_options.not_after }}"
+
+    - name: Run the module
+      ansible.builtin.import_tasks: module.yml
+  rescue:
+    - name: Save the error
+      redis_ha.sentinel.keep:
+        value: "{{ ansible_failed_result }}"
+      register: __cordon_failure
+      changed_when: false
+  always:
+    - name: Close the window
+      ansible.builtin.import_role:
+        name: redis_ha.sentinel.window
+        tasks_from: close
+      vars:
+        __window: "{{ __cordon_window }}"

@@ -1,0 +1,19 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+- name: Set the priorities
+  redis_ha.sentinel.cordon:
+    hosts: "{{ __cordon_options.hosts }}"
+    state: "{{ __cordon_options.state }}"
+    master_name: "{{ __cordon_options.master_name | default(omit, true) }}"
+    rewrite_config: "{{ __cordon_options.rewrite_config }}"
+    timeout: "{{ __cordon_options.timeout }}"
+  # This replaces what the task would inherit.
+  check_mode: "{{ __cordon_guard.check_mode or __cordon_plan_only | default(false) }}"
+  delegate_to: "{{ cordon_delegate_to }}"
+  become: false
+  vars:
+    ansible_python_interpreter: "{{ cordon_python_interpreter }}"
+  register: cordon_result
+  changed_when: cordon_result.changed | default(false) and not __cordon_plan_only | default(false)

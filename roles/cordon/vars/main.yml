@@ -1,0 +1,24 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+# The options as the first task has read them.
+__cordon_options: "{{ __cordon_guard.options }}"
+# The servers that the module has changed, or would change.
+__cordon_servers: "{{ cordon_result.nodes | default([]) | selectattr('changed') | map(attribute='address') }}"
+
+# The option "window" of the action close_window.
+__cordon_window:
+  role: cordon
+  title: Cordon
+  guard: "{{ __cordon_guard }}"
+  run_once: "{{ cordon_run_once }}"
+  failure: "{{ __cordon_failure }}"
+  summary: "{{ '' if __cordon_failure else cordon_result.msg }}"
+  postscript: "{{ cordon_result.notes | default([]) | map('regex_replace', '^(.*?)[.]?$', 'Note: \\\\1.') | join(' ') }}"
+  changed: "{{ cordon_result.changed | default(false) and not __cordon_guard.check_mode }}"
+  has_plan: "{{ __cordon_servers | length > 0 }}"
+  artifact:
+    changed: "{{ cordon_result.changed | default(false) }}"
+    error: "{{ __cordon_failure.error | default(none) }}"
+    nodes: "{{ cordon_result.nodes | default([]) }}"

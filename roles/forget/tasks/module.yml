@@ -1,0 +1,18 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+- name: Reset the Sentinels
+  redis_ha.sentinel.forget:
+    servers: "{{ __forget_options.servers | default(omit, true) }}"
+    dead_for: "{{ omit if __forget_options.dead_for in [none, ''] else __forget_options.dead_for }}"
+    master_name: "{{ __forget_options.master_name | default(omit, true) }}"
+    timeout: "{{ __forget_options.timeout }}"
+  # This replaces what the task would inherit.
+  check_mode: "{{ __forget_guard.check_mode or __forget_plan_only | default(false) }}"
+  delegate_to: "{{ forget_delegate_to }}"
+  become: false
+  vars:
+    ansible_python_interpreter: "{{ forget_python_interpreter }}"
+  register: forget_result
+  changed_when: forget_result.changed | default(false) and not __forget_plan_only | default(false)

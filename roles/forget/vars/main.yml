@@ -1,0 +1,24 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+# The options as the first task has read them.
+__forget_options: "{{ __forget_guard.options }}"
+# The servers that the module has changed, or would change.
+__forget_servers: "{{ forget_result.forgotten | default([]) | map(attribute='address') | unique }}"
+
+# The option "window" of the action close_window.
+__forget_window:
+  role: forget
+  title: Forget servers
+  guard: "{{ __forget_guard }}"
+  run_once: "{{ forget_run_once }}"
+  failure: "{{ __forget_failure }}"
+  summary: "{{ '' if __forget_failure else forget_result.msg }}"
+  postscript: "{{ forget_result.notes | default([]) | map('regex_replace', '^(.*?)[.]?$', 'Note: \\\\1.') | join(' ') }}"
+  changed: "{{ forget_result.changed | default(false) and not __forget_guard.check_mode }}"
+  has_plan: "{{ __forget_servers | length > 0 }}"
+  artifact:
+    changed: "{{ forget_result.changed | default(false) }}"
+    error: "{{ __forget_failure.error | default(none) }}"
+    forgotten: "{{ forget_result.forgotten | default([]) }}"

@@ -1,0 +1,108 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The playbooks `cordon` and `forget`, launched with the answers of their surveys."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from lab import Deployment
+from lab.jobs import launched
+from lab.playbooks import PlaybookRun, Workspace
+from lab.priorities import priority, reset_priorities
+
+HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
+HOST = HOSTS[2]
+CORDONED = 2_000_000_100
+INVENTORY = f"localhost ansible_connection=local redis_ha_master_name=shop\nredis-c ansible_host={HOST}\n"
+"""The name of one master is there for other playbooks."""
+
+
+@pytest.fixture(scope="module")
+def servers() -> Iterator[Deployment]:
+    with Deployment(masters=("shop", "mail"), host=HOSTS, down_after_ms=10_000) as running:
+        running.ask_every_second()
+        yield running
+
+
+@pytest.fixture
+def deployment(servers: Deployment) -> Deployment:
+    reset_priorities(servers)
+    return servers
+
+
+def job(workspace: Workspace, deployment: Deployment, name: str, check: bool = False, **answers: Any) -> PlaybookRun:
+    variables = launched(name, sentinels=deployment.sentinel_addresses[0], **answers)
+    return workspace.run(f"{name}.yml", variables, inventory=INVENTORY, check=check)
+
+
+def priorities(deployment: Deployment) -> list[int]:
+    return [priority(node) for name in ("shop", "mail") for node in deployment.nodes(name) if node.host == HOST]
+
+
+def test_every_node_of_a_host_is_cordoned_and_that_is_on_record(
+    deployment: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    history = tmp_path / "history.jsonl"
+    run = job(workspace, deployment, "cordon", cordon_hosts="redis-c", master_name="", history_file=str(history))
+    assert run.succeeded, run.stdout
+    assert priorities(deployment) == [CORDONED, CORDONED]
+    told = run.artifacts["redis_ha_cordon"]
+    assert (told["changed"], told["error"], [node["cordoned"] for node in told["nodes"]]) == (True, None, [True, True])
+    assert "2 cordoned" in Path(told["report_files"]["markdown"]).read_text()
+    line = json.loads(history.read_text())
+    assert (line["role"], line["outcome"], line["by"]) == ("cordon", "done", "operator")
+
+
+@pytest.mark.exhaustive
+def test_the_cordon_of_one_master_is_lifted(deployment: Deployment, workspace: Workspace) -> None:
+    for node in (node for name in ("shop", "mail") for node in deployment.nodes(name) if node.host == HOST):
+        node.command("CONFIG", "SET", "replica-priority", CORDONED)
+    run = job(workspace, deployment, "cordon", cordon_hosts=HOST, cordon_state="absent", master_name="mail")
+    assert run.succeeded, run.stdout
+    assert priorities(deployment) == [CORDONED, 100]
+
+
+@pytest.mark.exhaustive
+def test_a_dry_run_a_deadline_and_a_missing_confirmation_change_nothing(
+    deployment: Deployment, workspace: Workspace
+) -> None:
+    planned = job(workspace, deployment, "cordon", check=True, cordon_hosts=HOST)
+    assert planned.succeeded, planned.stdout
+    assert "2 to be cordoned" in planned.stdout
+    late = job(workspace, deployment, "cordon", cordon_hosts=HOST, not_after="2020-01-01T00:00:00Z")
+    assert (late.status, late.artifacts["redis_ha_cordon"]["error"]) == ("failed", "too_late")
+    asked = {"sentinels": deployment.sentinel_addresses, "cordon_hosts": HOST, "confirm": True}
+    unconfirmed = workspace.run("cordon.yml", asked)
+    assert "2 to be cordoned" in unconfirmed.stdout
+    assert (unconfirmed.status, unconfirmed.artifacts["redis_ha_cordon"]["changed"]) == ("failed", False)
+    assert priorities(deployment) == [100, 100]
+
+
+@pytest.mark.exhaustive
+def test_a_server_in_use_is_not_forgotten(deployment: Deployment, workspace: Workspace) -> None:
+    run = job(workspace, deployment, "forget", forget_servers=deployment.replicas("mail")[0].address)
+    assert (run.status, run.artifacts["redis_ha_forget"]["error"]) == ("failed", "server_in_use")
+
+
+def test_a_replica_that_is_gone_is_forgotten(workspace: Workspace) -> None:
+    with Deployment(sentinels=1, down_after_ms=2000) as deployment:
+        deployment.ask_every_second()
+        (sentinel,), (kept, gone) = deployment.sentinels, deployment.replicas()
+
+        def listed() -> dict[str, bool]:
+            with sentinel.client() as client:
+                return {row["name"]: row["is_sdown"] for row in client.sentinel_slaves("mymaster")}
+
+        gone.stop()
+        deployment.wait_for(lambda: listed()[gone.address], 30, "Sentinel to see the replica down")
+        run = job(workspace, deployment, "forget", forget_servers=gone.address)
+        assert run.succeeded, run.stdout
+        assert set(listed()) == {kept.address}
+    assert [it["address"] for it in run.artifacts["redis_ha_forget"]["forgotten"]] == [gone.address]
