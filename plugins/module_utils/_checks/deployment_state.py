@@ -107,10 +107,9 @@ def _situation(
     states = [node_state(snapshot, address) for address in reported]
     unseen = [it.address for it in states if it.condition in (Condition.UNREACHABLE, Condition.NO_ACCESS)]
     if len(masters) > 1:
-        count = "Two" if len(masters) == 2 else str(len(masters))
         return (
             Situation.TWO_MASTERS,
-            f"{count} nodes take writes: {joined(masters)}. The Sentinels report {joined(reported)}",
+            f"{who_takes_writes(masters)}. The Sentinels report {joined(reported)}",
         )
     if masters and len(reported) == 1 and snapshot.same(masters[0], reported[0]):
         why = why_writes_fail(snapshot.node(masters[0]))
@@ -144,6 +143,13 @@ def _without_master(snapshot: Snapshot, named: Address) -> tuple[Situation, str]
             f"The Sentinels report {named}, a replica of {followed}, which cannot be asked from here",
         )
     return Situation.NO_MASTER, f"No node takes writes: the Sentinels report {named}, which is a replica of {followed}"
+
+
+def who_takes_writes(masters: tuple[Address, ...]) -> str:
+    """Say which nodes are masters."""
+    if len(masters) < 2:
+        return f"{masters[0]} takes writes" if masters else "No node takes writes"
+    return f"{'Two' if len(masters) == 2 else len(masters)} nodes take writes: {joined(masters)}"
 
 
 def why_writes_fail(master: NodeView | None) -> str:

@@ -133,7 +133,9 @@ def _if_two_masters(snapshot: Snapshot, state: DeploymentState) -> str:
     others = [snapshot.node(it) for it in state.masters if not snapshot.same(it, snapshot.master_address)]
     named = snapshot.node(snapshot.master_address)
     if named is None or not named.is_master:
-        return choose
+        epochs = {view.master.config_epoch for view in snapshot.monitoring_sentinels if view.master}
+        is_split = len(state.reported) > 1 and len(epochs) == 1
+        return f"Sentinels of one epoch never agree by themselves. {choose}" if is_split else choose
     written = [it for it in others if it is not None and has_own_writes(snapshot, it)]
     worst = (written or [it for it in others if it is not None])[0]
     remedy = node_remedy(snapshot, NodeState(worst.address, Condition.SECOND_MASTER, ""))

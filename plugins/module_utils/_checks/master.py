@@ -15,10 +15,10 @@ from .._model.identity import NO_REPLID, holds_data, own_nodes
 from .._model.snapshot import NodeView, Snapshot
 from .access import CONNECTIONS_TO_A_NODE, access_check, node_check
 from .context import CheckContext
-from .deployment_state import Situation, deployment_state
+from .deployment_state import Situation, deployment_state, who_takes_writes
 from .node_remedies import FIX_THE_DISK, node_remedy
 from .node_state import Condition, is_loading, node_state, why_cannot_save
-from .result import CRITICAL, Check, counted, finding, joined, ok, refusal
+from .result import CRITICAL, Check, counted, finding, ok, refusal
 from .spec import CheckSpec
 
 MINIMUM_SERVER = (6, 0, 0)
@@ -206,7 +206,7 @@ def check_one_master(context: CheckContext) -> list[Check]:
     if len(masters) == 1 and context.snapshot.same(masters[0], named):
         return [ok(f"{masters[0]} is the only master among {counted(len(context.nodes), 'node')}")]
     if state.situation == Situation.FAILING_OVER:
-        return [finding(CRITICAL, f"{state.headline}; masters: {joined(masters) or 'none'}", "Wait for its end.")]
+        return [finding(CRITICAL, f"{who_takes_writes(masters)}. {state.headline}", "Wait for its end.")]
     remedy = "Check again in ten seconds. If it stays so, run redis_ha.sentinel.failover again: it finishes an interrupted switchover."
     if state.situation == Situation.MASTER_UNREACHABLE and (node := context.snapshot.node(named)) and node.error:
         remedy = node_check(context.snapshot, node.address, node.error, node.error_code).remedy

@@ -22,8 +22,6 @@ DEAD_AFTER_MS = 3_000
 """A Sentinel pings each second. After three pings without an answer it no longer counts as hearing a node."""
 REPLICATION_PING_S = 10
 """An idle master sends its replicas a ping this often (``repl-ping-replica-period``)."""
-HELLO_PERIOD_MS = 2_000
-"""A master that Sentinels reach passes their hellos on to its replicas this often."""
 
 
 class Condition(TextEnum):
@@ -184,7 +182,7 @@ def _hears_its_master(node: NodeView, sentinels_silence_ms: int | None) -> bool:
     seconds = node.info.get("master_last_io_seconds_ago", "")
     if node.replication is None or not node.replication.link_up or not seconds.isdecimal():
         return False
-    is_later = sentinels_silence_ms is None or 1000 * int(seconds) + HELLO_PERIOD_MS < sentinels_silence_ms
+    is_later = sentinels_silence_ms is None or 1000 * int(seconds) + DEAD_AFTER_MS < sentinels_silence_ms
     return is_later and int(seconds) <= REPLICATION_PING_S
 
 

@@ -12,6 +12,7 @@ from __future__ import annotations
 from typing import Any
 
 from .._checks.markers import is_cordoned
+from .._checks.node_state import is_loading
 from .._checks.result import critical, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._model.address import Address
@@ -133,7 +134,7 @@ def node_view(snapshot: Snapshot, node: NodeView) -> dict[str, Any]:
         "uptime_s": node.uptime_s,
         "role": node.role.role if node.role else None,
         "link": (node.role.link or None) if node.role else None,
-        "loading": node.info.get("loading", "0") != "0" if node.reachable else None,
+        "loading": is_loading(node) if node.reachable else None,
         "used_memory_bytes": _info_number(node, "used_memory"),
         "maxmemory_bytes": node.number("maxmemory"),
         "config_file": node.info.get("config_file") or None,

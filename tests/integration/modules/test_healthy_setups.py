@@ -7,13 +7,14 @@ from __future__ import annotations
 
 import random
 from collections.abc import Iterable
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from typing import Any
 
 import pytest
 import redis
 
 from lab import Deployment
+from lab.errors import LabError
 from lab.modules import run_module
 
 CATEGORIES = (
@@ -88,6 +89,19 @@ def user(chance: random.Random, version: tuple[int, int, int]) -> list[str]:
 
 
 def complaints(deployment: Deployment, **options: Any) -> list[Any]:
+    """What stays wrong. A busy machine may delay a hello, but a difference between the nodes does not pass with time."""
+    found: list[Any] = []
+
+    def is_quiet() -> bool:
+        found[:] = complaints_now(deployment, options)
+        return not found or any("differs" in str(it) for it in found)
+
+    with suppress(LabError):
+        deployment.wait_for(is_quiet, 45, "a quiet status")
+    return found
+
+
+def complaints_now(deployment: Deployment, options: dict[str, Any]) -> list[Any]:
     """The findings of the status, and what a move would refuse or note."""
     asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options}
     plan = run_module("failover", **asked, check_mode=True)

@@ -9,6 +9,7 @@ from typing import Any
 
 from lab import Deployment
 from lab import sickness as sick
+from lab.deployment import Place
 from lab.modules import RunningModule, run_module
 
 
@@ -17,7 +18,9 @@ def named(deployment: Deployment) -> dict[str, Any]:
 
 
 def test_a_replica_that_only_the_controller_cannot_reach_is_left_to_sentinel() -> None:
-    priorities = lambda place: [f"replica-priority {0 if place.index == 3 else 100}"]  # noqa: E731
+    def priorities(place: Place) -> list[str]:
+        return [f"replica-priority {0 if place.index == 3 else 100}"]
+
     with Deployment("redis-7.0", replicas=3, node_config=priorities, down_after_ms=30_000) as deployment:
         deployment.ask_every_second()
         remote = deployment.nodes()[3]
@@ -31,7 +34,10 @@ def test_a_replica_that_only_the_controller_cannot_reach_is_left_to_sentinel() -
             # If Sentinel has promoted, it has told the replica itself.
             assert row["following"] or row["excused"]
             assert row["following"] or any("Sentinel repoints it about 60 s after" in it for it in result["notes"])
-            assert run_module("wait_for_replicas", **asked, excused=[remote.address] * row["excused"])["replicas"]
+            excused = [remote.address] if row["excused"] else []
+            deployment.wait_for(
+                lambda: run_module("wait_for_replicas", **asked, excused=excused)["settled"], 30, "the end"
+            )
             after = run_module("health_check", **asked, phase="after", baseline=before["snapshot"], patience=30)
             assert [it for it in after["checks"] if it["status"] != "ok"] == []
         deployment.master().command("SET", "after", "1")

@@ -58,9 +58,13 @@ def until(deployment: Deployment, condition: Callable[[], object]) -> None:
     deployment.wait_for(condition, 60, "the state")
 
 
-def unheard(deployment: Deployment, sentinel: Process) -> None:
-    """Wait until the master has been silent for longer than any replica's last traffic could make it look alive."""
-    until(deployment, lambda: sentinel.client().sentinel_master("mymaster")["last-ok-ping-reply"] > 4000)
+def unheard(deployment: Deployment, sentinel: Process, silence_ms: int = 4000) -> None:
+    """Wait until a Sentinel has not heard the master for so long."""
+    until(deployment, lambda: sentinel.client().sentinel_master("mymaster")["last-ok-ping-reply"] > silence_ms)
+
+
+def seen_by_sentinels(deployment: Deployment) -> list[Result]:
+    return [row for it in deployment.sentinels for row in it.client().sentinel_slaves("mymaster")]
 
 
 def link_is_down(node: Process) -> bool:
@@ -107,11 +111,23 @@ def second_master(deployment: Deployment) -> Iterator[Sickness]:
     yield Sickness("two_masters", "Two nodes take writes", cure)
 
 
+def sentinels_are_split(deployment: Deployment) -> Iterator[Sickness]:
+    (master, second, _other), sentinel = deployment.nodes(), deployment.sentinels[2]
+    sick.let_sentinels_repoint(deployment, False)
+    second.command("REPLICAOF", "NO", "ONE")
+    sentinel.command("SENTINEL", "REMOVE", "mymaster")
+    sentinel.command("SENTINEL", "MONITOR", "mymaster", second.host, second.port, 2)
+    yield Sickness(
+        "two_masters", "Two nodes take writes", lambda it: run_printed(it, target=master.address, accept_loss=True)
+    )
+
+
 def host_is_dead(deployment: Deployment) -> Iterator[Sickness]:
     master = deployment.master()
     master.pause()
     deployment.sentinels[0].pause()
-    unheard(deployment, deployment.sentinels[1])
+    # On a busy machine the Sentinels' pings are late. After ten seconds no replica's traffic counts any more.
+    unheard(deployment, deployment.sentinels[1], 13_000)
 
     def cure(remedy: str) -> None:
         assert remedy.startswith("Do not start it yet, nor its host")
@@ -195,8 +211,7 @@ def replica_cannot_save(deployment: Deployment) -> Iterator[Sickness]:
         node.client().bgsave()
 
     def is_seen_down() -> bool:
-        rows = [row for it in deployment.sentinels for row in it.client().sentinel_slaves("mymaster")]
-        return any(row["last-ok-ping-reply"] > 5000 for row in rows)
+        return any(row["last-ok-ping-reply"] > 5000 for row in seen_by_sentinels(deployment))
 
     until(deployment, is_seen_down)
     yield Sickness("working", "its last BGSAVE has failed", cure, node)
@@ -205,8 +220,10 @@ def replica_cannot_save(deployment: Deployment) -> Iterator[Sickness]:
 def replica_is_dead(deployment: Deployment) -> Iterator[Sickness]:
     node = deployment.nodes()[1]
     node.kill()
-    rows = lambda: [row for it in deployment.sentinels for row in it.client().sentinel_slaves("mymaster")]  # noqa: E731
-    until(deployment, lambda: sum(row["is_disconnected"] for row in rows()) == len(deployment.sentinels))
+    until(
+        deployment,
+        lambda: sum(row["is_disconnected"] for row in seen_by_sentinels(deployment)) == len(deployment.sentinels),
+    )
 
     def cure(remedy: str) -> None:
         assert remedy.startswith("Start it.")
@@ -264,8 +281,12 @@ def replica_is_loading(deployment: Deployment) -> Iterator[Sickness]:
     node = deployment.nodes()[1]
     sick.save(node)
     sick.restart_loading(deployment, node)
-    rows = lambda: [row for it in deployment.sentinels for row in it.client().sentinel_slaves("mymaster")]  # noqa: E731
-    until(deployment, lambda: not any(row["is_disconnected"] or row["last-ok-ping-reply"] > 2000 for row in rows()))
+    until(
+        deployment,
+        lambda: (
+            not any(row["is_disconnected"] or row["last-ok-ping-reply"] > 2000 for row in seen_by_sentinels(deployment))
+        ),
+    )
 
     def cure(remedy: str) -> None:
         assert remedy.startswith("Wait until it has loaded")
@@ -284,6 +305,7 @@ TABLE = [
     row(master_cannot_save, "valkey-9.1"),
     row(second_master, always=True),
     row(second_master, "redis-6.0"),
+    row(sentinels_are_split),
     row(host_is_dead, always=True),
     row(host_is_dead, "valkey-9.1"),
     row(master_is_loading_and_plain_is_used, always=True),
