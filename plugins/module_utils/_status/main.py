@@ -47,7 +47,7 @@ def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Exami
     def examine_next(snapshot: Snapshot) -> Examined:
         name = snapshot.master_name
         with closing(pool.another()) as own:
-            whole = with_hellos(own, with_settings(own, {name: snapshot}, PROBED_COMMANDS)[name])
+            whole = with_hellos(own, with_settings(own, {name: snapshot}, PROBED_COMMANDS, keep_open=True)[name])
             return _examined(own, whole, thresholds)
 
     snapshots = take_snapshots(pool, watched_masters(pool), settings=False, probe=True)
