@@ -47,6 +47,15 @@ options:
     type: str
     choices: [auto, program, sentinel]
     default: auto
+  disconnect_clients:
+    description:
+      - When the connections to the old master are closed, with the strategy V(fenced).
+      - V(auto) closes blocking reads before the demotion, so that job workers keep running. It does the same for ioredis and Lettuce, which then
+        resend their writes; while they are in use, writes pause for 50 ms longer. Other connections are closed last.
+      - V(late) closes all connections last, when the Sentinels report the new master. Blocking reads fail with C(UNBLOCKED).
+    type: str
+    choices: [auto, late]
+    default: auto
   accept_loss:
     description:
       - Whether acknowledged writes may be lost. The strategy V(plain) on a master that answers is refused without it.

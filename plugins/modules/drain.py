@@ -177,6 +177,10 @@ masters:
       description: What the caller should know.
       type: list
       elements: str
+    clients:
+      description: Who was connected to it, as in RV(redis_ha.sentinel.failover#module:clients).
+      type: list
+      elements: dict
     way_back:
       description: The command that moves it back. Null if it was not moved, or if the old master runs an older version.
       type: str

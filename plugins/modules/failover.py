@@ -396,6 +396,39 @@ replicas:
       description: Whether it was down before the run and was not waited for.
       type: bool
   sample: []
+clients:
+  description:
+    - Who is connected to the master before the move, by host, user and library, the largest group first. Behind a proxy the host is the proxy's.
+    - After 50 groups, one row with the host V(other hosts) counts the rest. Empty if no move is planned.
+  returned: always
+  type: list
+  elements: dict
+  contains:
+    host:
+      description: Address that the connections come from.
+      type: str
+    user:
+      description: ACL user.
+      type: str
+    library:
+      description: Name and version of the client library. Empty before Redis 7.2, and if the client does not tell.
+      type: str
+    connections:
+      description: Number of connections.
+      type: int
+    blocked:
+      description: How many of them wait in a blocking read.
+      type: int
+    subscribed:
+      description: How many of them are subscribers.
+      type: int
+    effect:
+      description: What these clients see of a move, at their library's default settings. Empty without a fence.
+      type: str
+    reached_new_master:
+      description: Whether the host had a connection to the new master when the run ended. An idle client connects later. Null if it is not known.
+      type: bool
+  sample: []
 repaired:
   description: What an interrupted run had left and this one restored.
   returned: always

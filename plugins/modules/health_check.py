@@ -122,6 +122,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+clients:
+  description: Who is connected to the master, as in RV(redis_ha.sentinel.failover#module:clients).
+  returned: success
+  type: list
+  elements: dict
+  sample: []
 healthy:
   description: Whether no check is critical.
   returned: success
@@ -239,7 +245,7 @@ from ..module_utils._client.clock import Clock
 from ..module_utils._client.polling import polling_loop
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshots import take_snapshot
-from ..module_utils._health.main import examine, is_healthy, may_recover
+from ..module_utils._health.main import connected_clients, examine, is_healthy, may_recover
 from ..module_utils._health.probes import probed_context, save_role, save_sentinel_configs
 from ..module_utils._info.output import deployment_view, require_master
 from ..module_utils._model.formats import BASELINE_FORMAT
@@ -293,7 +299,7 @@ def check_health(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     if writes:
         context = replace(context, probes=_save_configs(pool, params["phase"], context))
         checks = examine(context, params["phase"])
-    return {"changed": writes, **_result(checks, context.snapshot, clock)}
+    return {"changed": writes, "clients": connected_clients(context), **_result(checks, context.snapshot, clock)}
 
 
 def _result(checks: list[Check], snapshot: Snapshot, clock: Clock) -> dict[str, Any]:

@@ -50,7 +50,7 @@ class NodeAnswers:
         ),
         "CLIENT SETNAME": lambda it, words: it._set_name(words),
         "CLIENT ID": lambda it, _words: it._connection.id,
-        "CLIENT LIST": lambda it, _words: it._client_list(),
+        "CLIENT LIST": lambda it, words: it._client_list(words[3:] if words[2:3] == ["ID"] else None),
         "CLIENT PAUSE": lambda it, words: it._pause(words),
         "CLIENT UNPAUSE": lambda it, _words: it._unpause(),
         "CONFIG GET": lambda it, words: it._get(words[2]),
@@ -72,14 +72,16 @@ class NodeAnswers:
         self._connection.name = words[2]
         return "OK"
 
-    def _client_list(self) -> str:
+    def _client_list(self, ids: list[str] | None) -> str:
         ours = [(connection.id, connection.name) for connection in self._node.connections]
         known = [
             f"id={number} addr=10.9.9.9:1 name={name} age=7 flags=N" for number, name in ours + self._node.strangers
         ]
         new = [f"id={number} addr=10.9.9.7:1 name={name} age=0 flags=N" for number, name in self._node.newcomers]
         held = [f"id=2 addr=10.9.9.8:1 name=sentinel-x-cmd age=99 flags=b cmd={word}" for word in self._node.held]
-        return "".join(f"{row}\n" for row in known + new + held)
+        applications = [f"id={number} {fields}" for number, fields in self._node.applications.items()]
+        rows = known + new + held + applications
+        return "".join(f"{row}\n" for row in rows if ids is None or row.split()[0][3:] in ids)
 
     def _pause(self, words: list[str]) -> str:
         self._node.pause_until_s = max(self._node.pause_until_s, self._world.now_s + int(words[2]) / 1000)
@@ -94,7 +96,7 @@ class NodeAnswers:
         for connection in found:
             connection.lost = True
             self._node.connections.remove(connection)
-        return len(found)
+        return len(found) + (self._node.applications.pop(connection_id, None) is not None)
 
     def _kill(self) -> int:
         self._world.kill_clients(self._node, spare=self._connection)
@@ -141,6 +143,7 @@ class NodeAnswers:
             f"run_id:{node.run_id}",
             f"uptime_in_seconds:{int(self._world.now_s - node.started_at_s)}",
             "loading:0",
+            f"blocked_clients:{sum('flags=b' in it and 'pop' in it for it in node.applications.values())}",
             f"sync_full:{node.sync_full}",
             f"sync_partial_ok:{node.sync_partial}",
             f"rdb_changes_since_last_save:{int(node.changes)}",

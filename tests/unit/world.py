@@ -69,6 +69,8 @@ class Node:
     strangers: list[tuple[int, str]] = field(default_factory=list)
     newcomers: list[tuple[int, str]] = field(default_factory=list)
     """Connections that are younger than a second."""
+    applications: dict[int, str] = field(default_factory=dict)
+    """Further lines of CLIENT LIST, by their ids."""
     held: list[str] = field(default_factory=list)
     """Commands of Sentinels that a pause holds up."""
     wants_copy_since_s: float = math.inf
@@ -400,6 +402,7 @@ class World:
         for connection in node.connections:
             if connection is not spare:
                 connection.lost = True
+        node.applications = {}
         node.connections = [spare] if spare is not None else []
         node.has_writers = False
 

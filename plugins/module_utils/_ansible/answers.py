@@ -87,7 +87,8 @@ def _planned(plan: Result, name: str, old: str, new: str) -> str:
 def _brief_move(result: Result, *more: str) -> dict[str, Any]:
     """Why a move has failed, or may have lost something, is never left out."""
     why = [*(["lossless_reason"] if result.get("lossless") is False else []), *(["phase"] if result["error"] else [])]
-    return _only(result, *_OF_A_MOVE, *why, *more)
+    clients = ["clients"] if result.get("outcome") == "planned" and result.get("clients") else []
+    return _only(result, *_OF_A_MOVE, *why, *clients, *more)
 
 
 def _brief_drain(result: Result) -> dict[str, Any]:

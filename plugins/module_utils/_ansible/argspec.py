@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from .._model.request import AUTO
+from .._model.request import AUTO, LATE
 from .._model.strategy import PromotedBy, Strategy
 
 MOVE: dict[str, dict[str, Any]] = {
@@ -29,6 +29,7 @@ MOVE: dict[str, dict[str, Any]] = {
     "timeout": {"type": "float", "default": 120.0},
     "waivers": {"type": "list", "elements": "str", "default": []},
     "rewrite_config": {"type": "bool", "default": True},
+    "disconnect_clients": {"type": "str", "choices": [AUTO, LATE], "default": AUTO},
 }
 """The options that doc_fragments/move.py documents."""
 

@@ -107,4 +107,5 @@ def move_request(params: Mapping[str, Any], now_s: float) -> Request:
         waivers=waivers,
         prefer=read("prefer", read_addresses.hosts, params["prefer"]),
         rewrite_config=params["rewrite_config"],
+        disconnect_clients=params["disconnect_clients"],
     )

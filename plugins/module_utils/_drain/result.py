@@ -40,6 +40,7 @@ COPIED_KEYS = (
     "ended_at",
     "repaired",
     "notes",
+    "clients",
     "way_back",
 )
 """Keys that the result of a drain copies for each master from the result of its single move."""
@@ -144,7 +145,13 @@ def _master(row: Row, result: Mapping[str, Any] | None, check_mode: bool) -> dic
             "new_master": _text(result["old_master" if stayed else "new_master"]),
             "planned_master": planned_master,
         }
-    nothing: dict[str, Any] = {**dict.fromkeys(COPIED_KEYS), "changed": False, "repaired": [], "notes": []}
+    nothing: dict[str, Any] = {
+        **dict.fromkeys(COPIED_KEYS),
+        "changed": False,
+        "repaired": [],
+        "notes": [],
+        "clients": [],
+    }
     old_master = str(row.plan.old_master) if row.plan else None
     named = {"name": row.name, "old_master": old_master, "new_master": old_master, "planned_master": planned_master}
     return {**nothing, **named, **_without_a_move(row, row.plan, check_mode)}
@@ -168,7 +175,13 @@ def _without_a_move(row: Row, plan: Plan | None, check_mode: bool) -> dict[str, 
     if not row.is_to_do:
         return {**planned, "outcome": str(Outcome.UNCHANGED), "notes": notes}
     if check_mode:
-        return {**planned, "outcome": str(Outcome.PLANNED), "changed": True, "notes": notes}
+        return {
+            **planned,
+            "outcome": str(Outcome.PLANNED),
+            "changed": True,
+            "notes": notes,
+            "clients": [it.as_result() for it in plan.clients],
+        }
     return {
         **planned,
         "outcome": NOT_BEGUN,

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import replace
+from typing import Any
 
 from .._checks.context import AFTER, CheckContext, Forecast, once_per_context
 from .._checks.diagnosis import diagnosed_checks
@@ -17,6 +18,7 @@ from .._checks.registry import CHECKS, in_phase
 from .._checks.result import CRITICAL, OK, WARNING, Check
 from .._model.errors import RefusedError
 from .._model.request import Request
+from .._plan.clients import client_groups, rows_of
 from .._plan.decide import decide
 from .._plan.plan import Action, Plan
 
@@ -48,6 +50,13 @@ def planned(context: CheckContext) -> Plan | RefusedError:
         return decide(context.snapshot, request)
     except RefusedError as refused:
         return refused
+
+
+def connected_clients(context: CheckContext) -> list[dict[str, Any]]:
+    """Who is connected to the master, and what they would see of a move."""
+    plan = planned(context)
+    groups = plan.clients if isinstance(plan, Plan) and plan.clients else client_groups(rows_of(context.master), None)
+    return [group.as_result() for group in groups]
 
 
 def _forecast(plan: Plan | RefusedError) -> Forecast:

@@ -21,6 +21,7 @@ class EntryKind(TextEnum):
     REPAIRED = "repaired"
     PRIORITY_RAISED = "priority_raised"
     PRIORITY_RESTORED = "priority_restored"
+    SLOW_DISK = "slow_disk"
     FENCE_RAISED = "fence_raised"
     FENCE_LIFTED = "fence_lifted"
     LATE_WRITES = "late_writes"
@@ -52,6 +53,7 @@ ENTRY_KINDS: dict[str, str] = {
     EntryKind.REPAIRED: "what an interrupted run left on the subject was restored",
     EntryKind.PRIORITY_RAISED: "the replica-priority of the subject was raised, so that Sentinel does not choose it",
     EntryKind.PRIORITY_RESTORED: "the replica-priority of the subject was restored",
+    EntryKind.SLOW_DISK: "the Sentinels were slow to save their files, so the write pause will be longer than planned",
     EntryKind.FENCE_RAISED: "the subject acknowledges no more writes",
     EntryKind.FENCE_LIFTED: "the subject takes writes again; nothing was moved",
     EntryKind.LATE_WRITES: "the subject had acknowledged more than a candidate has",

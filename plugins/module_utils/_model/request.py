@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from .address import Address
 
 AUTO = "auto"
+LATE = "late"
 
 
 @dataclass(frozen=True)
@@ -47,6 +48,7 @@ class Request:
     waivers: tuple[str, ...] = ()
     rewrite_config: bool = True
     prefer: tuple[str, ...] = ()
+    disconnect_clients: str = AUTO
 
 
 def understood(request: Request) -> str:
@@ -69,9 +71,11 @@ def understood(request: Request) -> str:
         words.append(f"waived {', '.join(request.waivers)}")
     if not request.rewrite_config:
         words.append("no file is rewritten")
-    if request.accept_loss:
-        words.append("loss accepted")
-    return "; ".join(words)
+    unusual = {
+        "clients are disconnected late": request.disconnect_clients == LATE,
+        "loss accepted": request.accept_loss,
+    }
+    return "; ".join([*words, *(text for text, is_asked in unusual.items() if is_asked)])
 
 
 def _as_option(name: str) -> str:
@@ -91,6 +95,7 @@ def way_back(request: Request, sentinels: Sequence[Address], old_master: Address
         "expected_master": new_master,
         **({} if request.rewrite_config else {"rewrite_config": "false"}),
         **({"waivers": ",".join(request.waivers)} if request.waivers else {}),
+        **({"disconnect_clients": LATE} if request.disconnect_clients == LATE else {}),
     }
     return _ad_hoc("failover", words)
 

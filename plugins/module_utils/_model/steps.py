@@ -76,7 +76,7 @@ CATCH_UP = Step(
 DEMOTE = Step(
     "demote",
     "Make the old master a replica of the new one, save that role, and read the last offset that it acknowledged.",
-    "writes that wait are refused with READONLY",
+    "blocking reads are closed; writes are refused with READONLY, or wait on",
     "no write is lost; the next run promotes at once; otherwise writes are refused until Sentinel fails over",
 )
 TRIGGER = Step(

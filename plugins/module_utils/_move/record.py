@@ -15,6 +15,7 @@ from typing import Any
 from .._model.address import Address
 from .._model.snapshot import Snapshot
 from .._model.strategy import PromotedBy, Strategy
+from .._plan.clients import ClientGroup
 from .._plan.plan import Plan
 from .values import Promotion
 
@@ -64,6 +65,7 @@ class Record:
         loss: Why acknowledged writes may be lost although this run has not moved the master. Empty if nothing points to that.
         second_master: A replica that this run or an earlier one promoted, and that did not stay the master. It is removed once it is shown that nothing was
             written there.
+        clients: Who was connected to the old master.
         repaired: What an interrupted run had left and this run restored.
         altered: Whether a setting may still have the value that this run gave it, because it could not be restored.
         notes: What the caller should know.
@@ -102,6 +104,7 @@ class Record:
     lossless_reason: str = ""
     loss: str = ""
     second_master: Address | None = None
+    clients: tuple[ClientGroup, ...] = ()
     repaired: list[str] = field(default_factory=list)
     altered: bool = False
     notes: list[str] = field(default_factory=list)
@@ -141,7 +144,7 @@ class Record:
 
     def planned(self, plan: Plan) -> None:
         """Take over a plan. Until a replica is promoted, ``new_master`` is the planned one."""
-        self.plan, self.strategy = plan, plan.strategy
+        self.plan, self.strategy, self.clients = plan, plan.strategy, plan.clients
         self.promotion, self.promotion_reason = plan.promotion, plan.promotion_reason
         self.old_master, self.new_master = plan.old_master, plan.new_master
         for note in plan.notes:
@@ -244,6 +247,9 @@ class Record:
 
     def add_repair(self, text: str) -> None:
         self.repaired.append(text)
+
+    def clients_seen(self, clients: tuple[ClientGroup, ...]) -> None:
+        self.clients = clients
 
     def add_replica(self, row: dict[str, Any]) -> None:
         self.replicas.append(row)

@@ -53,6 +53,7 @@ def result_of(record: Record, timeline: list[dict[str, Any]], outcome: Outcome, 
         "phases_ms": with_former_steps(record.steps_ms),
         "timeline": with_what(timeline),
         "replicas": record.replicas,
+        "clients": [group.as_result() for group in record.clients],
         "server_versions": record.server_versions,
         "repaired": record.repaired,
         "notes": list(dict.fromkeys(record.notes)),
@@ -133,7 +134,7 @@ def result_of_both_moves(first: Mapping[str, Any], second: Mapping[str, Any]) ->
     if second["outcome"] in (Outcome.REFUSED, Outcome.ABORTED):
         notes.append(f"the master was not moved on: {_why_not(second)}")
         return {**first, **both, "notes": list(dict.fromkeys(notes))}
-    kept = ("understood", "request", "plan", "old_master", "server_versions", "started_at")
+    kept = ("understood", "request", "plan", "old_master", "server_versions", "started_at", "clients")
     return {
         **second,
         **{name: first[name] for name in kept},

@@ -17,6 +17,7 @@ from .._client.connection import Client
 from .._client.polling import polling_loop
 from .._model.address import Address
 from .._model.errors import ServerError
+from .._model.libraries import ACTIVE_S
 from .._model.refusals import (
     MAY_WRITE,
     REFUSAL_QUESTIONS,
@@ -38,8 +39,6 @@ POLL_S = 0.1
 SLOW_POLL_AFTER_S, SLOW_POLL_S = 7.0, 0.5
 """With its default counts, HAProxy needs up to six intervals to mark a node down. A client that is still there after that may know no other address."""
 ANSWER_S = 1.0
-ACTIVE_S = 1
-"""A connection that was idle for no longer than this is in use."""
 MOST_UNEXPLAINED = 3
 """After this many polls with refusals that no connection shows, all connections in use are closed. A writer's last command may be a read."""
 

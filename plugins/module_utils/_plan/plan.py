@@ -8,7 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from .._checks.markers import OVERRIDE_PRIORITY
@@ -16,6 +16,7 @@ from .._model.address import Address
 from .._model.snapshot import NodeView
 from .._model.strategy import PromotedBy, Strategy
 from .._model.text_enum import TextEnum, text_or_none
+from .clients import ClientGroup, Release
 from .fence import FenceKind
 
 SENTINEL_WRITE_PAUSE_MS = 1_400
@@ -92,6 +93,10 @@ class Plan:
         lease_ms: How long a pause lasts if it is not renewed.
         fence_budget_ms: How long the fence may stand before it is given up.
         self_recovery_ms: When Sentinel promotes a replica by itself if no run continues after the demotion. ``None`` if it may never do so.
+        write_pause_ms: The expected write pause.
+        disk_wait_ms: How much of it is spent waiting for slow disks.
+        release: How the clients of the old master are released.
+        clients: Who is connected to the old master.
         repairs: What to repair after an interrupted run.
         notes: What the caller should know.
         known_losses: The replicas that are known to lack data, each with what shows it. A move to one of them is never lossless.
@@ -119,6 +124,9 @@ class Plan:
     down_after_ms: int = 0
     self_recovery_ms: int | None = None
     write_pause_ms: int = 0
+    disk_wait_ms: int = 0
+    release: Release = field(default_factory=Release)
+    clients: tuple[ClientGroup, ...] = ()
     repairs: tuple[Repair, ...] = ()
     notes: tuple[str, ...] = ()
     master_reachable: bool = True
@@ -169,7 +177,7 @@ class Plan:
                 fence=str(self.fence or ""),
                 lease_ms=self.lease_ms,
                 expected_write_stop_ms=self.write_pause_ms,
-                worst_case_write_stop_ms=self.fence_budget_ms + SENTINEL_WRITE_PAUSE_MS
+                worst_case_write_stop_ms=self.fence_budget_ms + SENTINEL_WRITE_PAUSE_MS + 2 * self.disk_wait_ms
                 if self.strategy == Strategy.FENCED
                 else None,
                 # A fence by settings does not end by itself.
@@ -217,6 +225,7 @@ def _steps_of_the_fence(plan: Plan, raised: list[str]) -> list[str]:
         *raised,
         fence,
         f"see {waited} apply everything that {plan.old_master} acknowledged",
+        *([f"give clients {plan.release.wait_ms} ms to read their last replies"] if plan.release.wait_ms else []),
         f"make {plan.old_master} a replica of {plan.new_master}",
     ]
 

@@ -28,11 +28,12 @@ from .._checks.replicas import check_hidden_replicas
 from .._checks.replication_login import by_certificate
 from .._checks.result import Check, critical, refusal, refuse
 from .._model.address import Address
-from .._model.request import AUTO
+from .._model.request import AUTO, LATE
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .candidate import Move
-from .fence import fence_budget_ms, fence_kind, lease_ms
+from .clients import Release, celery_notes, client_groups, plan_release, rows_of
+from .fence import FenceKind, fence_budget_ms, fence_kind, lease_ms
 from .plan import SENTINEL_WRITE_PAUSE_MS, Action, Plan, PriorityOverride, Repair, self_recovery_within_ms
 
 OUT_OF_OUR_REACH = (
@@ -71,7 +72,25 @@ def plan_move(move: Move, repairs: tuple[Repair, ...]) -> Plan:
     if asked != Strategy.FENCED:
         _require_unfenced_strategy(move, asked, blockers)
     plan = PLANNERS[asked](move, blockers)
+    plan = _with_clients(move, plan)
     return replace(plan, repairs=repairs, notes=(*move.notes, *plan.notes), known_losses=move.known_losses)
+
+
+def _with_clients(move: Move, plan: Plan) -> Plan:
+    """The plan with who is connected to the master, and how they are released."""
+    rows = rows_of(move.snapshot.node(move.old_master))
+    if plan.strategy != Strategy.FENCED:
+        return replace(plan, clients=client_groups(rows, None))
+    pause_ms = min(plan.lease_ms, plan.fence_budget_ms) if plan.fence == FenceKind.PAUSE else 0
+    is_late = move.request.disconnect_clients == LATE
+    release = Release() if is_late else plan_release(rows, pause_ms, plan.promotion == PromotedBy.MODULE)
+    return replace(
+        plan,
+        release=release,
+        clients=client_groups(rows, release),
+        write_pause_ms=plan.write_pause_ms + release.wait_ms,
+        notes=(*plan.notes, *celery_notes(rows)),
+    )
 
 
 def _automatic(move: Move) -> Strategy:

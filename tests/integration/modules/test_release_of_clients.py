@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+import select
 import socket
+import threading
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from typing import Any
 
 import pytest
@@ -31,6 +33,24 @@ def connection(node: Process, *setup: str) -> Iterator[socket.socket]:
             opened.sendall(f"{command}\r\n".encode())
             assert opened.recv(100) == b"+OK\r\n"
         yield opened
+
+
+@contextmanager
+def sending(opened: socket.socket, command: str) -> Iterator[None]:
+    ended = threading.Event()
+
+    def send() -> None:
+        with suppress(OSError):
+            while not ended.wait(0.05):
+                opened.sendall(f"{command}\r\n".encode())
+
+    thread = threading.Thread(target=send)
+    thread.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        thread.join()
 
 
 def block(deployment: Deployment, node: Process, opened: socket.socket, command: str) -> None:
@@ -78,3 +98,44 @@ def test_a_second_master_is_demoted_with_or_without_the_permission_to_close(rule
             pool.close()
             assert rest(worker).partition(b" ")[0] == told
         assert node.command("ROLE")[0] == "slave"
+
+
+def test_late_leaves_a_blocked_worker_to_the_server() -> None:
+    with Deployment("redis-7.0") as deployment, connection(deployment.master()) as worker:
+        block(deployment, deployment.master(), worker, POPS[0])
+        result = move(deployment, disconnect_clients="late")
+        assert rest(worker).startswith(b"-UNBLOCKED")
+    assert [(it["blocked"], it["effect"]) for it in result["clients"]] == [(1, "blocking reads fail with UNBLOCKED")]
+
+
+def test_a_write_that_waits_is_refused_or_closed_by_its_library_and_never_runs() -> None:
+    libraries = {"ioredis": b"", "Lettuce": b"", "redis-py": b"-READONLY", "<b>{{1+1}}": b"-READONLY"}
+    with Deployment("valkey-9.1", down_after_ms=20_000) as deployment, ExitStack() as stack:
+        old = deployment.master()
+        writers = [stack.enter_context(connection(old, f"CLIENT SETINFO lib-name {name}")) for name in libraries]
+        # This one is in use however long the discovery takes.
+        in_use = stack.enter_context(connection(old, "CLIENT SETINFO lib-name ioredis"))
+        stack.enter_context(sending(in_use, "PING"))
+
+        def write(_run: object) -> None:
+            for writer in writers:
+                block(deployment, old, writer, "INCR counter")
+
+        result = move(deployment, {"fence_raised": write}, catch_up_timeout=5)
+        assert [rest(writer).partition(b" ")[0] for writer in writers] == list(libraries.values())
+        assert deployment.master().command("EXISTS", "counter") == 0
+    assert {it["library"] for it in result["clients"]} == set(libraries)
+
+
+@pytest.mark.timed
+def test_a_held_write_is_refused_only_when_the_sentinels_report_the_new_master() -> None:
+    with Deployment("valkey-9.1") as deployment:
+        old = deployment.master()
+        with connection(old, "CLIENT SETINFO lib-name redis-py") as writer:
+            answered: list[object] = []
+            actions = {
+                "fence_raised": lambda _run: block(deployment, old, writer, "INCR counter"),
+                "demoted": lambda _run: answered.extend(select.select([writer], [], [], 0.005)[0]),
+            }
+            move(deployment, actions, promotion="program")
+            assert (answered, rest(writer).partition(b" ")[0]) == ([], b"-READONLY")

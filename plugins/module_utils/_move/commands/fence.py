@@ -67,7 +67,7 @@ class Fence(ABC):
         self._unanswered_id: int | None = None
         self._plan = plan
         self._clock = clock
-        self._up = False
+        self._up = self._is_pause_held = False
         self.address = client.address
         self.position = Position("", -1)
         self.blocked_clients = 0
@@ -98,7 +98,7 @@ class Fence(ABC):
         meanwhile: Callable[[], None] = lambda: None,
         to_close: Sequence[ClientRow] = (),
     ) -> Position:
-        """Make this node a replica of ``new_master`` and lift the fence, in one transaction.
+        """Make this node a replica of ``new_master`` and lift the fence, in one transaction. If the plan holds the pause, ``end_held_pause`` lifts it.
 
         Args:
             new_master: The node to follow.
@@ -127,7 +127,8 @@ class Fence(ABC):
         results = self._commit(client, connection_id, [*closing(to_close), *commands, *saving], timeout_s, meanwhile)
         results = results[len(to_close) :]
         raise_first_error(results[: len(commands)])
-        self._up, self.demoted = False, True
+        self.forget()
+        self.demoted = True
         return self._last_position(results)
 
     def revoke(self) -> None:
@@ -162,6 +163,7 @@ class Fence(ABC):
         Raises:
             UnknownOutcomeError: The settings could not be restored, and still refuse writes. The next run restores them.
         """
+        self.end_held_pause()
         if self._up:
             try:
                 self.lift()
@@ -170,8 +172,15 @@ class Fence(ABC):
         return self._clock.now_s()
 
     def forget(self) -> None:
-        """Note that the fence is gone: the transaction that demoted the node has lifted it."""
-        self._up = False
+        """Note that the fence is no longer needed: the node is a replica."""
+        self._up, self._is_pause_held = False, self._plan.release.holds_pause
+
+    def end_held_pause(self) -> None:
+        """Let the node answer the writes that have waited beyond its demotion. If that fails, the pause ends with its lease."""
+        if self._is_pause_held:
+            self._is_pause_held = False
+            with contextlib.suppress(ServerError):
+                self._client.query("CLIENT", "UNPAUSE", timeout_s=REVOKE_ANSWER_S)
 
     def _commit(
         self,
@@ -273,7 +282,7 @@ class PauseFence(Fence):
         return self._stands_until_s - self._clock.now_s()
 
     def _demotion(self, follow: tuple[object, ...]) -> list[tuple[object, ...]]:
-        return [("INFO", "replication"), follow, ("CLIENT", "UNPAUSE")]
+        return [("INFO", "replication"), follow, *([] if self._plan.release.holds_pause else [("CLIENT", "UNPAUSE")])]
 
     def _last_position(self, results: list[Reply]) -> Position:
         return _master_position(self.address, results[0])

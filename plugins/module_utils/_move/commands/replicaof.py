@@ -63,6 +63,22 @@ def let_follow(run: Run, address: Address, before: Replication, master: Address)
     run.timeline.add(EntryKind.FOLLOWING, address, f"{address} was told to follow {master}")
 
 
+def reconnect_at_once(run: Run, address: Address, now: Replication) -> None:
+    """Make a demoted master of Redis 6.2 connect to its master, if that has turned it away before its promotion.
+
+    By itself it retries a second later, when the backlog may no longer reach back far enough. Redis 6.0 connects only by its timer.
+
+    Raises:
+        ServerError: The node cannot be told.
+    """
+    node = run.snapshot.node(address)
+    waits = not now.link_up and not now.sync_in_progress
+    if now.master is not None and waits and node is not None and node.compatible_version[:2] == (6, 2):
+        # The server ignores the address that it already has.
+        detour = ("REPLICAOF", address.host, address.port)
+        run.pool.node(address).transact(detour, ("REPLICAOF", now.master.host, now.master.port))
+
+
 def _demote_stray(run: Run, address: Address, master: Address) -> None:
     """Make a second master, which no Sentinel reports, a replica. A proxy that looks at roles may have sent writes to it: then they are lost."""
     node = run.snapshot.node(address)

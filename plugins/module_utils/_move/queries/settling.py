@@ -214,6 +214,11 @@ def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
                 f"{address} cannot be reached from here and is not waited for. Sentinel repoints it {when_repointed(run.snapshot)}; until then it"
                 " replicates through the old master"
             )
+    if count := max(full or 0, len(waiting.syncing)):
+        named = f" ({', '.join(sorted(map(str, waiting.syncing)))})" if waiting.syncing else ""
+        run.note(
+            f"{count} of the replicas needed a full sync{named}. If that recurs, raise repl-backlog-size: it should hold some seconds of writes"
+        )
     partial = full is not None and full <= len(waiting.syncing)
     for address in waiting.wanted:
         missing = waiting.states.get(address, "")

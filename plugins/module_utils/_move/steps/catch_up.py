@@ -21,7 +21,7 @@ from ..._plan.plan import Plan
 from ..commands.fence import Fence, lift_fence
 from ..context import Run, each
 from ..faults.concurrent_failover import yield_to_concurrent_failover
-from ..queries.clients import Rows, listing_under_fence, with_every_blocked_client
+from ..queries.clients import Rows, connections_to_close, listing_under_fence
 from ..queries.nodes import FAST_ANSWER_S, NOT_ASKED, wait_applied, why_behind
 from ..queries.sentinels import (
     concurrent_failovers,
@@ -37,15 +37,17 @@ def catch_up(run: Run, plan: Plan, fence: Fence) -> tuple[SentinelPoll, Rows]:
     """Wait until every candidate has applied the position of the fence.
 
     Returns:
-        A poll of the Sentinels that shows no other failover, and the connections of the old master that the demotion may close.
+        A poll of the Sentinels that shows no other failover, and the connections of the old master that the demotion closes.
     """
     with run.step(CATCH_UP):
         deadline_s = fence.raised_at_s + plan.fence_budget_ms / 1000
+        if plan.release.wait_ms:
+            run.clock.sleep(plan.release.wait_ms / 1000)
         while True:
             poll, late, listed = _poll_and_ask_candidates(run, plan, fence)
             _require_calm(run, plan, fence, poll)
             if not late:
-                return poll, with_every_blocked_client(run, plan.old_master, listed, fence.blocked_clients)
+                return poll, connections_to_close(run, plan, listed, fence.blocked_clients)
             try:
                 behind = wait_applied(run, tuple(late), fence.position, deadline_s, fence.renew_if_due)
             except ServerError as error:
@@ -57,11 +59,11 @@ def catch_up(run: Run, plan: Plan, fence: Fence) -> tuple[SentinelPoll, Rows]:
 
 def _poll_and_ask_candidates(
     run: Run, plan: Plan, fence: Fence
-) -> tuple[SentinelPoll, dict[Address, str], Rows | ServerError]:
+) -> tuple[SentinelPoll, dict[Address, str], str | ServerError]:
     """One round trip. Note the process of each candidate that has caught up.
 
     Returns:
-        The poll; the candidates that lack something, each with the reason; and connections of the old master.
+        The poll; the candidates that lack something, each with the reason; and a listing of the old master's connections.
     """
 
     def question(address: Address) -> Message[Replication]:
@@ -74,11 +76,11 @@ def _poll_and_ask_candidates(
         commands: list[tuple[object, ...]] = [("INFO", "server"), ("INFO", "replication")]
         return Message(run.pool.node(address), commands, parse, min(FAST_ANSWER_S, plan.fence_budget_ms / 2000))
 
-    listing = listing_under_fence(run, plan.old_master, fence.blocked_clients)
+    listing = listing_under_fence(run, plan, fence.blocked_clients)
     questions: dict[Address, Message[Any]] = {plan.old_master: listing} if listing else {}
     questions.update({address: question(address) for address in (plan.replica_to_promote, *plan.other_candidates)})
     poll, answers = poll_and_query(run, poll_messages(run, run.sentinels), questions)
-    listed = answers.pop(plan.old_master, ())
+    listed = answers.pop(plan.old_master, "")
     return poll, {address: why for address, it in answers.items() if (why := why_behind(it, fence.position))}, listed
 
 

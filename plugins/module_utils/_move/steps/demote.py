@@ -14,7 +14,6 @@ from typing import Union
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import LinkError, ReplyError, ServerError, failure
-from ..._model.libraries import blocked_workers
 from ..._model.replies import Position, Replication
 from ..._model.steps import DEMOTE
 from ..._plan.fence import FenceKind
@@ -30,15 +29,15 @@ from ..values import Demotion, SentinelPoll
 Answers = Mapping[Address, Union[Replication, ServerError]]
 
 
-def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, clients: Rows) -> Demotion | None:
-    """Make the old master a replica. ``clients`` are those of its connections that were listed under the fence.
+def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, to_close: Rows) -> Demotion | None:
+    """Make the old master a replica, and close these of its connections right before.
 
     Returns:
         ``None`` if the old master may have acknowledged more than a candidate has. Then it is still the master, or the master again.
     """
     with run.step(DEMOTE):
         try:
-            final, answers = _demote_once(run, plan, fence, poll, clients)
+            final, answers = _demote_once(run, plan, fence, poll, to_close)
         except LeaseExpiredError:
             # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite the late writes.
             _record_pause(run, lift_fence(run, fence), "the pause ran out before the demotion")
@@ -66,10 +65,11 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, clients: Rows
             run.note(
                 f"{plan.old_master} ended at offset {final} by itself (expired keys or a ping) and may resynchronise in full"
             )
+        closed = f"; connections closed: {len(to_close)}" if to_close else ""
         run.timeline.add(
             EntryKind.DEMOTED,
             plan.old_master,
-            f"{plan.old_master} is a replica of {plan.replica_to_promote}; final offset {final}",
+            f"{plan.old_master} is a replica of {plan.replica_to_promote}; final offset {final}{closed}",
         )
         return Demotion(final, (plan.replica_to_promote, *plan.other_candidates), proof, poll)
 
@@ -107,7 +107,7 @@ def _behind(run: Run, plan: Plan, fence: Fence, final: Position, answers: Answer
     return wait_applied(run, tuple(late), final, run.clock.now_s() + LATE_BYTES_WAIT_S)
 
 
-def _demote_once(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, clients: Rows) -> tuple[Position, Answers]:
+def _demote_once(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, to_close: Rows) -> tuple[Position, Answers]:
     """Demote. Return the last position of the old master, and what the replica to promote said in the same round trip."""
     answers: dict[Address, Replication | ServerError] = {}
 
@@ -121,9 +121,7 @@ def _demote_once(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, clients
             wait_applied(
                 run, (plan.replica_to_promote, *plan.other_candidates), reached, run.clock.now_s() + LATE_BYTES_WAIT_S
             )
-        return fence.demote(
-            plan.replica_to_promote, run.request.rewrite_config, ask_replica, blocked_workers(clients)
-        ), answers
+        return fence.demote(plan.replica_to_promote, run.request.rewrite_config, ask_replica, to_close), answers
     except ReplyError as error:
         if fence.demoted:
             raise demotion_in_doubt(

@@ -15,7 +15,7 @@ from ..._model.steps import DISCONNECT
 from ..._plan.plan import Plan
 from ..commands.config_files import save_role
 from ..commands.disconnect_clients import close_connections
-from ..commands.replicaof import let_follow_anew
+from ..commands.replicaof import let_follow_anew, reconnect_at_once
 from ..context import Run
 from ..queries.nodes import replication
 from ..queries.outage import ask_again_if_refusing
@@ -29,6 +29,8 @@ def disconnect_clients(run: Run, plan: Plan, master: Address) -> None:
             now = replication(run, old_master)
             if now.is_master or not run.same_now(now.master, master):
                 let_follow_anew(run, plan, old_master, master)
+            else:
+                reconnect_at_once(run, old_master, now)
             save_role(run, old_master)
             ask_again_if_refusing(run, master)
             close_connections(run, run.pool.node(old_master))

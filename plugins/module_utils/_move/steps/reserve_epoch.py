@@ -9,8 +9,10 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from ..._model.address import Address
+from ..._model.entry_kinds import EntryKind
 from ..._model.hello import Routes, routes_to
 from ..._model.steps import RESERVE_EPOCH
+from ..._plan.disk import with_slow_disk
 from ..._plan.plan import Plan
 from ..commands.hello import other_sentinels, reserve_on_all
 from ..context import Run
@@ -27,7 +29,7 @@ def reserve_ahead(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> 
         run: The run.
         plan: What to do.
         leader: The Sentinel that will lead.
-        poll: A recent poll of all Sentinels.
+        poll: A poll of all Sentinels that has just ended.
 
     Returns:
         What the Sentinels know now. ``None`` if one of them has not read it.
@@ -35,7 +37,14 @@ def reserve_ahead(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> 
     epoch = 1 + max(reply.entry.config_epoch for reply in poll.replies.values())
     routes = other_sentinels(routes_to(run.snapshot, plan.replica_to_promote, leader), leader)
     with run.step(RESERVE_EPOCH):
-        return ReservedEpoch(leader, epoch) if reserve_on_all(run, routes, epoch) else None
+        began_s = run.clock.now_s()
+        is_reserved = reserve_on_all(run, routes, epoch)
+        # A poll is the same round trip, without the file.
+        saving_s = (run.clock.now_s() - began_s) - (began_s - poll.sent_at_s)
+        if (slow := with_slow_disk(run.record.plan or plan, round(1000 * saving_s))) is not None:
+            run.record.planned(slow)
+            run.timeline.add(EntryKind.SLOW_DISK, detail=slow.notes[-1])
+        return ReservedEpoch(leader, epoch) if is_reserved else None
 
 
 def reserve_next_epoch(run: Run, routes: Routes) -> int | None:

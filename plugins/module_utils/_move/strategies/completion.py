@@ -13,6 +13,7 @@ from ..._plan.plan import Action, Plan
 from ..commands.replica_priority import PriorityOverrides
 from ..context import Run
 from ..faults.crash import spare_last_copy
+from ..queries.clients import notice_arrivals
 from ..queries.lossless import record_promotion
 from ..steps.agree import agree
 from ..steps.follow import follow, follow_in_turn
@@ -39,3 +40,4 @@ def complete(
         disconnect_clients(run, plan, promotion.master)
         follow_in_turn(run, plan, costly, promotion.master, deadline_s)
     settle(run, plan, raised, deadline_s)
+    notice_arrivals(run, run.record.new_master or promotion.master)

@@ -43,6 +43,7 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         IncompleteError: The old master is the master again, and may have lost writes. Or somebody else has moved the master.
     """
     fence = fence_of(run.pool.node(plan.old_master), run.pool.spare(plan.old_master), plan, run.clock)
+    run.end_held_pause = fence.end_held_pause
     began_s = run.clock.now_s()
     try:
         raise_fence(run, plan, fence)
@@ -61,6 +62,7 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         fence.close()
     if demotion is not None:
         return demotion
+    run.end_held_pause()
     _yield_after_a_stall(run, plan, began_s)
     if attempt < FENCE_ATTEMPTS:
         return None

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 
 from ..._model.address import Address
 from ..._model.strategy import PromotedBy
@@ -36,6 +37,8 @@ def fenced(run: Run, plan: Plan) -> None:
             attempt = 1
             while (demotion := stop_and_demote(run, plan, attempt)) is None:
                 attempt += 1
+                # The lease may be too short for the time that these clients are given.
+                plan = replace(plan, release=replace(plan.release, closes_resenders=False))
                 # After a roll-back the replicas may need a second to connect again. If one lags now, the plan may name another replica to promote.
                 plan, leaders = override_priorities(run, probe(run, plan), raised, replicas_in_sync)
                 recheck(run, plan, leaders[0])
@@ -54,6 +57,7 @@ def _write_pause(run: Run, plan: Plan) -> Iterator[None]:
         try:
             yield
         finally:
+            run.end_held_pause()
             run.pool.release_events()
 
 

@@ -107,6 +107,7 @@ def by_sentinel(
         UnknownOutcomeError: It is not known how the failover ends, or somebody has made the old master a master again.
     """
     run.pool.release_events()
+    run.end_held_pause()
     candidate_is_master = demotion is not None and demotion.candidate_is_master
     caught_up = demotion.caught_up if demotion is not None else ()
     triggered: list[Address] = []

@@ -1,0 +1,86 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The forecast on slow disks, and full syncs after a move. Real servers."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from lab import Deployment
+from lab.disturbed_run import run_with
+from lab.errors import NotAvailableError
+from lab.servers import Server, find_server
+
+SLOW_FSYNC = """
+#include <unistd.h>
+int fsync(int file) { return access(SWITCH, F_OK) ? 0 : usleep(DELAY_US); }
+"""
+
+
+def with_slow_fsync(folder: Path, delay_ms: int) -> Server:
+    """A server whose every fsync takes this long, once the file `slow` is in the folder."""
+    if shutil.which("cc") is None:
+        raise NotAvailableError("needs a C compiler: sudo apt-get install gcc libc6-dev")
+    library = folder / "slow.so"
+    defines = [f'-DSWITCH="{folder / "slow"}"', f"-DDELAY_US={1000 * delay_ms}"]
+    subprocess.run(
+        ["cc", "-shared", "-fPIC", *defines, "-o", library, "-xc", "-"], input=SLOW_FSYNC, text=True, check=True
+    )
+    server = find_server("redis-7.0")
+    return replace(server, argv=("env", f"LD_PRELOAD={library}", *server.argv))
+
+
+def move(deployment: Deployment, actions: dict[str, Any] | None = None, **options: Any) -> dict[str, Any]:
+    given = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options}
+    result = run_with(actions or {}, given)
+    assert (result["outcome"], result["lossless"]) == ("switched", True), result
+    return result
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("delay_ms", [40, 300])
+def test_a_slow_disk_is_named_and_corrects_the_forecast(tmp_path: Path, delay_ms: int) -> None:
+    with Deployment(with_slow_fsync(tmp_path, delay_ms)) as deployment:
+        (tmp_path / "slow").touch()
+        result = move(deployment, promotion="program")
+    (note,) = (it for it in result["notes"] if "its disk is slow" in it)
+    assert result["plan"]["expected_write_stop_ms"] >= 5 * delay_ms
+    assert note.startswith("warning: ") or delay_ms < 300
+
+
+def test_a_demoted_master_of_redis_6_2_is_reconnected_after_the_promotion() -> None:
+    """The replica has turned it away, since it had no master itself. By its own timer it would retry a second later."""
+    with Deployment("redis-6.2") as deployment:
+        old = deployment.master()
+        links: list[str] = []
+
+        def turned_away(_run: object) -> None:
+            deployment.wait_for(lambda: "NOMASTERLINK" in old.log_text(), 30, "the replica to refuse the sync")
+
+        def linked_or_told(_run: object) -> None:
+            with old.client() as client:
+                links.append(client.info("replication")["master_link_status"])
+
+        result = move(deployment, {"demoted": turned_away, "disconnect": linked_or_told})
+        assert f"REPLICAOF {old.address} enabled" in old.log_text() or links == ["up"]
+    assert [it["resync"] for it in result["replicas"]] == ["partial", "partial"]
+
+
+def test_a_full_sync_is_in_the_notes() -> None:
+    with Deployment("redis-7.0", node_config=["repl-diskless-sync-delay 0"]) as deployment:
+        target, other = deployment.replicas()
+
+        def lose_history(_run: object) -> None:
+            other.command("REPLICAOF", "NO", "ONE")
+            other.command("SET", "diverged", 1)
+            other.command("REPLICAOF", target.host, target.port)
+
+        result = move(deployment, {"agreed": lose_history}, target=target.address)
+    assert any("full sync" in note for note in result["notes"]), result["notes"]

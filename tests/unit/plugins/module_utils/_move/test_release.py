@@ -1,0 +1,223 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which connections a move closes when, and how long it holds the pause."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from unit.builders import L0, L1, NAME, OM, R
+from unit.faults import Fault, text
+from unit.runs import assert_never_split, assert_truthful, killed, kinds, run
+from unit.world import World
+
+
+def client(library: str = "", flags: str = "N", command: str = "set", more: str = "", host: str = "10.7.0.1") -> str:
+    return f"addr={host}:5000 name= age=60 idle=0 flags={flags} cmd={command} user=app lib-name={library} {more}"
+
+
+WORKER = client(flags="b", command="brpop")
+
+
+def world_with(*clients: str, modern: bool = True) -> World:
+    world = World(modern=modern)
+    world.nodes[OM].applications = dict(enumerate(clients, 901))
+    return world
+
+
+def demotions(world: World) -> list[list[str]]:
+    """The commands of each transaction that demotes."""
+    sent = ([text(it) for it in commands] for _at_s, server, commands in world.exchanges if server == OM)
+    return [it for it in sent if it[-1] == "EXEC" and any(line.startswith("REPLICAOF 10.") for line in it)]
+
+
+def closed_by_demotion(world: World) -> list[int]:
+    commands = demotions(world)[-1]
+    before = commands[: next(number for number, it in enumerate(commands) if it.startswith("REPLICAOF"))]
+    return [int(it.split()[-1]) - 901 for it in before if it.startswith("CLIENT KILL ID")]
+
+
+def last_sent_s(world: World, word: str) -> float:
+    return max(at_s for at_s, _server, commands in world.exchanges if any(word in text(it) for it in commands))
+
+
+def switched(world: World, **request: Any) -> dict[str, Any]:
+    result = run(world, **request)
+    assert (result["outcome"], result["lossless"]) == ("switched", True), result
+    assert_truthful(world, result)
+    assert world.nodes[OM].pause_until_s <= world.now_s
+    return result
+
+
+@pytest.mark.parametrize("modern", [True, False])
+def test_the_demotion_closes_only_blocked_workers_without_unsent_output(modern: bool) -> None:
+    others = (
+        client(flags="b", command="brpop", more="obl=30"),
+        client(flags="xb", command="brpop"),
+        client(flags="b", command="wait"),
+        client(flags="b"),
+        client(command="brpop"),
+    )
+    world = world_with(WORKER, *others, modern=modern)
+    switched(world)
+    assert closed_by_demotion(world) == [0]
+
+
+def test_a_worker_that_blocks_after_the_last_listing_is_found() -> None:
+    world = world_with(client(command="brpop"))
+    blocks = Fault("run", "CLIENT PAUSE 1250", OM, action=lambda: world.nodes[OM].applications.update({902: WORKER}))
+    world.faults.append(blocks)
+    switched(world)
+    assert closed_by_demotion(world) == [1]
+
+
+def test_idle_connections_are_not_listed_while_writes_wait() -> None:
+    world = world_with(WORKER, client(), client())
+    switched(world)
+    paused_s, demoted_s = last_sent_s(world, "CLIENT PAUSE 1250"), world.demotions[0][0]
+    sent = [text(it) for at_s, _server, commands in world.exchanges for it in commands if paused_s < at_s <= demoted_s]
+    assert {it for it in sent if it.startswith("CLIENT LIST")} == {"CLIENT LIST ID 901"}
+
+
+@pytest.mark.parametrize("kind", ["refuse", "lose_before"])
+def test_a_listing_that_fails_does_not_stop_the_move(kind: str) -> None:
+    world = world_with(WORKER)
+    world.faults.append(Fault(kind, "CLIENT LIST ID", OM, times=9))
+    switched(world)
+    assert closed_by_demotion(world) == []
+
+
+def test_libraries_that_resend_are_closed_once_they_had_time_to_read() -> None:
+    closed = (client("ioredis"), client("ioredis", "b"), client("Lettuce(spring-data-redis_v4.1.1)", "b"))
+    left = (client("ioredis", "xb"), client("ioredis", "P"), client("ioredis", more="oll=1"), client("Lettuce"))
+    world = world_with(*closed, *left, client("Lettuce", "xb"), client("redis-py", "b"), client("", "b"))
+    result = switched(world)
+    assert closed_by_demotion(world) == [0, 1, 2]
+    assert world.demotions[0][0] - last_sent_s(world, "CLIENT PAUSE 1250") >= 0.05
+    assert result["plan"]["expected_write_stop_ms"] == 70
+
+
+@pytest.mark.parametrize(("modern", "request_"), [(False, {}), (True, {"catch_up_timeout_s": 0.1})])
+def test_they_are_closed_last_if_the_fence_cannot_give_them_that_time(modern: bool, request_: dict[str, Any]) -> None:
+    world = world_with(client("ioredis"), modern=modern)
+    switched(world, **request_)
+    assert closed_by_demotion(world) == []
+
+
+@pytest.mark.parametrize(
+    ("libraries", "request_", "is_held"),
+    [
+        (["redis-py", "jedis"], {}, True),
+        (["redis-py", "go-redis(,go1.26)"], {}, False),
+        (["redis-py", ""], {}, False),
+        (["redis-py"], {"promotion": "sentinel"}, False),
+        (["redis-py"], {"disconnect_clients": "late"}, False),
+    ],
+)
+def test_the_pause_is_held_only_if_everybody_may_wait(
+    libraries: list[str], request_: dict[str, Any], is_held: bool
+) -> None:
+    world = world_with(*map(client, libraries))
+    switched(world, **request_)
+    assert ("CLIENT UNPAUSE" not in demotions(world)[0]) is is_held
+    assert (last_sent_s(world, "CLIENT UNPAUSE") > last_sent_s(world, f"SENTINEL FAILOVER {NAME}")) is is_held
+
+
+def test_late_closes_nothing_with_the_demotion() -> None:
+    world = world_with(WORKER, client("ioredis"))
+    result = switched(world, disconnect_clients="late")
+    assert closed_by_demotion(world) == []
+    assert result["clients"][0]["effect"] == "blocking reads fail with UNBLOCKED"
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        Fault("stall", f"SENTINEL FAILOVER {NAME}", L0, delay_s=0.15),
+        Fault("refuse", f"SENTINEL FAILOVER {NAME}", times=9),
+        Fault("lose_after", "REPLICAOF 10.", OM),
+        Fault("die_before", "REPLICAOF NO ONE", R, alone=True),
+    ],
+    ids=["Sentinel promotes", "rollback", "demotion in doubt", "the replica dies"],
+)
+def test_a_held_pause_ends_when_the_move_is_late(fault: Fault) -> None:
+    world = world_with(client("redis-py"))
+    world.faults.append(fault)
+    result = run(world)
+    assert fault.struck
+    assert world.nodes[OM].pause_until_s - world.demotions[0][0] < 0.5
+    assert_truthful(world, result)
+    assert_never_split(world)
+
+
+def test_the_pause_stands_while_a_demotion_may_still_arrive() -> None:
+    world = world_with(client("redis-py"))
+    world.faults += [Fault("lose_before", "REPLICAOF 10.", OM), Fault("refuse", "CLIENT KILL ID", OM, times=3)]
+    assert run(world)["error"] == "demotion_lost"
+    unpaused_s = [at_s for at_s, _server, commands in world.exchanges if commands == [("CLIENT", "UNPAUSE")]]
+    assert min(unpaused_s) >= last_sent_s(world, "CLIENT KILL ID")
+
+
+@pytest.mark.parametrize("word", ["REPLICAOF 10.", f"SENTINEL FAILOVER {NAME}"])
+def test_a_run_that_is_killed_while_it_holds_the_pause_loses_nothing(word: str) -> None:
+    world = world_with(client("redis-py"))
+    world.faults.append(Fault("kill_after", word))
+    killed(world)
+    assert_truthful(world, run(world, expected_master=OM))
+    assert_never_split(world)
+    assert world.lost() == 0
+
+
+def test_the_result_says_who_was_connected_and_who_has_arrived() -> None:
+    world = world_with(client("jedis", more="lib-ver=7.5"), client("jedis", "b", "blpop", "lib-ver=7.5"))
+    world.nodes[OM].applications[903] = client(host="10.7.0.2", flags="P", command="subscribe")
+    world.nodes[R].applications = {950: client()}
+    assert [it["reached_new_master"] for it in run(world, check_mode=True)["clients"]] == [None, None]
+    first, second = switched(world, target=R)["clients"]
+    assert first == {
+        "host": "10.7.0.1",
+        "user": "app",
+        "library": "jedis 7.5",
+        "connections": 2,
+        "blocked": 1,
+        "subscribed": 0,
+        "effect": "about one error for each connection in use; blocking reads are closed",
+        "reached_new_master": True,
+    }
+    assert (second["subscribed"], second["reached_new_master"]) == (1, False)
+
+
+def test_a_new_master_that_does_not_list_its_clients_costs_only_a_note() -> None:
+    world = world_with(client())
+    world.faults.append(Fault("refuse", "CLIENT LIST", R, times=99, error="NOPERM no permission"))
+    result = switched(world, target=R)
+    assert result["clients"][0]["reached_new_master"] is None
+    assert any(note.startswith(f"it is not known which clients have reached {R}") for note in result["notes"])
+
+
+def test_the_table_of_many_hosts_is_cut_and_still_counts_everybody() -> None:
+    world = world_with(*(client(host=f"10.7.0.{number}") for number in range(70)))
+    clients = run(world, check_mode=True)["clients"]
+    assert (len(clients), sum(it["connections"] for it in clients)) == (51, 70)
+
+
+@pytest.mark.parametrize(("subscribes", "is_noted"), [("psubscribe", True), ("subscribe", False)])
+def test_a_celery_worker_gets_a_note(subscribes: str, is_noted: bool) -> None:
+    result = run(world_with(WORKER, client(flags="P", command=subscribes)), check_mode=True)
+    assert any("Celery workers seem to run on 10.7.0.1." in note for note in result["plan"]["notes"]) is is_noted
+
+
+@pytest.mark.parametrize(("saving_s", "pause_ms", "is_warning"), [(0.08, 500, False), (0.3, 1820, True)])
+def test_a_slow_disk_corrects_the_forecast(saving_s: float, pause_ms: int, is_warning: bool) -> None:
+    world = World()
+    world.faults.append(Fault("stall", f",{NAME},", L1, delay_s=saving_s))
+    result = switched(world)
+    assert result["plan"]["expected_write_stop_ms"] == pause_ms
+    assert [note.startswith("warning: ") for note in result["notes"] if "disk is slow" in note] == [is_warning]
+    assert kinds(result).index("slow_disk") < kinds(result).index("fence_raised")
+
+
+def test_a_quick_disk_is_not_named() -> None:
+    assert switched(World())["notes"] == []
