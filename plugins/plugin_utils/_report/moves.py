@@ -17,6 +17,7 @@ from .._common.text import clean
 from .._roles.fleet import LONGEST_MESSAGE
 from .._roles.move import Move, shared_notes
 from .._roles.window import Verdict
+from .._terminal.clients import client_table
 from .fleet import FleetSummary, for_a_page
 from .parse import command
 from .render import fill
@@ -104,6 +105,7 @@ def moves_report(
         "left": _left(failure, masters),
         "masters": masters,
         "visits": visits(verdict.visits),
+        "clients": client_table(row for move in verdict.moves for row in move.clients),
         "steps": [clean(step, LONGEST_MESSAGE) for step in verdict.window.steps],
         "notes": [clean(note, LONGEST_MESSAGE) for note in shared_notes(verdict.moves)],
         "way_back": command(verdict.failback),

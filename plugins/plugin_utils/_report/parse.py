@@ -20,6 +20,7 @@ from ...module_utils._model.outcome import Outcome
 from ...module_utils._model.replies import Event, parse_event
 from .._common.text import clean, escaped
 from .._roles.move import read_number
+from .._terminal.clients import Cells, client_table, read_clients
 
 NOT_RUN = "not_run"
 """There is no result: the failover was never called."""
@@ -205,6 +206,7 @@ class ParsedRun:
     timeline: tuple[ParsedEntry, ...] = ()
     left_out: int = 0
     replicas: tuple[Replica, ...] = ()
+    clients: tuple[Cells, ...] = ()
     repaired: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
     before: Health = Health()
@@ -315,6 +317,7 @@ def read_run(
         timeline=timeline,
         left_out=left_out,
         replicas=tuple(_replica(_mapping(it)) for it in _sequence(fields.get("replicas"))),
+        clients=tuple(client_table(read_clients(fields.get("clients")))),
         repaired=_lines(fields.get("repaired")),
         notes=_lines(fields.get("notes")),
         operator=clean(operator, 120),

@@ -13,6 +13,7 @@ from typing import Any
 
 from .._common.results import NOT_KNOWN_WHY, Result, unless_skipped
 from .._terminal.checks import check_lines
+from .._terminal.clients import client_lines, read_clients
 
 CURED_BY_A_MOVE = ("master_writable",)
 """Checks that fail because of the master's own host. They never keep the master from leaving it."""
@@ -27,7 +28,9 @@ def waivers_for_a_move(health: Result, waivers: Sequence[str]) -> list[str]:
 def precheck(health: Result, options: Result, before_a_move: bool = False) -> dict[str, Any]:
     """The ``lines`` to show, and the message of the ``failure``, which is empty if the pre-check has passed."""
     waivers = waivers_for_a_move(health, options["waivers"]) if before_a_move else options["waivers"]
-    return _judged(health["checks"], waivers, f"{options['master_name']} is not fit to be moved", before_a_move)
+    verdict = _judged(health["checks"], waivers, f"{options['master_name']} is not fit to be moved", before_a_move)
+    clients = [] if verdict["failure"] else client_lines(read_clients(health.get("clients")))
+    return {**verdict, "lines": [*verdict["lines"], *clients]}
 
 
 def postcheck(health: Result, options: Result, wait: Result, marker: Result, is_brief: bool = False) -> dict[str, Any]:

@@ -11,11 +11,12 @@ from __future__ import annotations
 import hashlib
 import math
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from .._common.results import Result, may_have_lost
 from .._common.text import address
+from .._terminal.clients import read_clients
 
 BEGUN = "begun"
 """The outcome of an intent: a move that was about to be made, and whose result is not known yet."""
@@ -30,6 +31,7 @@ class Move:
     """What happened to one master. The fields are those of the module ``failover``; addresses are ``host:port``, and unknown text is empty.
 
     Attributes:
+        clients: Who was connected. Only the report of the run shows them; they are not stored.
         interrupted: Whether the run that moved the master left no result, so that a later look has found the move.
         id: What tells this move from all others, so that it enters the history once.
     """
@@ -52,6 +54,7 @@ class Move:
     ended_at: str = ""
     way_back: str = ""
     notes: tuple[str, ...] = ()
+    clients: tuple[Result, ...] = field(default=(), compare=False)
     interrupted: bool = False
     id: str = ""
 
@@ -90,7 +93,8 @@ class Move:
 
     def as_result(self) -> dict[str, Any]:
         """The move as it is stored and exported."""
-        return {**{key: None if it == "" else it for key, it in asdict(self).items()}, "notes": list(self.notes)}
+        stored = {key: None if it == "" else it for key, it in vars(self).items() if key != "clients"}
+        return {**stored, "notes": list(self.notes)}
 
 
 def read_move(row: Result, name: str = "") -> Move:
@@ -107,6 +111,7 @@ def read_move(row: Result, name: str = "") -> Move:
         write_gap_ms=read_number(row.get("write_gap_ms")),
         agree_ms=read_number(row.get("agree_ms")),
         notes=tuple(map(_text, notes)) if isinstance(notes, (list, tuple)) else (),
+        clients=read_clients(row.get("clients")),
         interrupted=row.get("interrupted") is True,
         **{key: _text(row.get(key)) for key in _TEXTS},
     )

@@ -12,6 +12,7 @@ from collections.abc import Iterable
 
 from .._common.host_match import host_part
 from .._common.results import Result
+from .clients import client_lines, read_clients
 
 
 def drain_lines(result: Result) -> list[str]:
@@ -24,6 +25,9 @@ def drain_lines(result: Result) -> list[str]:
             lines += master_lines(master, actions.get(master["name"], ""))
     lines += [f"{master['name']}: restored: {it}" for master in masters for it in master["repaired"]]
     lines += [_host_line(host, masters) for host in result.get("hosts", [])]
+    lines += client_lines(
+        row for it in masters if it["outcome"] == "planned" for row in read_clients(it.get("clients"))
+    )
     unknown = result.get("unknown_hosts")
     return lines + ([f"No server is on {', '.join(unknown)}."] if unknown else [])
 

@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 
 from .._common.results import Result
 from .._common.text import address
+from .clients import arrival_line, client_lines, read_clients
 
 
 def failover_lines(
@@ -23,6 +24,7 @@ def failover_lines(
         ("writes", _writes(result)),
         ("when", _when(result)),
         *(("plan", line) for line in _plan_lines(result)),
+        *(("clients", line) for line in _client_lines(result)),
         *(("note", str(note)) for note in result.get("notes") or ()),
         *(("restored", str(text)) for text in result.get("repaired") or ()),
         ("way back", str(result.get("way_back") or "")),
@@ -54,6 +56,11 @@ def _writes(result: Result) -> str:
 def _when(result: Result) -> str:
     steps = (("started", "started_at"), ("fenced", "fenced_at"), ("ended", "ended_at"))
     return ", ".join(f"{label} {result[key]}" for label, key in steps if result.get(key))
+
+
+def _client_lines(result: Result) -> list[str]:
+    clients = read_clients(result.get("clients"))
+    return client_lines(clients) if result.get("outcome") == "planned" else [arrival_line(clients)]
 
 
 def _plan_lines(result: Result) -> Sequence[str]:

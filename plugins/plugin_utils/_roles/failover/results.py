@@ -41,6 +41,7 @@ EMPTY_RESULT: dict[str, Any] = {
     "phases_ms": {},
     "timeline": [],
     "replicas": [],
+    "clients": [],
     "repaired": [],
     "notes": [],
     "server_versions": {},

@@ -1,0 +1,59 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Who is connected to a master, as a table for the terminal and the reports. Clients choose their own names, so each cell is cleaned.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from .._common.text import clean, inert
+from .table import NO_VALUE, table
+
+Cells = tuple[str, ...]
+
+HEADER = ("Host", "User", "Library", "Connections", "Blocked", "Subscribed", "Expected effect", "On the new master")
+MOST_ROWS = 50
+MOST_LINES = 10
+_COUNTS = ("connections", "blocked", "subscribed")
+_REACHED = {True: "yes", False: "not yet"}
+
+
+def read_clients(clients: object) -> tuple[Mapping[str, Any], ...]:
+    """The rows of the key ``clients``, whatever a stored or foreign result has there."""
+    return tuple(row for row in clients if isinstance(row, Mapping)) if isinstance(clients, (list, tuple)) else ()
+
+
+def client_table(clients: Iterable[Mapping[str, Any]], most_rows: int = MOST_ROWS) -> list[Cells]:
+    """The header and the rows, the largest group first; empty without clients. Equal rows of several masters are added up."""
+    groups: dict[Cells, Counter[str]] = {}
+    for row in clients:
+        texts = (inert(clean(row.get(key), 200)) for key in ("host", "user", "library", "effect"))
+        reached = row.get("reached_new_master")
+        counts = groups.setdefault((*texts, _REACHED[reached] if isinstance(reached, bool) else ""), Counter())
+        counts.update({key: row[key] for key in _COUNTS if isinstance(row.get(key), int)})
+    ranked = sorted(groups.items(), key=lambda item: -item[1]["connections"])
+    rows = [(*key[:3], *(str(counts[it]) for it in _COUNTS), *key[3:]) for key, counts in ranked[:most_rows]]
+    if rest := sum((counts for _key, counts in ranked[most_rows:]), Counter[str]()):
+        rows.append((f"{len(ranked) - most_rows} more", "", "", *(str(rest[it]) for it in _COUNTS), "", ""))
+    width = len(HEADER) - (not any(row[-1] for row in rows))
+    return [tuple(cell or NO_VALUE for cell in row[:width]) for row in (HEADER, *rows)] if rows else []
+
+
+def client_lines(clients: Iterable[Mapping[str, Any]]) -> list[str]:
+    """The table before a move."""
+    header, *rows = client_table(clients, MOST_LINES) or [()]
+    return table([title.upper() for title in header], rows, indent="") if rows else []
+
+
+def arrival_line(clients: Sequence[Mapping[str, Any]]) -> str:
+    """Which hosts have reached the new master. Empty if that is not known."""
+    hosts = {clean(row.get("host"), 60): it for row in clients if isinstance(it := row.get("reached_new_master"), bool)}
+    missing = [host for host, reached in hosts.items() if not reached]
+    named = f"; not yet: {', '.join(missing[:5])}{', ...' * (len(missing) > 5)}" if missing else ""
+    return f"{len(hosts) - len(missing)} of {len(hosts)} hosts have reached the new master{named}" if hosts else ""

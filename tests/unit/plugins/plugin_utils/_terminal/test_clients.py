@@ -1,0 +1,64 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The table of who is connected, on the terminal and in the reports."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.checks import precheck
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move import read_move
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.clients import (
+    arrival_line,
+    client_lines,
+    client_table,
+    read_clients,
+)
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.failover import failover_lines
+
+
+def group(host: str = "10.7.0.1", **fields: Any) -> dict[str, Any]:
+    counts = {"connections": 2, "blocked": 1, "subscribed": 0}
+    return {"host": host, "user": "app", "library": "jedis 7", **counts, "effect": "one error", **fields}
+
+
+LINES = [
+    "HOST      USER  LIBRARY  CONNECTIONS  BLOCKED  SUBSCRIBED  EXPECTED EFFECT",
+    "10.7.0.1  app   jedis 7  2            1        0           one error",
+]
+
+
+def test_plan_and_precheck_show_the_table() -> None:
+    planned = failover_lines({"outcome": "planned", "clients": [group()]}, "m")
+    assert planned[1:] == [f"clients   {line}" for line in LINES]
+    assert precheck({"checks": [], "clients": [group()]}, {"waivers": [], "master_name": "m"})["lines"] == LINES
+
+
+def test_after_a_move_one_line_says_who_has_arrived() -> None:
+    clients = [group(reached_new_master=True), group("10.7.0.2", reached_new_master=False)]
+    lines = failover_lines({"outcome": "switched", "clients": clients}, "m")
+    assert lines[1:] == ["clients   1 of 2 hosts have reached the new master; not yet: 10.7.0.2"]
+    assert [row[-1] for row in client_table(clients)] == ["On the new master", "yes", "not yet"]
+    assert arrival_line([group()]) == ""
+
+
+def test_equal_rows_are_added_up_and_a_long_table_is_cut() -> None:
+    lines = client_lines([*(group(f"10.7.1.{number}") for number in range(14)), group(), group()])
+    assert lines[1].split()[:5] == ["10.7.0.1", "app", "jedis", "7", "4"]
+    assert (len(lines), lines[-1].split()[:5]) == (12, ["5", "more", "-", "-", "10"])
+
+
+def test_the_name_of_a_library_stays_text() -> None:
+    assert client_table([group(library="{{7*7}}\x1b[2J\nx")])[1][2] == "{ {7*7}} [2J x"
+
+
+@pytest.mark.parametrize("clients", [None, "text", [1], {"host": "h"}])
+def test_a_result_without_a_table_has_no_lines(clients: object) -> None:
+    assert client_lines(read_clients(clients)) == []
+
+
+def test_clients_are_not_stored_with_a_move() -> None:
+    move = read_move({"outcome": "switched", "clients": [group()]})
+    assert (len(move.clients), "clients" in move.as_result()) == (1, False)
