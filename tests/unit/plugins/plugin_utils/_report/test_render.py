@@ -225,3 +225,12 @@ def test_markdown_tells_the_milliseconds_of_each_step() -> None:
         "fence 0, catch up +0.8 ms, demote +1.7 ms, trigger +2.9 ms, promote +3.8 ms, announce +7.0 ms, agree +12 ms"
         in Elements(MARKDOWN.render(pages(SWITCHED).markdown)).text
     )
+
+
+def test_both_pages_have_the_table_of_clients_as_text() -> None:
+    library = "<b>a|b</b>[x](y)"
+    clients = [{"host": "10.7.0.1", "user": "app", "library": library, "connections": 3, "reached_new_master": True}]
+    made = pages({**SWITCHED, "clients": clients})
+    for page in (made.html, MARKDOWN.render(made.markdown)):
+        cells = re.findall(r"<td[^>]*>(.*?)</td>", page.partition("<h2>Clients</h2>")[2].partition("</table>")[0])
+        assert [Elements(cell).text for cell in cells] == ["10.7.0.1", "app", library, "3", "0", "0", "-", "yes"]
