@@ -82,6 +82,12 @@ def blocked_workers(rows: Iterable[ClientRow]) -> list[ClientRow]:
     return [row for row in rows if row.is_blocked and row.is_application and not row.has_output]
 
 
+def may_split_transaction(row: ClientRow) -> bool:
+    """Whether a connection is inside ``MULTI``, and its library may resend the rest of the transaction as single commands."""
+    library = library_of(row)
+    return row.is_in_transaction and row.is_application and (library is UNKNOWN or library.closed == Closed.IF_WAITING)
+
+
 def may_close_early(row: ClientRow) -> bool:
     """Whether the demotion may close this connection, depending on what it is doing then."""
     return library_of(row).closed != Closed.LAST and row.is_application and not row.is_subscriber

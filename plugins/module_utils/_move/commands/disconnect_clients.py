@@ -16,6 +16,7 @@ from ..._client.connection import KILL_CLIENTS, Client
 from ..._client.lock import LOCK_NAME
 from ..._model.address import Address
 from ..._model.errors import ServerError
+from ..._model.libraries import may_split_transaction
 from ..._model.refusals import parse_refusals
 from ..._model.replies import ClientRow, parse_client_list
 from ..context import Run, Wait
@@ -30,6 +31,7 @@ A client that asked a Sentinel right before that moment may be about to send a w
 -READONLY before the connection is closed. Otherwise it cannot know what became of the write.
 """
 NEW_CONNECTION_AGE_S = 1
+QUIET_POLLS = 3
 
 
 def close_connections(run: Run, client: Client) -> None:
@@ -40,7 +42,7 @@ def close_connections(run: Run, client: Client) -> None:
         ReplyError: The node refuses.
     """
     rows = _let_the_new_ones_go(run, client)
-    client.transact(*KILL_CLIENTS)
+    client.execute_many_once([*KILL_CLIENTS])
     if run.same_now(client.address, run.record.old_master):
         _expect_back(run, client, rows)
 
@@ -90,8 +92,9 @@ def wait_until_clients_left(run: Run) -> bool:
 
 
 def _let_the_new_ones_go(run: Run, client: Client) -> list[ClientRow]:
-    """Wait until the old master has no new clients. A client whose write is refused closes its connection, and asks a Sentinel for the master.
+    """Wait until the old master has no new clients, and none in a transaction that a close could split.
 
+    A client whose write is refused closes its connection, and asks a Sentinel for the master.
     The ids of connections grow. A connection with a lower id than the module's own was there before the run.
 
     Returns:
@@ -99,12 +102,11 @@ def _let_the_new_ones_go(run: Run, client: Client) -> list[ClientRow]:
     """
     deadline_s = run.clock.now_s() + MOST_DISCONNECT_WAIT_S
     quiet_polls = 0
-    for wait in run.polling_loop(DISCONNECT_POLL_S):
-        # The last poll is followed by a sleep, too.
-        if wait.is_retry and (quiet_polls >= 2 or run.clock.now_s() >= deadline_s):
-            break
+    for _wait in run.polling_loop(DISCONNECT_POLL_S, deadline_s=deadline_s):
         own, rows = _others(client, FAST_ANSWER_S)
         quiet_polls = 0 if any(_came_lately(row, own) for row in rows) else quiet_polls + 1
+        if quiet_polls >= QUIET_POLLS and not any(map(may_split_transaction, rows)):
+            break
     return rows
 
 

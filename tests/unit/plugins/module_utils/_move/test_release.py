@@ -125,6 +125,20 @@ def test_the_pause_is_held_only_if_everybody_may_wait(
     assert (last_sent_s(world, "CLIENT UNPAUSE") > last_sent_s(world, f"SENTINEL FAILOVER {NAME}")) is is_held
 
 
+@pytest.mark.parametrize(("library", "is_spared"), [("Lettuce", True), ("", True), ("jedis", False)])
+def test_the_last_close_waits_for_a_transaction_that_it_could_split(library: str, is_spared: bool) -> None:
+    world = world_with(client(library, "x"))
+    ended_s: list[float] = []
+
+    def end_soon() -> None:
+        ended_s.append(world.now_s + 0.03)
+        world.at(ended_s[0], world.nodes[OM].applications.clear)
+
+    world.faults.append(Fault("run", "REPLICAOF NO ONE", R, alone=True, action=end_soon))
+    switched(world, target=R)
+    assert (last_sent_s(world, "CLIENT KILL TYPE normal") > ended_s[0]) is is_spared
+
+
 def test_late_closes_nothing_with_the_demotion() -> None:
     world = world_with(WORKER, client("ioredis"))
     result = switched(world, disconnect_clients="late")
