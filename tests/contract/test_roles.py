@@ -85,7 +85,7 @@ SURVEYS = (*PLAYBOOKS, "workflow")
 FLAT = {"text", "textarea", "password", "integer", "float", "multiplechoice", "multiselect"}
 
 WINDOW = ("confirm", "history_file", "report")
-OF_EVERY_MOVE = ("min_sentinels", "max_lag_bytes", "waivers", "rewrite_config")
+OF_EVERY_MOVE = ("min_sentinels", "max_lag_bytes", "waivers", "rewrite_config", "disconnect_clients")
 # The modules' options that a role's variables stand for. Some variables have a prefix before the name of the option.
 MEANING: dict[str, list[tuple[dict[str, Any], str]]] = {
     "precheck": [(HEALTH, "")],

@@ -39,7 +39,16 @@ _VALUES = {
 }
 """Key in Ansible's command line -> the option, and the value that it has if it is not given."""
 
-_LIKE_THE_RUN = ("waivers", "min_sentinels", "max_lag_bytes", "rewrite_config", "history_file", "confirm", "promotion")
+_LIKE_THE_RUN = (
+    "waivers",
+    "min_sentinels",
+    "max_lag_bytes",
+    "rewrite_config",
+    "history_file",
+    "confirm",
+    "promotion",
+    "disconnect_clients",
+)
 """Options that mean the same in every role."""
 
 

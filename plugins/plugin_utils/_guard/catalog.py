@@ -99,7 +99,7 @@ PLAYBOOKS = {
 CHANGING = {name: playbook.roles[0] for name, playbook in PLAYBOOKS.items() if not playbook.only_looks}
 """The playbooks that may change something, each with its role."""
 
-OF_EVERY_PLAYBOOK = ("master_name", "min_sentinels", "max_lag_bytes", "waivers", "rewrite_config")
+OF_EVERY_PLAYBOOK = ("master_name", "min_sentinels", "max_lag_bytes", "waivers", "rewrite_config", "disconnect_clients")
 """Shared options that have a short name, as those of the connection have."""
 OF_EVERY_ROLE = (*OF_EVERY_PLAYBOOK, "delegate_to", "run_once", "python_interpreter")
 """A role that has one of these options takes it from ``redis_ha_NAME``, unless its own variable is set."""

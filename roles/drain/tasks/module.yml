@@ -22,6 +22,7 @@
     timeout: "{{ __drain_options.timeout }}"
     waivers: "{{ __drain_options.waivers }}"
     rewrite_config: "{{ __drain_options.rewrite_config }}"
+    disconnect_clients: "{{ __drain_options.disconnect_clients }}"
   # This replaces what the task would inherit.
   check_mode: "{{ __drain_guard.check_mode or __drain_plan_only }}"
   delegate_to: "{{ drain_delegate_to }}"

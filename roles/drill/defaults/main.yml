@@ -19,6 +19,7 @@ drill_history_file: ""
 drill_report: true
 drill_waivers: []
 drill_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
+drill_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"
 drill_confirm: false
 drill_not_after: ""
 drill_set_stats: true

@@ -145,6 +145,7 @@
     max_lag_bytes: "{{ __drill_options.max_lag_bytes }}"
     waivers: "{{ __drill_options.waivers }}"
     rewrite_config: "{{ __drill_options.rewrite_config }}"
+    disconnect_clients: "{{ __drill_options.disconnect_clients }}"
   delegate_to: "{{ drill_delegate_to }}"
   become: false
   vars:

@@ -22,6 +22,7 @@ failover_postcheck: true
 failover_report: true
 failover_waivers: []
 failover_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
+failover_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"
 failover_set_stats: true
 failover_confirm: false
 failover_before_tasks: ""

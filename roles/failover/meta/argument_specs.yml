@@ -116,6 +116,13 @@ argument_specs:
           - If left out, the variable C(redis_ha_rewrite_config).
         type: bool
         default: true
+      failover_disconnect_clients:
+        description:
+          - When the connections to the old master are closed; see O(redis_ha.sentinel.failover#module:disconnect_clients).
+          - If left out, the variable C(redis_ha_disconnect_clients).
+        type: str
+        choices: [auto, late]
+        default: "auto"
       failover_set_stats:
         description:
           - Whether to export the result as C(redis_ha_failover) with M(ansible.builtin.set_stats), for the next node of a workflow.

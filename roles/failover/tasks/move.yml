@@ -21,6 +21,7 @@
     timeout: "{{ __failover_options.timeout }}"
     waivers: "{{ __failover_options.waivers }}"
     rewrite_config: "{{ __failover_options.rewrite_config }}"
+    disconnect_clients: "{{ __failover_options.disconnect_clients }}"
   # This replaces what the task would inherit.
   check_mode: "{{ __failover_guard.check_mode or __failover_plan_only | default(false) }}"
   delegate_to: "{{ failover_delegate_to }}"

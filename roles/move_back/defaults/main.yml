@@ -10,6 +10,7 @@ move_back_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
 move_back_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
 move_back_waivers: []
 move_back_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
+move_back_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"
 move_back_confirm: false
 move_back_not_after: ""
 move_back_history_file: ""

@@ -64,6 +64,7 @@
         max_parallel: "{{ __move_back_options.max_parallel }}"
         waivers: "{{ __move_back_options.waivers }}"
         rewrite_config: "{{ __move_back_options.rewrite_config }}"
+        disconnect_clients: "{{ __move_back_options.disconnect_clients }}"
         min_sentinels: "{{ __move_back_options.min_sentinels | default(omit, true) }}"
         max_lag_bytes: "{{ __move_back_options.max_lag_bytes }}"
       delegate_to: "{{ move_back_delegate_to }}"

@@ -13,6 +13,7 @@ replace_host_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
 replace_host_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
 replace_host_waivers: []
 replace_host_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
+replace_host_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"
 replace_host_confirm: false
 replace_host_history_file: ""
 replace_host_report: true

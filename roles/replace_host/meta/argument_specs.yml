@@ -73,6 +73,13 @@ argument_specs:
           - If left out, the variable C(redis_ha_rewrite_config).
         type: bool
         default: true
+      replace_host_disconnect_clients:
+        description:
+          - When the connections to the old master are closed; see O(redis_ha.sentinel.failover#module:disconnect_clients).
+          - If left out, the variable C(redis_ha_disconnect_clients).
+        type: str
+        choices: [auto, late]
+        default: "auto"
       replace_host_confirm:
         description:
           - Whether to show the plan and ask a person before anything is changed. Fails under AWX and ansible-runner, where nobody can answer.

@@ -22,6 +22,7 @@
         max_lag_bytes: "{{ __replace_host_options.max_lag_bytes }}"
         waivers: "{{ __replace_host_options.waivers }}"
         rewrite_config: "{{ __replace_host_options.rewrite_config }}"
+        disconnect_clients: "{{ __replace_host_options.disconnect_clients }}"
       when: replace_host_plan.unfinished | length > 0
       register: __replace_host_finished
 
@@ -67,6 +68,7 @@
         max_lag_bytes: "{{ __replace_host_options.max_lag_bytes }}"
         waivers: "{{ __replace_host_options.waivers }}"
         rewrite_config: "{{ __replace_host_options.rewrite_config }}"
+        disconnect_clients: "{{ __replace_host_options.disconnect_clients }}"
       when: __replace_host_compared.has_master
       register: __replace_host_drained
 

@@ -25,6 +25,7 @@ rolling_postcheck: true
 rolling_cordon: false
 rolling_waivers: []
 rolling_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
+rolling_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"
 rolling_confirm: false
 rolling_not_after: ""
 rolling_history_file: ""

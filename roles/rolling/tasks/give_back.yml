@@ -39,6 +39,7 @@
         move_back_report: false
         move_back_waivers: "{{ __rolling_options.waivers }}"
         move_back_rewrite_config: "{{ __rolling_options.rewrite_config }}"
+        move_back_disconnect_clients: "{{ __rolling_options.disconnect_clients }}"
         move_back_set_stats: "{{ __rolling_options.set_stats }}"
         move_back_delegate_to: "{{ rolling_delegate_to }}"
         move_back_python_interpreter: "{{ rolling_python_interpreter }}"

@@ -97,6 +97,7 @@
         max_parallel: "{{ __rolling_options.max_parallel }}"
         waivers: "{{ __rolling_options.waivers }}"
         rewrite_config: "{{ __rolling_options.rewrite_config }}"
+        disconnect_clients: "{{ __rolling_options.disconnect_clients }}"
         min_sentinels: "{{ __rolling_options.min_sentinels | default(omit, true) }}"
         max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
       delegate_to: "{{ rolling_delegate_to }}"
