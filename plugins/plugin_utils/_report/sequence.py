@@ -328,6 +328,7 @@ MESSAGES: dict[str, Callable[[_ModuleEntry], Iterator[Message]]] = {
     EntryKind.MOVED_ON: _noting("Sentinel has made it the master"),
     EntryKind.GOES_ON: _noting("is moved on from"),
     EntryKind.EVENTS_LOST: _noting("sends no events any more"),
+    EntryKind.SLOW_DISK: _noting("finds the disks slow"),
     EntryKind.WAITING: _noting("waits"),
 }
 """Kind of an entry of the module -> the messages that it stands for."""
