@@ -223,7 +223,7 @@ def test_a_celery_worker_gets_a_note(subscribes: str, is_noted: bool) -> None:
     assert any("Celery workers seem to run on 10.7.0.1." in note for note in result["plan"]["notes"]) is is_noted
 
 
-@pytest.mark.parametrize(("saving_s", "pause_ms", "is_warning"), [(0.08, 500, False), (0.3, 1820, True)])
+@pytest.mark.parametrize(("saving_s", "pause_ms", "is_warning"), [(0.08, 260, False), (0.3, 2320, True)])
 def test_a_slow_disk_corrects_the_forecast(saving_s: float, pause_ms: int, is_warning: bool) -> None:
     world = World()
     world.faults.append(Fault("stall", f",{NAME},", L1, delay_s=saving_s))
