@@ -58,7 +58,7 @@ options:
     default: auto
   accept_loss:
     description:
-      - Whether acknowledged writes may be lost. The strategy V(plain) on a master that answers is refused without it.
+      - Whether acknowledged writes may be lost. The strategy V(plain) is refused without it if the master answers and is not loading.
     type: bool
     default: false
   not_after:

@@ -393,7 +393,7 @@ replicas:
       description: V(partial), V(full) or V(unknown).
       type: str
     excused:
-      description: Whether it was down before the run and was not waited for.
+      description: Whether it was not waited for, because it was down before the run, or only the module cannot reach it.
       type: bool
   sample: []
 clients:

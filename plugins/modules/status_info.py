@@ -83,7 +83,7 @@ masters:
       description: How many replicas are known, including those that are down.
       type: int
     replicas_in_sync:
-      description: How many of them have their link up, and are at most O(max_lag_bytes) behind the master.
+      description: How many of them follow the master directly, have their link up, and are at most O(max_lag_bytes) behind the master.
       type: int
     largest_lag_bytes:
       description: The largest lag of the replicas whose offsets can be compared with the master's. Null if there is none.

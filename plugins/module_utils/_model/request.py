@@ -78,9 +78,9 @@ def understood(request: Request) -> str:
     return "; ".join([*words, *(text for text, is_asked in unusual.items() if is_asked)])
 
 
-def _as_option(name: str) -> str:
+def _as_option(name: str, plain: str = r"[\w.:/@+-]+") -> str:
     """A name as the value of an option in ``-a``. Ansible would cut it at a blank, take its quotes and backslashes, and evaluate its braces."""
-    if re.fullmatch(r"[\w.:/@+-]+", name):
+    if re.fullmatch(plain, name):
         return name
     encoded = base64.b64encode(name.encode(errors="surrogateescape")).decode()
     return '{{ "' + encoded + '" | b64decode | string }}'
@@ -102,7 +102,7 @@ def way_back(request: Request, sentinels: Sequence[Address], old_master: Address
 
 def command(module: str, sentinels: Sequence[Address], master_name: str, **options: object) -> str:
     """The complete command that runs a module for a master. Options without a value are left out."""
-    given = {name: value for name, value in options.items() if value}
+    given = {name: _as_option(str(value), r"[\w.:/@+,=\[\]-]+") for name, value in options.items() if value}
     return _ad_hoc(
         module, {"sentinels": ",".join(map(str, sentinels)), "master_name": _as_option(master_name), **given}
     )

@@ -168,8 +168,8 @@ def _why_it_stays(run: Run, entry: MasterEntry, master: Address, epoch: int) -> 
 
 def is_out_of_reach(run: Run, address: Address) -> bool:
     """Whether a replica was attached and heard by others when the run began, and only this host could not reach it."""
-    state = node_state(run.snapshot, address)
-    return state.condition == Condition.UNREACHABLE and state.lag_bytes is not None
+    is_linked = any(row.link_up and not row.down for _view, row in run.snapshot.rows(address))
+    return is_linked and node_state(run.snapshot, address).condition == Condition.UNREACHABLE
 
 
 def is_loading_now(run: Run, address: Address) -> bool:
@@ -211,8 +211,7 @@ def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
     for address in waiting.left_to_sentinel:
         if waiting.states.get(address):
             run.note(
-                f"{address} cannot be reached from here and is not waited for. Sentinel repoints it {when_repointed(run.snapshot)}; until then it"
-                " replicates through the old master"
+                f"{address} cannot be reached from here and is not waited for. Sentinel repoints it {when_repointed(run.snapshot)}"
             )
     if count := max(full or 0, len(waiting.syncing)):
         named = f" ({', '.join(sorted(map(str, waiting.syncing)))})" if waiting.syncing else ""

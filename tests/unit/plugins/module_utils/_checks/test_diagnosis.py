@@ -140,3 +140,9 @@ def test_a_master_that_cannot_save_is_moved_away(version: tuple[int, int, int], 
     assert found.remedy.endswith(f"failover -a '{ALL} expected_master={OM}'")
     assert plan.strategy == "fenced"
     assert ["will crash" in text for text in warnings_of({"notes": plan.notes})] == [True] * warns
+
+
+def test_a_path_with_a_blank_stays_one_option_of_the_command() -> None:
+    found = diagnose(replace(dead_master(), connection={"ca_certs": "/my ca"}))
+    assert found is not None
+    assert found.remedy.endswith("""ca_certs={{ "L215IGNh" | b64decode | string }}'""")
