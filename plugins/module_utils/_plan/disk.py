@@ -30,7 +30,7 @@ def with_slow_disk(plan: Plan, saving_ms: int) -> Plan | None:
         SENTINEL_WRITE_PAUSE_MS if saving_ms >= TOO_SLOW_TO_ANNOUNCE_MS else 0
     )
     pause_ms = plan.write_pause_ms + disk_wait_ms
-    note = f"a Sentinel needed at least {saving_ms} ms to save its file, so its disk is slow or busy: expect a write pause of about {pause_ms} ms"
+    note = f"a Sentinel needed at least {saving_ms} ms to save its file, so its disk is slow or its host is busy: expect a write pause of about {pause_ms} ms"
     if plan.fence == FenceKind.PAUSE and pause_ms > plan.lease_ms:
         note = warning(
             f"{note}, more than the lease of {plan.lease_ms} ms. Put the configuration files on a faster disk"
