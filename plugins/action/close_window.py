@@ -89,22 +89,16 @@ class ActionModule(WindowAction):
         others = [it for run, it in pending.load(self.history).items() if run != self.run_id]
         return [it.settle(seen, self.servers(seen)) for it in others]
 
-    def _moves_to_undo(self, verdict: Verdict) -> list[Move]:
-        """The moves of this run. One of an interrupted run counts only if this run has not moved that master on."""
-        own = [*verdict.window.recorded, *verdict.window.moves]
-        moved = {move.name for move in own if move.moved}
-        return [move for move in verdict.moves if move in own or move.name not in moved]
-
     def _failback(self, verdict: Verdict) -> str:
-        is_single = self._has_one_master and len(origins(self._moves_to_undo(verdict))) == 1
-        return "" if verdict.window.is_one_way else self.failback(self._moves_to_undo(verdict), is_single)
+        is_single = self._has_one_master and len(origins(verdict.to_undo)) == 1
+        return "" if verdict.window.is_one_way else self.failback(verdict.to_undo, is_single)
 
     def _result(self, verdict: Verdict) -> dict[str, Any]:
         """The result of a window about one master, with the failback of the playbook in place of the module's."""
         if not self._has_one_master:
             return {}
         result = self.said["result"]
-        earlier = shared_notes([move for move in verdict.moves if move not in verdict.window.moves])
+        earlier = shared_notes(verdict.earlier)
         return {**result, "way_back": verdict.failback or None, "notes": [*result.get("notes", ()), *earlier]}
 
     def _report_option(self, name: str, result: Mapping[str, Any] | None = None) -> Any:

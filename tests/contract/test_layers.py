@@ -73,6 +73,7 @@ HARMLESS = {
     "functools",
     "ipaddress",
     "itertools",
+    "json",
     "re",
     "shlex",
     "typing",

@@ -26,8 +26,8 @@ class Expression(str):
 
 
 def module_command(module: str, options: Mapping[str, object]) -> str:
-    """An ad-hoc call of a module of this collection. Options that are ``None`` are left out."""
-    words = " ".join(f"{name}={_ad_hoc(value)}" for name, value in options.items() if value is not None)
+    """An ad-hoc call of a module of this collection."""
+    words = " ".join(f"{name}={_ad_hoc(value)}" for name, value in options.items())
     return f"ansible localhost -m {COLLECTION}.{module} -a {shlex.quote(words)}"
 
 

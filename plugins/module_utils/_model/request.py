@@ -8,13 +8,11 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import base64
-import re
-import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from .address import Address
+from .command_line import module_command
 
 AUTO = "auto"
 LATE = "late"
@@ -78,36 +76,31 @@ def understood(request: Request) -> str:
     return "; ".join([*words, *(text for text, is_asked in unusual.items() if is_asked)])
 
 
-def _as_option(name: str, plain: str = r"[\w.:/@+-]+") -> str:
-    """A name as the value of an option in ``-a``. Ansible would cut it at a blank, take its quotes and backslashes, and evaluate its braces."""
-    if re.fullmatch(plain, name):
-        return name
-    encoded = base64.b64encode(name.encode(errors="surrogateescape")).decode()
-    return '{{ "' + encoded + '" | b64decode | string }}'
-
-
-def way_back(request: Request, sentinels: Sequence[Address], old_master: Address, new_master: Address) -> str:
-    """The complete command that moves the master back."""
-    words = {
-        "sentinels": ",".join(map(str, sentinels)),
-        "master_name": _as_option(request.master_name),
-        "target": old_master,
-        "expected_master": new_master,
-        **({} if request.rewrite_config else {"rewrite_config": "false"}),
-        **({"waivers": ",".join(request.waivers)} if request.waivers else {}),
-        **({"disconnect_clients": LATE} if request.disconnect_clients == LATE else {}),
-    }
-    return _ad_hoc("failover", words)
+def way_back(
+    request: Request,
+    sentinels: Sequence[Address],
+    old_master: Address,
+    new_master: Address,
+    connection: Mapping[str, str],
+) -> str:
+    """The command that moves the master back, with every option that the move needed. It has no secret, and accepts no loss."""
+    usual = Request(request.master_name)
+    limits = {"max_lag_bytes": "max_lag_bytes", "catch_up_timeout": "catch_up_timeout_s", "timeout": "timeout_s"}
+    fields = {**{name: name for name in ("min_sentinels", "waivers", "promotion", "disconnect_clients")}, **limits}
+    needed = {name: getattr(request, it) for name, it in fields.items() if getattr(request, it) != getattr(usual, it)}
+    return command(
+        "failover",
+        sentinels,
+        request.master_name,
+        target=old_master,
+        expected_master=new_master,
+        rewrite_config=None if request.rewrite_config else "false",
+        **needed,
+        **connection,
+    )
 
 
 def command(module: str, sentinels: Sequence[Address], master_name: str, **options: object) -> str:
     """The complete command that runs a module for a master. Options without a value are left out."""
-    given = {name: _as_option(str(value), r"[\w.:/@+,=\[\]-]+") for name, value in options.items() if value}
-    return _ad_hoc(
-        module, {"sentinels": ",".join(map(str, sentinels)), "master_name": _as_option(master_name), **given}
-    )
-
-
-def _ad_hoc(module: str, words: Mapping[str, object]) -> str:
-    options = " ".join(f"{name}={value}" for name, value in words.items())
-    return f"ansible localhost -m redis_ha.sentinel.{module} -a {shlex.quote(options)}"
+    given = {name: value for name, value in options.items() if value}
+    return module_command(module, {"sentinels": list(sentinels), "master_name": master_name, **given})

@@ -149,7 +149,8 @@ def revert_command(run: Run, new_master: Address | None) -> str | None:
         return None
     if runs_older_version(run.snapshot, old_master, new_master):
         return None
-    return way_back(run.request, run.pool.options.sentinels, old_master, new_master)
+    options = run.pool.options
+    return way_back(run.request, options.sentinels, old_master, new_master, options.as_options())
 
 
 def _result(run: Run, outcome: Outcome, changed: bool) -> dict[str, Any]:

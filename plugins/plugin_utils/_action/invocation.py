@@ -8,6 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import functools
 import os
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Callable
@@ -52,6 +53,7 @@ _LIKE_THE_RUN = (
 """Options that mean the same in every role."""
 
 
+@functools.cache
 def names_of(playbook: str) -> Names:
     """The variables of the playbook ``failover`` or ``move_back``, whose roles have the same names."""
     short = catalog.short_names(playbook)
@@ -62,6 +64,7 @@ def names_of(playbook: str) -> Names:
     return Names({option: tuple(dict.fromkeys(names)) for option, names in spellings.items()}, _known())
 
 
+@functools.cache
 def _known() -> frozenset[str]:
     return catalog.role_variables() | set(catalog.short_names().values())
 

@@ -126,7 +126,7 @@ class WindowAction(ActionBase):
         """The command that moves these masters back; empty if there is none."""
         if not any(move.moved for move in moves):
             return ""
-        return failback(moves, self.invocation, functools.cache(names_of), has_one_master)
+        return failback(moves, self.invocation, names_of, has_one_master)
 
     def add_to_history(self, entries: Iterable[tuple[Move, Author, Mapping[str, str]]]) -> str:
         """Add moves to the history, each with its author and its report. Return why that has failed, or an empty text."""

@@ -61,11 +61,7 @@ class Move:
     @property
     def moved(self) -> bool:
         """Whether the master is known to be on another node than before."""
-        return self.outcome in _MOVED and "" not in (self.old_master, self.new_master) and self._has_left
-
-    @property
-    def _has_left(self) -> bool:
-        return self.old_master != self.new_master
+        return self.outcome in _MOVED and bool(self.old_master) and self.new_master not in ("", self.old_master)
 
     @property
     def is_reversible(self) -> bool:

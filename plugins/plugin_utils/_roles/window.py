@@ -56,15 +56,28 @@ class Verdict:
 
     Attributes:
         outcome: ``done``, ``planned`` or ``unchanged``; after a failure ``stopped``, or ``refused`` if nothing was touched.
-        moves: Every move in the order of time, including those of interrupted runs.
+        earlier: The moves of interrupted runs, which this run has found.
+        own: The moves of this window.
         failback: The command that moves the masters back; empty if there is none.
     """
 
     window: Window
     outcome: str
     headline: str
-    moves: tuple[Move, ...]
+    earlier: tuple[Move, ...]
+    own: tuple[Move, ...]
     failback: str = ""
+
+    @property
+    def moves(self) -> tuple[Move, ...]:
+        """Every move, in the order of time."""
+        return (*self.earlier, *self.own)
+
+    @property
+    def to_undo(self) -> list[Move]:
+        """The moves that a failback undoes. One of an interrupted run counts only if this window has not moved that master on."""
+        moved = {move.name for move in self.own if move.moved}
+        return [*(move for move in self.earlier if move.name not in moved), *self.own]
 
     @property
     def visits(self) -> list[Result]:
@@ -136,7 +149,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         *cost(moves, window.is_open_ended),
         window.postscript,
     )
-    return Verdict(window, _outcome(own, window), " ".join(filter(None, sentences)), moves)
+    return Verdict(window, _outcome(own, window), " ".join(filter(None, sentences)), tuple(earlier), tuple(own))
 
 
 def _outcome(moves: Sequence[Move], window: Window) -> str:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 import signal
@@ -67,9 +68,9 @@ def places(deployment):
     return {name: deployment.master(name).address for name in deployment.master_names}
 
 
-def test_a_failover_that_was_killed_is_on_record_and_its_failback_can_be_pasted(workspace):
-    """The password is in a vault, the name of the master has a vertical bar, and the file of the run names a host to leave and a hook."""
-    name = "shop|eu"
+@contextlib.contextmanager
+def protected(name):
+    """A deployment whose nodes have a password."""
     with Deployment(
         masters=(name,),
         replicas=1,
@@ -79,6 +80,13 @@ def test_a_failover_that_was_killed_is_on_record_and_its_failback_can_be_pasted(
         node_auth=(None, PASSWORD),
     ) as deployment:
         deployment.ask_every_second()
+        yield deployment
+
+
+def test_a_failover_that_was_killed_is_on_record_and_its_failback_can_be_pasted(workspace):
+    """The password is in a vault, the name of the master has a vertical bar, and the file of the run names a host to leave and a hook."""
+    name = "shop|eu"
+    with protected(name) as deployment:
         old = deployment.master(name)
         window = {"master_name": name, "avoid": old.host, "not_after": "2h", "failover_after_tasks": "after.yml"}
         files = {
@@ -168,31 +176,31 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(
-    ("task", "count", "repeated"),
+    ("kills", "repeated"),
     [
-        ("Pass the order to the next play", 1, []),
-        ("Run rolling_before_tasks", 2, []),
-        ("Cordon these hosts", 2, []),
-        ("Move every master away", 2, []),
-        ("Record the moves", 2, []),
-        ("Run rolling_maintenance_tasks", 2, []),
-        ("Run the post-check", 2, [B]),
-        ("Uncordon these hosts", 2, [B]),
-        ("Record that these hosts are done", 2, [B]),
-        ("Fail if hosts are left", 1, []),
-        ("Move the masters", 2, []),
-        ("Record the moves", 3, []),
-        ("Write the report and the history", 2, []),
+        ([("Pass the order to the next play", 1), ("Run rolling_before_tasks", 2), ("Cordon these hosts", 1)], 0),
+        ([("Move every master away", 2)], 0),
+        (
+            [
+                *(("Record the moves", 2), ("Run rolling_maintenance_tasks", 1), ("Run the post-check", 1)),
+                *(("Uncordon these hosts", 1), ("Record that these hosts are done", 1)),
+            ],
+            3,
+        ),
+        ([("Fail if hosts are left", 1), ("Move the masters", 3), ("Record the moves", 1), ("Write the report", 2)], 0),
     ],
+    ids=["before the drain", "at the drain", "after the drain", "at the end"],
 )
-def test_a_rolling_maintenance_resumes_from_every_stage(two_masters, workspace, task, count, repeated):
+def test_a_rolling_maintenance_resumes_from_every_stage(two_masters, workspace, kills, repeated):
+    """Each run resumes, and is killed one stage later. A kill is a task, and how often it begins in that run."""
     before = places(two_masters)
     write(workspace, {"work.yml": f"- shell: echo {{{{ inventory_hostname }}}} >> {workspace.folder}/log\n"})
     more = {"rolling_maintenance_tasks": "work.yml", "rolling_cordon": True, "rolling_give_back": True}
     command = rolling(workspace, two_masters, **more)
-    kill(workspace, command, task, count)
+    for task, count in kills:
+        kill(workspace, command, task, count)
     output = succeed(workspace, command)
-    assert (workspace.folder / "log").read_text().split() == [A, B, *repeated]
+    assert (workspace.folder / "log").read_text().split() == [A, B, *[B] * repeated]
     assert places(two_masters) == before
     assert_every_move_is_on_record(workspace, two_masters, before, output)
 
@@ -249,3 +257,16 @@ def test_the_failback_of_a_drill_has_the_options_that_the_drill_needed(deploymen
     assert deployment.master() is old
     assert all(said in back for said in ("waivers clocks", "rewrite_config no", "min_sentinels 2"))
     deployment.wait_ready()
+
+
+@pytest.mark.exhaustive
+def test_the_failback_of_one_deployment_of_a_fleet_finds_its_password(workspace):
+    with protected("mymaster") as deployment:
+        old = deployment.master()
+        own = f"redis_ha_sentinels={deployment.sentinel_addresses[0]} redis_ha_master_name=mymaster redis_ha_redis_password={PASSWORD}"
+        write(workspace, {"hosts": f"[deployments]\nshop {own}\n"})
+        output = succeed(workspace, "ansible-playbook redis_ha.sentinel.fleet -i hosts -e fleet_role=failover")
+        assert (deployment.master() is old, PASSWORD in output) == (False, False)
+        deployment.wait_ready()
+        succeed(workspace, printed("way back", output))
+        assert deployment.master() is old
