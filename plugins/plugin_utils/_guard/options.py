@@ -22,7 +22,7 @@ from ...module_utils._input.lists import InputError, is_blank, names, require_en
 from ...module_utils._input.secrets import shown
 from ...module_utils._input.times import deadline_s, in_utc
 from .catalog import OF_EVERY_ROLE, ROLES, own_specs, specs
-from .resolver import Found, OptionError, Resolver
+from .resolver import Found, OptionError, Resolver, is_secret
 
 READ_LATE = frozenset(
     {"delegate_to", "run_once", "python_interpreter", "baseline", "services", "packages", "reboot_timeout"}
@@ -187,18 +187,27 @@ def check_connection(resolver: Resolver, master_name: str = "") -> None:
         OptionError: One of them is undefined, is given twice, or the Sentinels cannot be read.
     """
     variables = resolver.variables
-    for option in CONNECTION:
+    for option, rules in CONNECTION.items():
         name, value = resolver.find(f"redis_ha_{option}")
         # Behind a blank extra variable, the lookup that hands the value to the modules finds only the inventory.
         if value is not None and name in variables.blank and variables.raw(name) != variables.in_inventory(name):
             raise OptionError(_hides(name))
         _refuse_two_values(resolver, f"redis_ha_{option}", lambda found: found.value)
+        if value is not None and rules["type"] in ("bool", "float", "dict"):
+            _require_type(name, value, rules)
     name, value = resolver.find("redis_ha_sentinels")
     try:
         # Whether TLS is on may depend on the environment of the module, so the module judges that.
         addresses.sentinels(value or "", True, master_name)
     except InputError as error:
         raise OptionError(f"{name}={shown(value)}: {error}") from None
+
+
+def _require_type(name: str, value: Any, rules: Mapping[str, Any]) -> None:
+    try:
+        _typed(value, rules)
+    except InputError as error:
+        raise OptionError(f"{name}{'' if is_secret(name) else '=' + shown(value)}: {error}") from None
 
 
 def has_connection(role: str) -> bool:

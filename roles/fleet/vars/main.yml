@@ -8,7 +8,8 @@ __fleet_options: "{{ __fleet_guard.options }}"
 __fleet_seen:
   deployment: "{{ inventory_hostname }}"
   role: "{{ fleet_role }}"
-  master_name: "{{ redis_ha_master_name | default('') }}"
+  # If it cannot be evaluated, the deployment's role has said so, and the others go on.
+  master_name: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_master_name', errors='ignore') | default('', true) }}"
   failure: "{{ __fleet_failure.msg | default('') }}"
   failover: "{{ failover_result | default({}) }}"
   drain: "{{ drain_result | default({}) }}"

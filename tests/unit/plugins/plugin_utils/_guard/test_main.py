@@ -111,6 +111,8 @@ def test_the_checks_follow_the_move():
         ({"not_after": "0300"}, "option_invalid not_after='0300': a number with a leading zero"),
         ({"confirm": "maybe"}, "option_invalid confirm='maybe': write true or false"),
         ({"promotion": "me"}, "option_invalid promotion='me': write one of auto, program, sentinel"),
+        ({"tls": "maybe"}, "option_invalid tls='maybe': write true or false"),
+        ({"renamed_commands": "hidden"}, "option_invalid server: renamed_commands: write a mapping"),
         ({"min_sentinels": "two"}, "option_invalid min_sentinels='two': write a whole number"),
         ({"avoid": "a", "failover_avoid": "b"}, "option_invalid avoid and failover_avoid are one option"),
         (
