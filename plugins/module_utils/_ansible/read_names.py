@@ -74,6 +74,7 @@ def _hosts_of_servers(pool: ConnectionPool, master_name: str) -> set[str]:
     except FailoverError:
         return set()
     views = [view for views in of_each.values() for view in views if view.reachable]
-    servers = {entry.address for view in views for entry in (*view.replicas, *view.peers)}
+    servers = {entry.address for view in views for entry in view.replicas}
+    servers |= {entry.address for view in views for entry in view.peers}
     servers |= {address for view in views for address in (view.address, view.current) if address}
     return {host for address in servers for host in (address.host.lower(), pool.endpoint(address).host)}
