@@ -7,7 +7,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The option of the modules whose results are long."""
+    """The option that every public module has."""
 
     DOCUMENTATION = r"""
 options:

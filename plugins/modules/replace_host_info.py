@@ -21,6 +21,7 @@ author:
 extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.brief
   - redis_ha.sentinel.attributes
 options:
   old_host:

@@ -20,6 +20,7 @@ author:
 extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.brief
   - redis_ha.sentinel.attributes
   - redis_ha.sentinel.attributes.idempotent
   - redis_ha.sentinel.master_name

@@ -22,6 +22,7 @@ author:
 extends_documentation_fragment:
   - redis_ha.sentinel.connection
   - redis_ha.sentinel.connection.action_group
+  - redis_ha.sentinel.brief
   - redis_ha.sentinel.attributes
   - redis_ha.sentinel.attributes.no_async
   - redis_ha.sentinel.waiting

@@ -24,23 +24,28 @@ _OF_A_MOVE = ("outcome", "old_master", "new_master", "lossless", "write_gap_ms",
 MOST_NAMED = 3
 
 
+def without_steps(result: Result) -> dict[str, Any]:
+    """The result without the record of its steps. The rest of most results is short."""
+    return {key: value for key, value in result.items() if key not in ("timeline", "progress")}
+
+
 class Answer(NamedTuple):
     """How a module answers.
 
     Attributes:
         sentence: Makes ``msg`` from a result that has none, and from the options.
-        shortened: Makes the result for ``brief``. Without it the module does not have that option.
+        shortened: Makes the result for ``brief``.
     """
 
     sentence: Callable[[Result, Result], str] | None = None
-    shortened: Callable[[Result], dict[str, Any]] | None = None
+    shortened: Callable[[Result], dict[str, Any]] = without_steps
 
     def of(self, result: Result, params: Result) -> dict[str, Any]:
         """The result as the module returns it."""
         whole = dict(result)
         if self.sentence and not whole.get("msg"):
             whole["msg"] = f"{self.sentence(whole, params).rstrip('.')}."
-        return self.shortened(whole) if self.shortened and params["brief"] else whole
+        return self.shortened(whole) if params["brief"] else whole
 
 
 def _only(result: Result, *keys: str) -> dict[str, Any]:
@@ -135,6 +140,19 @@ def _topology(result: Result, _params: Result) -> str:
     return f"{_counted(len(masters), 'master')}: {_some(places)}" if masters else "The Sentinels watch no master"
 
 
+def _brief_topology(result: Result) -> dict[str, Any]:
+    """Of each server, who it is, what it reports, and why it does not answer."""
+    masters = {
+        name: {
+            "master": view["master"],
+            "nodes": [_only(node, "address", "role", "cordoned") for node in view["nodes"]],
+            "sentinels": [_only(sentinel, "address", "master") for sentinel in view["sentinels"]],
+        }
+        for name, view in result.get("masters", {}).items()
+    }
+    return {**result, "masters": masters} if masters else dict(result)
+
+
 def _marked(result: Result, _params: Result) -> str:
     master = _at(result["master"])
     if not result["arrived"]:
@@ -170,7 +188,7 @@ OF_DRAIN = Answer(None, _brief_drain)
 OF_RECOVER = Answer(None, _brief_recovery)
 OF_HEALTH = Answer(_health, _brief_health)
 OF_STATUS = Answer(None, _brief_status)
-OF_TOPOLOGY = Answer(_topology)
+OF_TOPOLOGY = Answer(_topology, _brief_topology)
 OF_MARKER = Answer(_marked)
 OF_REPLICAS = Answer(_replicas)
 OF_SERVERS = Answer(_servers)

@@ -68,7 +68,7 @@ def run_module(
             **CONNECTION,
             "sentinels": sentinels.in_spec(CONNECTION["sentinels"]),
             **own_options,
-            **(BRIEF if answer.shortened else {}),
+            **BRIEF,
         },
         supports_check_mode=True,
         **CONNECTION_CONSTRAINTS,

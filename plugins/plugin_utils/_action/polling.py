@@ -12,6 +12,9 @@ import time
 from collections.abc import Mapping
 from typing import Any, Callable, Protocol
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ...module_utils._ansible.answers import without_steps
 from ...module_utils._client.clock import Clock
 from ...module_utils._client.polling import polling_loop
 from ...module_utils._wait.deadline import Verdict
@@ -71,12 +74,9 @@ class PollingAction(ModuleAction):
             if verdict != Verdict.WAIT:
                 break
         ended = {"waited_ms": round(1000 * waited_s, 1), "progress": shown}
-        return {
-            **result,
-            **seen,
-            **ended,
-            **({} if verdict == Verdict.SETTLED else self.gave_up(verdict, seen, waited_s)),
-        }
+        failure = {} if verdict == Verdict.SETTLED else self.gave_up(verdict, seen, waited_s)
+        whole = {**result, **seen, **ended, **failure}
+        return without_steps(whole) if boolean(self._task.args.get("brief", False), strict=False) else whole
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
         """Whether a poll has failed in a way that a further poll cannot fix. ``first`` is true for the first poll."""

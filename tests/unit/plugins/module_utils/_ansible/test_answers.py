@@ -117,3 +117,16 @@ def test_a_brief_check_keeps_what_is_not_ok() -> None:
     )
     assert (short["checks"], "snapshot" in short) == ([WARNED, BAD], False)
     assert answers.OF_HEALTH.of({"msg": "m", "error": "e", "phase": "check"}, SHORT)["error"] == "e"
+
+
+def test_a_brief_topology_keeps_roles_and_errors() -> None:
+    node, sentinel = {"address": "a:1", "role": None, "error": "refused"}, {"address": "s:1", "master": "a:1"}
+    whole = {"master": "a:1", "nodes": [{**node, "uptime_s": 1}], "sentinels": [{**sentinel, "replicas": []}]}
+    short = answers.OF_TOPOLOGY.of({"masters": {"m": whole}}, SHORT)
+    assert short["masters"] == {"m": {"master": "a:1", "nodes": [node], "sentinels": [sentinel]}}
+    assert answers.OF_TOPOLOGY.of({"failed": True, "msg": "No."}, SHORT) == {"failed": True, "msg": "No."}
+
+
+def test_any_other_brief_result_loses_only_its_steps() -> None:
+    kept = {"msg": "Done.", "notes": ["a"], "forgotten": []}
+    assert answers.Answer().of({**kept, "progress": ["b"], "timeline": []}, SHORT) == kept
