@@ -198,6 +198,7 @@ class ActionModule(WindowAction):
             ("note", note),
             ("way back", verdict.failback),
             ("resume", again),
+            ("note", again and deadlines and "Add not_after for the next window."),
             (
                 "note",
                 withheld and f"Add these variables, which are left out as possible secrets: {', '.join(withheld)}",

@@ -76,7 +76,7 @@
     # The role runs once for all hosts. So Ansible ends the block if the host cannot be reached, although the task has ignore_unreachable.
     - name: Start the master again
       block:
-        - name: Start again {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
+        - name: Restart {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
           ansible.builtin.command:
             cmd: "{{ __drill_options.start_command }}"
           delegate_to: "{{ __drill_flow.host }}"

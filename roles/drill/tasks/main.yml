@@ -22,7 +22,7 @@
     __drill_back: {}
     __drill_failure: {}
 
-- name: Prove the automatic failover
+- name: Test the automatic failover
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   run_once: "{{ drill_run_once | redis_ha.sentinel.switch }}"

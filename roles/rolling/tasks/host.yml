@@ -232,7 +232,7 @@
       vars:
         __window: "{{ __rolling_run | combine(__rolling_window) }}"
         __rolling_window:
-          state: "{{ rolling_result.state }}"
+          state: "{{ rolling_result.state if rolling_result.stage else {} }}"
           failure: "{{ rolling_result.msg or __rolling_failure }}"
           artifact: "{{ rolling_result }}"
           can_resume: true

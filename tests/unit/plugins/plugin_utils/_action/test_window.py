@@ -131,6 +131,7 @@ def test_the_moves_of_a_state_file_enter_the_history_once():
     assert [line[:2] for line in history()] == [("shop", "switched"), (None, "stopped")]
     assert (json.loads(Path("state").read_text()), Path("state").stat().st_mode & 0o777) == (state, 0o600)
     assert "resume    ansible-playbook redis_ha.sentinel.drain -e env=prod" in ended["msg"]
+    assert "note      Add not_after for the next window." in ended["msg"]
     assert "cannot be written" in act(RecordMoves, "rolling", state=state, options={"state_file": "no/state"})["msg"]
 
 
