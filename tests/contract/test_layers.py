@@ -68,6 +68,7 @@ HARMLESS = {
     "__future__",
     "base64",
     "collections",
+    "contextlib",
     "dataclasses",
     "enum",
     "functools",

@@ -12,12 +12,13 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
-from .._checks.context import AFTER, CheckContext, Forecast, once_per_context
+from .._checks.context import AFTER, CheckContext, Forecast, Thresholds
 from .._checks.diagnosis import diagnosed_checks
 from .._checks.registry import CHECKS, in_phase
 from .._checks.result import CRITICAL, OK, WARNING, Check
 from .._model.errors import RefusedError
 from .._model.request import Request
+from .._model.snapshot import Snapshot, once_per_snapshot
 from .._plan.clients import client_groups, rows_of
 from .._plan.decide import decide
 from .._plan.plan import Action, Plan
@@ -38,18 +39,23 @@ def findings(context: CheckContext, phase: str) -> list[Check]:
     return found if phase == AFTER else [_softened(check, context) for check in found]
 
 
-@once_per_context
 def planned(context: CheckContext) -> Plan | RefusedError:
     """What the failover module would do if it were asked to move this master, without further wishes."""
-    request = Request(
-        context.snapshot.master_name,
-        min_sentinels=context.thresholds.min_sentinels,
-        max_lag_bytes=context.thresholds.max_lag_bytes,
-    )
-    try:
-        return decide(context.snapshot, request)
-    except RefusedError as refused:
-        return refused
+    snapshot, limits = context.snapshot, context.thresholds
+    plans = _plans(snapshot)
+    if limits not in plans:
+        request = Request(snapshot.master_name, min_sentinels=limits.min_sentinels, max_lag_bytes=limits.max_lag_bytes)
+        try:
+            plans[limits] = decide(snapshot, request)
+        except RefusedError as refused:
+            plans[limits] = refused
+    return plans[limits]
+
+
+@once_per_snapshot
+def _plans(_snapshot: Snapshot) -> dict[Thresholds, Plan | RefusedError]:
+    """The plans that were made of a snapshot. The probes and the checks need the same one, and have different contexts."""
+    return {}
 
 
 def connected_clients(context: CheckContext) -> list[dict[str, Any]]:

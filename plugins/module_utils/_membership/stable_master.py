@@ -9,7 +9,6 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 
@@ -22,6 +21,8 @@ from .._checks.sentinels import check_master_known, check_sentinels_agree, check
 from .._model.address import Address
 from .._model.errors import RefusedError, failure
 from .._model.snapshot import NodeView, SentinelView, Snapshot
+
+_ANY_LAG_BYTES = 2**63
 
 
 def require_known_master(snapshot: Snapshot) -> None:
@@ -73,7 +74,7 @@ def diagnosing(snapshot: Snapshot) -> Iterator[None]:
 
 def is_linked(snapshot: Snapshot, address: Address) -> bool:
     """Whether a replica is in sync, if lag does not count: a busy one may be far behind for a moment."""
-    return node_state(snapshot, address, max_lag_bytes=sys.maxsize).in_sync
+    return node_state(snapshot, address, max_lag_bytes=_ANY_LAG_BYTES).in_sync
 
 
 def instability(views: Iterable[SentinelView]) -> str:
