@@ -13,6 +13,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+import redis
+
 from lab.deployment import Deployment
 from lab.process import Process
 
@@ -154,12 +156,21 @@ def master_loads_an_older_snapshot(deployment: Deployment) -> Broken:
     c.command("REPLICAOF", a.host, a.port)
     answering = ["loading-process-events-interval-bytes 1024"] if knows_histories(deployment) else []
     configure(a, add=[f"key-load-delay {delay_us}", *answering])
+    if not knows_histories(deployment):
+        b.command("CONFIG", "SET", "repl-diskless-sync", "yes")
+        b.command("CONFIG", "SET", "repl-diskless-sync-delay", 5)
     a.launch()
     deployment.wait_for(lambda: info(a)["loading"] == 1, 30, "the master to load")
 
     def finish_loading() -> None:
-        if knows_histories(deployment):
-            a.command("CONFIG", "SET", "key-load-delay", 0)
+        """Before 7.0 a node takes this only when it has loaded. Then it is in time for the copy from the new master, which is delayed."""
+
+        def is_set() -> bool:
+            with contextlib.suppress(redis.ResponseError):
+                return bool(a.command("CONFIG", "SET", "key-load-delay", 0))
+            return False
+
+        deployment.wait_for(is_set, 120, "the old master to take a setting")
 
     return Broken(b, keys, meanwhile=finish_loading)
 

@@ -68,6 +68,7 @@ class Recovery:
         self._lost = self.choice.given_up
         self._altered = {node.address for node in nodes if has_leftovers(node)}
         self._misreported = {node.address for node in nodes if is_reported(self.snapshot, node)}
+        self._following: set[Address] = set()
         self._undo: dict[Address, list[Command]] = {}
 
     def run(self) -> None:
@@ -249,8 +250,13 @@ class Recovery:
             if view.address not in self.left and (is_moving or not self.snapshot.same(view.current, master.address)):
                 raise failure("recovery_unfinished", f"Sentinel {view.address} has begun another failover")
         for node in nodes:
-            if not node.reachable:
-                self.job.note(f"{node.address} has stopped answering: rerun when it is back")
+            if node.reachable:
+                continue
+            if node.address in self._following:
+                # A node that discards much data for a full synchronisation may be silent for seconds.
+                self.job.note(f"{node.address} was told to follow, and did not answer afterwards")
+            else:
+                self.left[node.address] = f"{node.address} stopped answering before it could be told to follow"
         return with_master(self.snapshot, [node for node in nodes if node.reachable], master, self._lost)
 
     def _may_copy(self, choice: Choice, node: NodeView, judged: Collection[str]) -> bool:
@@ -260,9 +266,12 @@ class Recovery:
             (self.overwritten if self.request.accept_loss else self.kept)[node.address] = why
         return node.address not in self.kept
 
-    def _lead(self, nodes: Iterable[NodeView], master: NodeView) -> None:
+    def _lead(self, nodes: list[NodeView], master: NodeView) -> None:
         orders: dict[Address, list[Command]] = {}
         for node in nodes:
+            if node.address not in self._following:
+                # It may have been silent for a moment.
+                self.left.pop(node.address, None)
             if not is_in_place(self.snapshot, master, node):
                 # Clients that wait at a former master look for the new one only when they are disconnected.
                 orders[node.address] = [("REPLICAOF", master.address.host, master.address.port), *KILL_CLIENTS]
@@ -272,6 +281,7 @@ class Recovery:
                 orders[node.address] = list(KILL_CLIENTS) if node.address in self._misreported else []
         self._assign(orders)
         self._misreported -= orders.keys()
+        self._following |= {node.address for node in nodes}
 
     def _follows(self, node: NodeView, master: NodeView) -> bool:
         return self.snapshot.same(followed(node), master.address)

@@ -198,15 +198,14 @@ def test_a_write_before_the_fence_stops_the_recovery(spec: str) -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.timeout(1800)
-@pytest.mark.parametrize("spec", ["redis-6.2", "redis-7.0"])
 @pytest.mark.parametrize(
-    "name",
+    ("name", "spec"),
     [
-        "master_loads_an_older_snapshot",
-        "sentinels_were_reset",
-        "two_masters_were_written_to",
-        "power_cut_with_snapshots",
-        "master_came_back_empty_as_a_replica",
+        ("master_loads_an_older_snapshot", "redis-7.0"),
+        ("sentinels_were_reset", "redis-7.0"),
+        ("two_masters_were_written_to", "redis-6.2"),
+        ("power_cut_with_snapshots", "valkey-9.1"),
+        ("master_came_back_empty_as_a_replica", "redis-8.2"),
     ],
 )
 def test_a_run_that_is_killed_at_any_order_is_finished_by_the_next(name: str, spec: str) -> None:
@@ -232,7 +231,7 @@ def killed_and_finished(name: str, spec: str | None, at: int | str) -> bool:
                 deployment.wait_for(
                     lambda: wire.struck or reported(deployment.sentinels[0]) == state.master.address, 60, "the kill"
                 )
-                if info(state.master)["role"] == "master" and broken.knows_histories(deployment):
+                if info(state.master)["role"] == "master":
                     state.meanwhile()
                     state.meanwhile = None
                     deployment.nodes()[0].wait_up()

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import copy
+import functools
 from collections import Counter
 
 import pytest
@@ -375,3 +376,19 @@ def test_a_master_that_loads_beyond_the_timeout_is_left_to_the_next_run():
     model.sleep(30)
     assert model.recover()["outcome"] == "switched"
     assert list(model.keys().values()) == [{"first", "second"}] * 3
+
+
+@pytest.mark.parametrize(("word", "outcome"), [("PUBLISH", "incomplete"), ("CLIENT KILL TYPE pubsub", "switched")])
+def test_a_node_that_falls_silent_is_left_to_do_unless_it_was_told_to_follow(word, outcome):
+    model = dead_master()
+    fall_silent = functools.partial(model.cut_off.add, NODES[1])
+    once(model, word, fall_silent if word == "PUBLISH" else lambda: model.events.append((0, fall_silent)))
+    result = model.recover()
+    assert result["outcome"] == outcome
+    assert B in " ".join([result["msg"], *result["notes"]])
+
+
+def test_a_run_that_holds_the_lock_keeps_a_second_one_away():
+    model = dead_master()
+    model.node(2).clients = "id=1 addr=10.9.9.9:1 name=redis_ha.sentinel:failover age=3"
+    assert ending(model.recover()) == ("refused", "another_run", False)
