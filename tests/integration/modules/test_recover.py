@@ -79,12 +79,24 @@ def assert_recovered(deployment: Deployment, state: Broken) -> None:
         assert "000000" not in re.sub(r"(?m)^(dir|user) .*", "", node.config_path.read_text()), "no fence is saved"
 
 
+def save_as_advised(deployment: Deployment, refused: dict[str, Any]) -> None:
+    """Send the commands by which a refusal says to save the nodes that would be overwritten."""
+    commands = re.findall(r"`redis-cli -h (\S+) -p (\d+) (\w+)`", refused["remedy"])
+    uncovered = [row["address"] for row in refused["nodes"] if row["covered"] is False]
+    assert [f"{host}:{port}" for host, port, _command in commands] == uncovered
+    for host, port, command in commands:
+        node = deployment.process(f"{host}:{port}")
+        node.command(command)
+        deployment.wait_for(lambda it=node: info(it)["rdb_changes_since_last_save"] == 0, 30, "the save")  # type: ignore[misc]
+
+
 def break_and_recover(deployment: Deployment, name: str) -> Broken:
     state = STATES[name](deployment)
     before = orders(deployment)
     if state.refusal:
         refused = recover(deployment)
         assert (refused["error"], refused["outcome"], refused["changed"]) == (state.refusal, "refused", False), refused
+        save_as_advised(deployment, refused)
     planned = recover(deployment, check_mode=True, **state.options)
     assert (planned["outcome"], planned["changed"], planned["lossless"]) == ("planned", True, None), planned
     assert planned["new_master"]["port"] == state.master.port
