@@ -94,6 +94,8 @@ def test_a_server_with_fewer_databases_is_refused_only_if_the_master_uses_a_high
     model.nodes[MASTER].settings["databases"] = "32"
     model.nodes[MASTER].database = 16
     assert "Set databases 32" in present(model)["remedy"]
+    with pytest.raises(FailoverError, match="database 16"):
+        plan(model)
     model.nodes[MASTER].database = 15
     assert present(model)["notes"] == [
         f"warning: {NEW} has 16 databases and the master 32: it cannot replicate the higher ones"
