@@ -136,7 +136,9 @@ def test_dandydeveloper() -> None:
         return [*announced, "min-replicas-to-write 1", "min-replicas-max-lag 5"]
 
     with started("redis-8.2", 10, 180, parallel_syncs=5, node_config=lines) as deployment:
-        assert moves_under_load(deployment)["new_master"]["host"].startswith("127.0.1.")
+        # The lab monitors the first master at its own address, not at that of its service. So it will be listed at both.
+        moved = moves_under_load(deployment, warnings=["takeover_replication"] * 2)
+        assert moved["new_master"]["host"].startswith("127.0.1.")
 
 
 def test_spotahome() -> None:
