@@ -23,6 +23,7 @@ from lab import Deployment, Process, jobs
 from lab.jobs import Workflow, survey_answers
 from lab.playbooks import CommandLines, PlaybookRun, Workspace, files_with
 from lab.priorities import shown_priorities
+from lab.releases import HOSTS, inventory
 
 NODE_PASSWORD = f"node-{secrets.token_hex(12)}"
 SENTINEL_PASSWORD = f"sentinel-{secrets.token_hex(12)}"
@@ -41,7 +42,7 @@ def workspace() -> Iterator[Workspace]:
 def deployment() -> Iterator[Deployment]:
     """A deployment in which every server requires a password."""
     with Deployment(
-        host=("127.0.0.2", "127.0.0.3", "127.0.0.4"),
+        host=HOSTS,
         down_after_ms=10_000,
         node_config=(f"requirepass {NODE_PASSWORD}", f"masterauth {NODE_PASSWORD}"),
         sentinel_config=(f"requirepass {SENTINEL_PASSWORD}", f"sentinel sentinel-pass {SENTINEL_PASSWORD}"),
@@ -160,6 +161,33 @@ def test_a_duration_counts_from_the_plan(
     (late,) = workflow.run("failover")
     assert (late.status, late.artifacts["redis_ha_failover"]["error"]) == ("failed", "too_late")
     assert deployment.master() is old
+
+
+@pytest.mark.exhaustive
+def test_the_deadline_of_a_rolling_maintenance_counts_from_its_plan(
+    deployment: Deployment, workspace: Workspace, injected: dict[str, str], tmp_path: Path
+) -> None:
+    deployment.wait_ready()
+    (tmp_path / "tasks.yml").write_text(json.dumps([{"name": "Maintain", "ansible.builtin.fail": {}}]))
+    workflow = Workflow(
+        "Sentinel rolling maintenance window",
+        workspace,
+        injected,
+        sentinels=deployment.sentinel_addresses[0],
+        rolling_maintenance_tasks=str(tmp_path / "tasks.yml"),
+        rolling_state_file=str(tmp_path / "state.json"),
+        rolling_hosts="",
+        rolling_waivers="",
+        not_after="1h",
+    )
+    old = deployment.master()
+    (checked,) = workflow.run("plan", inventory(workspace))
+    assert checked.succeeded, checked.stdout
+    (plan,) = (it for name, it in workflow.artifacts.items() if name.startswith("redis_ha_plan_of_"))
+    plan["not_after"] = "2026-01-31T02:00:00Z"
+    (late,) = workflow.run("maintenance", inventory(workspace))
+    assert "2026-01-31T02:00:00Z" in late.message
+    assert (deployment.master(), "Maintain" in late.tasks()) == (old, False)
 
 
 @pytest.mark.exhaustive
