@@ -33,6 +33,8 @@ def evaluate(templar: Any, raw: Any) -> Any:
         return raw
     # In a mapping, ansible-core 2.19 and later drop a value that is ``omit``. By itself it would be an error.
     value = templar.template({"value": raw}).get("value")
+    # Up to ansible-core 2.18 a value of the vault is an object, which is not converted to a boolean or a number as its text is.
+    value = str(value) if getattr(value, "__ENCRYPTED__", False) else value
     return None if isinstance(value, str) and value.startswith(_OMITTED) else value
 
 
