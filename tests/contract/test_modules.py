@@ -306,6 +306,15 @@ def test_results_are_as_documented(name: str, deployment: Deployment) -> None:
     assert_as_documented(returned(name), result)
 
 
+@pytest.mark.parametrize("name", MODULES)
+def test_each_takes_brief_and_still_says_what_it_found(name: str, deployment: Deployment) -> None:
+    result = ask(deployment, name, check_mode=True, brief=True)
+    assert not result.get("failed"), result
+    assert result["msg"]
+    assert not {"timeline", "progress", "snapshot"} & set(result)
+    assert len(str({**result, "invocation": None})) < 4000, "it fits on a screen"
+
+
 def _old_and_other(deployment: Deployment) -> tuple[str, str]:
     return deployment.master().address, deployment.replicas()[0].address
 
