@@ -112,8 +112,8 @@ def node_state(
         return NodeState(node.address, Condition.FOREIGN, f"{restarted}belongs to another deployment")
     if node.replication is None:
         return _silent(snapshot, node, max_lag_bytes)
-    if is_loading(node) or node.info.get("async_loading") == "1":
-        return _loading(node)
+    if state := _unreadable(snapshot, node, node.replication) or _loading(node):
+        return state
     if snapshot.same(address, snapshot.master_address):
         return _reported(node, node.replication)
     if node.replication.is_master:
@@ -217,7 +217,21 @@ def _silent(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState
 # ---- a node that answers -----------------------------------------------------------------------------------------------
 
 
-def _loading(node: NodeView) -> NodeState:
+def _unreadable(snapshot: Snapshot, node: NodeView, replication: Replication) -> NodeState | None:
+    """A replica that cannot read the master's format connects, copies and loads again and again. None of that is progress."""
+    master = snapshot.node(replication.master)
+    is_reported = snapshot.same(replication.master, snapshot.master_address)
+    if master is None or not (is_reported and master.is_master) or is_loading(master) or can_copy(node, master):
+        return None
+    if replication.link_up or (is_loading(node) and not replication.sync_in_progress):
+        return None
+    versions = f"{node.product} {node.dotted_version} cannot read the data of {master.product} {master.dotted_version}"
+    return NodeState(node.address, Condition.CANNOT_READ_FORMAT, f"has no link to {replication.master}: {versions}")
+
+
+def _loading(node: NodeView) -> NodeState | None:
+    if not is_loading(node) and node.info.get("async_loading") != "1":
+        return None
     loaded, total = (_number(node, name) for name in ("loading_loaded_bytes", "loading_total_bytes"))
     cause = "is loading its data" + ("" if loaded is None else f": {_amount(loaded, total)}")
     return NodeState(node.address, Condition.LOADING, cause, received_bytes=loaded, total_bytes=total)
@@ -299,14 +313,9 @@ def _unlinked(snapshot: Snapshot, node: NodeView, replication: Replication, mast
     address, no_link = node.address, f"has no link to {replication.master}"
     if replication.sync_in_progress:
         return _syncing(snapshot, node, replication, master)
-    if master is not None and master.is_master and not is_loading(master):
-        if master.password_set and node.master_auth_set is False and node.setting("tls-replication") != "yes":
-            return NodeState(address, Condition.CANNOT_LOG_IN, f"{no_link}: it needs a password, and has no masterauth")
-        if not can_copy(node, master):
-            versions = (
-                f"{node.product} {node.dotted_version} cannot read the data of {master.product} {master.dotted_version}"
-            )
-            return NodeState(address, Condition.CANNOT_READ_FORMAT, f"{no_link}: {versions}")
+    needs_password = master is not None and master.is_master and master.password_set
+    if needs_password and node.master_auth_set is False and node.setting("tls-replication") != "yes":
+        return NodeState(address, Condition.CANNOT_LOG_IN, f"{no_link}: it needs a password, and has no masterauth")
     if node.role is not None and node.role.link in ("connecting", "handshake", "sync"):
         return NodeState(address, Condition.CONNECTING, f"{no_link}, and is connecting ({node.role.link})")
     since = f" for {replication.link_down_s} s" if replication.link_down_s >= 0 else ""

@@ -67,6 +67,16 @@ def seen_by_sentinels(deployment: Deployment) -> list[Result]:
     return [row for it in deployment.sentinels for row in it.client().sentinel_slaves("mymaster")]
 
 
+def seen_up(deployment: Deployment) -> None:
+    """Wait until the Sentinels have reconnected to a replica that has restarted."""
+    until(
+        deployment,
+        lambda: (
+            not any(it["is_disconnected"] or it["last-ok-ping-reply"] > 2000 for it in seen_by_sentinels(deployment))
+        ),
+    )
+
+
 def link_is_down(node: Process) -> bool:
     return bool(node.client().info("replication")["master_link_status"] == "down")
 
@@ -155,6 +165,8 @@ def for_recover(name: str, state: str, cause: str) -> Build:
         built = broken.STATES[name](deployment)
         if state == "master_dead":
             unheard(deployment, deployment.sentinels[0])
+            alive = [it for it in deployment.sentinels if it.alive]
+            until(deployment, lambda: not any("failover_in_progress" in broken.entry(it)["flags"] for it in alive))
 
         def cure(remedy: str) -> None:
             module, options = printed(remedy)
@@ -269,6 +281,7 @@ def replica_is_too_old(deployment: Deployment) -> Iterator[Sickness]:
         path.unlink()
     node.start(find_server("redis-6.2"))
     until(deployment, lambda: "Can't handle RDB format" in node.log_text())
+    seen_up(deployment)
 
     def cure(remedy: str) -> None:
         assert remedy.startswith("Upgrade it")
@@ -281,12 +294,7 @@ def replica_is_loading(deployment: Deployment) -> Iterator[Sickness]:
     node = deployment.nodes()[1]
     sick.save(node)
     sick.restart_loading(deployment, node)
-    until(
-        deployment,
-        lambda: (
-            not any(row["is_disconnected"] or row["last-ok-ping-reply"] > 2000 for row in seen_by_sentinels(deployment))
-        ),
-    )
+    seen_up(deployment)
 
     def cure(remedy: str) -> None:
         assert remedy.startswith("Wait until it has loaded")

@@ -35,6 +35,8 @@ SPLIT = {"replid": "b" * 40, "replid2": "a" * 40, "second_offset": 901}
         ([replica_node(R, link=DOWN, role=Role("replica", 0, OM, "handshake"))], "connecting", "(handshake)"),
         ([replica_node(R, link=DOWN), master_node(password_set=True)], "cannot_log_in", "has no masterauth"),
         ([replica_node(R, link=DOWN, version=(6, 2, 9), compatible_version=(6, 2, 9))], "cannot_read_format", "6.2.9"),
+        ([replica_node(R, link={**DOWN, "sync_in_progress": True}, version=(6, 2, 9))], "cannot_read_format", "6.2.9"),
+        ([replica_node(R, link=DOWN, info={"loading": "1"}, version=(6, 2, 9))], "loading", "is loading"),
         ([replica_node(R, link={"master": S})], "follows_another", f"follows {S}, not the master"),
         ([replica_node(R, link={**DOWN, "master": R, "replid": "c" * 40}, info=DATA)], "follows_another", "itself"),
         ([master_node(R, link=SPLIT, info=DATA)], "second_master", "is a second master"),
