@@ -2,5 +2,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Prove the automatic failover of a deployment that may be disrupted
+- name: Test the automatic failover of a deployment that may be disrupted
   ansible.builtin.import_playbook: redis_ha.sentinel.drill

@@ -3,5 +3,5 @@
 
 ---
 # A job template cannot name a playbook of a collection; it can name this file.
-- name: Act on many deployments, and write one report
+- name: Process many deployments, and write one report
   ansible.builtin.import_playbook: redis_ha.sentinel.fleet

@@ -2,5 +2,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Recover the masters that Sentinel cannot
+- name: Recover masters when Sentinel cannot
   ansible.builtin.import_playbook: redis_ha.sentinel.recover

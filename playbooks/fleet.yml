@@ -3,7 +3,7 @@
 
 ---
 # ansible-playbook redis_ha.sentinel.fleet -i deployments.yml -e fleet_role=failover
-- name: Act on many deployments, and write one report
+- name: Process many deployments, and write one report
   # Without a host, Ansible would skip the play and end green. So some host has to say that there is no deployment.
   hosts: >-
     {{ fleet_hosts | default('deployments', true) if query('ansible.builtin.inventory_hostnames', fleet_hosts | default('deployments', true))
@@ -58,7 +58,7 @@
     drain_history_file: "{{ lookup('redis_ha.sentinel.variable', 'drain_history_file') }}" # -e history_file
     # END generated
   tasks:
-    - name: Refuse an inventory without deployments
+    - name: Fail if the inventory has no deployments
       ansible.builtin.fail:
         msg: >-
           Nothing was asked of any server: no host of the inventory matches {{ fleet_hosts | default('deployments', true) | redis_ha.sentinel.printable }}.
@@ -66,7 +66,7 @@
           or name another group in fleet_hosts.
       when: not query('ansible.builtin.inventory_hostnames', fleet_hosts | default('deployments', true))
 
-    - name: Act on each, report on all
+    - name: Process each deployment, and write the report
       ansible.builtin.import_role:
         name: redis_ha.sentinel.fleet
         rolespec_validate: false # The first task checks the variables, and accepts a blank answer.

@@ -11,13 +11,13 @@
     __redis_ha_on_the_controller: true
     __fleet_names: "{{ query('ansible.builtin.varnames', '^redis_ha_fleet_of_') }}"
   tasks:
-    - name: Refuse unknown variables
+    - name: Check the variables
       redis_ha.sentinel.guard:
         role: fleet
         playbook: fleet_report
       register: __fleet_guard
 
-    - name: Report on all of them
+    - name: Write the combined report
       ansible.builtin.import_role:
         name: redis_ha.sentinel.report
         tasks_from: fleet
@@ -26,7 +26,7 @@
         report_fleet_entries: "{{ query('ansible.builtin.vars', *__fleet_names) }}"
         report_fleet_expected: "{{ groups[fleet_hosts | default('deployments', true)] | default([]) }}"
 
-    - name: Fail, if something is left
+    - name: Fail if a deployment is not done
       ansible.builtin.fail:
         msg: "{{ report_headline }}"
       when: not __report_written.done

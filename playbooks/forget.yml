@@ -35,7 +35,7 @@
     forget_history_file: "{{ lookup('redis_ha.sentinel.variable', 'forget_history_file') }}" # -e history_file
     # END generated
   tasks:
-    - name: Run the role
+    - name: Forget the servers
       ansible.builtin.import_role:
         name: redis_ha.sentinel.forget
         rolespec_validate: false # The first task checks the variables, and accepts a blank answer.

@@ -43,11 +43,11 @@
     failover_align: "{{ lookup('redis_ha.sentinel.variable', 'failover_align') }}" # -e align
     # END generated
   tasks:
-    - name: Refuse unknown variables
+    - name: Check the variables
       redis_ha.sentinel.guard:
         playbook: history
 
-    - name: Show it
+    - name: Show the history
       ansible.builtin.debug:
         msg: >-
           {{ lookup('redis_ha.sentinel.variable', 'failover_history_file') | redis_ha.sentinel.history_text

@@ -34,14 +34,14 @@
     redis_ha_renamed_commands: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_renamed_commands') }}" # -e renamed_commands
     # END generated
   tasks:
-    - name: Check, and export the result
+    - name: Run the pre-check, and export the result
       block:
-        - name: Check
+        - name: Run the pre-check
           ansible.builtin.import_role:
             name: redis_ha.sentinel.precheck
             rolespec_validate: false # The first task checks the variables, and accepts a blank answer.
       always:
-        - name: Export the result and the present master
+        - name: Export the result and the current master
           ansible.builtin.set_stats:
             data:
               redis_ha_precheck:

@@ -3,7 +3,7 @@
 
 ---
 # ansible-playbook redis_ha.sentinel.recover -i inventory -e sentinels=192.0.2.11:26379 -e nodes=GROUP
-- name: Recover the masters that Sentinel cannot
+- name: Recover masters when Sentinel cannot
   hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
   gather_facts: false
   vars:
@@ -37,7 +37,7 @@
     recover_history_file: "{{ lookup('redis_ha.sentinel.variable', 'recover_history_file') }}" # -e history_file
     # END generated
   tasks:
-    - name: Move the masters back
+    - name: Recover the masters
       ansible.builtin.import_role:
         name: redis_ha.sentinel.recover
         rolespec_validate: false # The first task checks the variables, and accepts a blank answer.

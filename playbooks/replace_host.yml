@@ -37,7 +37,7 @@
     replace_host_history_file: "{{ lookup('redis_ha.sentinel.variable', 'replace_host_history_file') }}" # -e history_file
     # END generated
   tasks:
-    - name: Attach, compare, drain, detach, forget
+    - name: Replace the old host with the new one
       ansible.builtin.import_role:
         name: redis_ha.sentinel.replace_host
         rolespec_validate: false # The first task checks the variables, and accepts a blank answer.

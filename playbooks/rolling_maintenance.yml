@@ -35,7 +35,7 @@
     rolling_history_file: "{{ lookup('redis_ha.sentinel.variable', 'rolling_history_file') }}" # -e history_file
     # END generated
   tasks:
-    - name: Plan
+    - name: Plan the rolling maintenance
       ansible.builtin.import_role:
         name: redis_ha.sentinel.rolling
         rolespec_validate: false # The first task checks the variables, and accepts a blank answer.
@@ -65,7 +65,7 @@
   max_fail_percentage: 0
   vars: *variables
   tasks:
-    - name: Drain, maintain, wait, check
+    - name: Drain and maintain the host
       ansible.builtin.import_role:
         name: redis_ha.sentinel.rolling
         tasks_from: host

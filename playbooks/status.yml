@@ -35,12 +35,12 @@
     redis_ha_fail_on: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_fail_on') }}" # -e fail_on
     # END generated
   tasks:
-    - name: Refuse unknown variables
+    - name: Check the variables
       redis_ha.sentinel.guard:
         playbook: status
         connection: true
 
-    - name: Ask every Sentinel and every node
+    - name: Query the Sentinels and the nodes
       redis_ha.sentinel.status_info:
         master_name: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_master_name') | default(omit, true) }}"
         min_sentinels: "{{ __status_min_sentinels if __status_min_sentinels | string != '0' else omit }}"
@@ -65,7 +65,7 @@
         aggregate: false
       run_once: true
 
-    - name: Fail as fail_on says
+    - name: Fail if the status reaches fail_on
       ansible.builtin.fail:
         msg: "{{ __status_found.msg }}"
       when: __status_found.error is defined

@@ -12,10 +12,10 @@ class ModuleDocFragment:
     DOCUMENTATION = r"""
 attributes:
   check_mode:
-    description: Can run in check mode, and changes nothing on any server then.
+    description: Can run in check mode, without changing any server.
     support: full
   diff_mode:
-    description: Shows in diff mode what has changed, or in check mode what would.
+    description: Returns details on what has changed, or would change in check mode, when in diff mode.
     support: none
 """
 

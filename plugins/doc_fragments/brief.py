@@ -13,9 +13,9 @@ class ModuleDocFragment:
 options:
   brief:
     description:
-      - Whether to return only what a person at a terminal needs. That is C(msg), the outcome, and whatever is not well.
-      - Timelines, plans, snapshots and checks that passed are left out, also where they are documented as always returned. A move does not show its
-        usual steps either. No report can be made of such a result.
+      - Whether to return only a summary for the terminal, with C(msg), the outcome and any problems.
+      - Timelines, plans, snapshots and passed checks are omitted, even where they are documented as always returned. A move does not show its usual steps. A
+        report cannot be built from a brief result.
     type: bool
     default: false
 """

@@ -14,89 +14,89 @@ options:
   # BEGIN generated: module options. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
   sentinels:
     description:
-      - Sentinels to begin with, each as C(host:port) or C(host); a text separated by commas will do. One is enough, the others are discovered.
-      - An IPv6 address is written C([address]:port). Commas, semicolons, blanks and line ends separate. C(host port), URLs such as
-        C(redis+sentinel://one:26379,two:26379/mymaster), pairs, and mappings with C(host) and C(port) are read, too. A URL with a password is refused.
+      - Sentinels to connect to, each as C(host:port) or C(host). Accepts a comma-separated string. One is enough, the others are discovered.
+      - Write IPv6 as C([address]:port). Separate entries by commas, semicolons, spaces or newlines. C(host port), URLs such as
+        C(redis+sentinel://one:26379,two:26379/mymaster), pairs, and mappings with C(host) and C(port) also work. A URL with a password is refused.
       - Here and in every other option that names a host or a server, a module also takes hosts and groups of the inventory.
-      - All Sentinels that are known must answer, whichever are named here.
+      - All known Sentinels must respond, not only those listed here.
       - If not set, the environment variable E(REDIS_SENTINELS) is used.
     type: list
     elements: raw
     default: ["127.0.0.1:26379"]
   sentinel_username:
     description:
-      - User name for the Sentinels. Sentinel knows user names since Redis 6.2; leave it out for a password alone.
+      - User name for the Sentinels. Requires Redis 6.2 or later. Omit it to authenticate with a password only.
       - If not set, the environment variable E(REDIS_SENTINEL_USERNAME) is used.
     type: str
   sentinel_password:
     description:
       - Password for the Sentinels.
-      - In an ad-hoc command, a password among the arguments stands in the list of processes. Use the environment variable, or a file of variables that
-        is encrypted with Ansible Vault.
+      - In an ad-hoc command, a password in the arguments is visible in the process list. Use the environment variable, or a variables file that is
+        encrypted with Ansible Vault.
       - If not set, the environment variable E(REDIS_SENTINEL_PASSWORD) is used.
     type: str
   redis_username:
     description:
-      - User name for the data nodes; leave it out for a password alone.
+      - User name for the data nodes. Omit it to authenticate with a password only.
       - If not set, the environment variable E(REDIS_USERNAME) is used.
     type: str
   redis_password:
     description:
       - Password for the data nodes.
-      - In an ad-hoc command, a password among the arguments stands in the list of processes. Use the environment variable, or a file of variables that
-        is encrypted with Ansible Vault.
+      - In an ad-hoc command, a password in the arguments is visible in the process list. Use the environment variable, or a variables file that is
+        encrypted with Ansible Vault.
       - If not set, the environment variable E(REDIS_PASSWORD) is used.
     type: str
   tls:
     description:
-      - Whether to speak TLS to the data nodes, and to the Sentinels unless O(sentinel_tls) says otherwise.
+      - Whether to use TLS for the data nodes, and for the Sentinels unless O(sentinel_tls) is set.
       - If not set, the environment variable E(REDIS_TLS) is used.
     type: bool
     default: false
   sentinel_tls:
     description:
-      - Whether to speak TLS to the Sentinels, where that differs from O(tls).
+      - Whether to use TLS for the Sentinels, if that differs from O(tls).
       - If not set, the environment variable E(REDIS_SENTINEL_TLS) is used.
     type: bool
   validate_certs:
     description:
-      - Whether a server's certificate must be signed by a trusted CA and name the host that is connected to.
+      - Whether a server's certificate must be signed by a trusted CA and match the host name.
       - If not set, the environment variable E(REDIS_VALIDATE_CERTS) is used.
     type: bool
     default: true
   ca_certs:
     description:
-      - File with the CA certificates to trust, in PEM form. Without it, those of the system are trusted.
+      - File with the CA certificates to trust, in PEM format. Defaults to the system's CA certificates.
       - If not set, the environment variable E(REDIS_CA_CERTS) is used.
     type: path
   client_cert_file:
     description:
-      - File with the client certificate, in PEM form. Needs O(client_key_file).
+      - File with the client certificate, in PEM format. Requires O(client_key_file).
       - If not set, the environment variable E(REDIS_CLIENT_CERT_FILE) is used.
     type: path
   client_key_file:
     description:
-      - File with the key of the client certificate, in PEM form. Needs O(client_cert_file).
+      - File with the key of the client certificate, in PEM format. Requires O(client_cert_file).
       - If not set, the environment variable E(REDIS_CLIENT_KEY_FILE) is used.
     type: path
   connect_timeout:
     description:
-      - How many seconds a connection, and a reply, may take. From 0.1 to 60.
-      - The time holds for the whole reply. A reply is also refused if it is garbled, or beyond a limit. The limits are 64 MiB for a text, 64 KiB for a
+      - Timeout in seconds for connecting, and for each reply. From 0.1 to 60.
+      - The timeout covers the whole reply. A reply is also rejected if it is malformed or too large. The limits are 64 MiB for a string, 64 KiB for a
         line, and 8 MiB, 200,000 elements and 16 levels for a list.
     type: float
     default: 3.0
   address_map:
     description:
-      - Where servers are reached from here, if not at the address that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
+      - Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
         announces it, to C(host:port) or C(host).
     type: dict
     default: {}
   renamed_commands:
     description:
-      - What the data nodes call commands that C(rename-command) renamed there. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
-      - Each side is one word; what follows a command, as in C(CONFIG SET), stays.
-      - Sentinel has to be told of the new names, too (C(sentinel rename-command)).
+      - Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
+      - Keys and values are single words. Subcommands, as in C(CONFIG SET), are not renamed.
+      - Sentinel must be configured with the new names as well (C(sentinel rename-command)).
       - The new names are masked in all that a task prints, writes and returns. So a very short one, such as C(x), is masked wherever it occurs, even
         within other words.
     type: dict
@@ -106,15 +106,15 @@ requirements:
   - Python 3.9 or later
   - redis-py 3.5 or later; on Python 3.12 and later, redis-py 4.3.4 or later
 notes:
-  - A module runs wherever the Sentinels and nodes can be reached. Most often that is the controller (C(delegate_to) localhost), or a Sentinel's own host.
-    Plugins of other kinds run on the controller.
-  - Environment variables are those of the host that runs the module, so they reach only modules that run on the controller.
+  - Run a module on any host that can reach the Sentinels and nodes, usually the controller (C(delegate_to) localhost) or a Sentinel host. Other plugins run
+    on the controller.
+  - Environment variables are read on the host that runs the module. The controller's variables apply only to modules that run there.
 """
 
     ACTION_GROUP = r"""
 attributes:
   action_group:
-    description: C(module_defaults) of a play can set the options of this module, together with those of the other modules, by C(group/redis_ha.sentinel.all).
+    description: Use C(group/redis_ha.sentinel.all) in C(module_defaults) to set defaults for this module and the others of the collection.
     support: full
     membership: [redis_ha.sentinel.all]
 """

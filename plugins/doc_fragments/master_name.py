@@ -13,7 +13,7 @@ class ModuleDocFragment:
 options:
   master_name:
     description:
-      - Name of the master, as Sentinel knows it.
+      - Name of the master in Sentinel.
     type: str
     required: true
 """

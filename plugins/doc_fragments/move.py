@@ -13,37 +13,36 @@ class ModuleDocFragment:
 options:
   prefer:
     description:
-      - Hosts to go to first, by name or IP address, in any order. A replica there is promoted whatever its C(replica-priority) above 0 and its
-        version. The option does not decide whether a master is moved, and a named target wins over it.
-      - A replica there is passed over if it is not eligible, or differs from the master in a way that may hurt applications. A note says why.
-      - At least one of these hosts must have a server, or the move is refused. The result names the others.
+      - Preferred hosts for the new master, by name or IP address, in any order. A replica there is chosen regardless of its version and of its
+        C(replica-priority), unless that is 0. This option does not decide whether a master is moved, and an explicit target takes precedence.
+      - A preferred replica is skipped if it is not eligible, or differs from the master in a way that may affect applications. A note gives the reason.
+      - The move is refused if none of these hosts has a server. The result lists those that have none.
     type: list
     elements: str
     default: []
   min_sentinels:
     description:
-      - How many Sentinels must answer, from 1 to 1000. If left out, all that are known must.
-      - Set it to move although a Sentinel is down. Quorum and majority are demanded in any case.
+      - Number of Sentinels that must respond, from 1 to 1000. Defaults to all known Sentinels.
+      - Set it to move the master while a Sentinel is down. Quorum and majority are always required.
     type: int
   strategy:
     description:
-      - V(fenced) stops writes on the old master, sees the replica catch up, demotes the old master, and then promotes the replica.
-        Needs to reach the data nodes.
-      - V(coordinated) is Valkey 9's own C(SENTINEL FAILOVER ... COORDINATED), for callers who may talk to Sentinels only.
-      - V(plain) is C(SENTINEL FAILOVER) alone. Right when the master is down. On a healthy master it loses what is written until Sentinel demotes that master.
-      - V(auto) is V(fenced) where that can be done, else V(plain) if the Sentinels agree that the master is down, else V(coordinated) where
-        Sentinel has it, else the task fails and says what stands in the way.
+      - V(fenced) pauses writes on the old master, waits for the replica to catch up, demotes the old master, and then promotes the replica. Requires access
+        to the data nodes.
+      - V(coordinated) uses C(SENTINEL FAILOVER ... COORDINATED) of Valkey 9. Use it if you have access to the Sentinels only.
+      - V(plain) only sends C(SENTINEL FAILOVER). Use it when the master is down. On a healthy master, writes are lost until Sentinel demotes it.
+      - V(auto) selects the first that applies of V(fenced), V(plain) if the Sentinels agree that the master is down, and V(coordinated) if Sentinel supports
+        it. If none applies, the task fails with the reasons.
     type: str
     choices: [auto, fenced, coordinated, plain]
     default: auto
   promotion:
     description:
-      - Who promotes the replica when the strategy is V(fenced). Either way a Sentinel leads the failover and gives it its epoch.
-      - V(program) promotes it and announces it to every Sentinel at once. The module does that, and it gives the shortest write pause.
-      - V(sentinel) leaves both to Sentinel, in its own time. The write pause lasts until Sentinel's next C(INFO) shows the promotion.
-      - V(auto) is V(program) if the module can publish to the Sentinels, is near enough to be faster than they are, and none of them has a
-        C(client-reconfig-script). Otherwise it is V(sentinel).
-        Such a script is called as C(leader) only if Sentinel promotes.
+      - Who promotes the replica with the strategy V(fenced). In both cases a Sentinel leads the failover and assigns its epoch.
+      - With V(program), the module promotes the replica and notifies every Sentinel immediately. This gives the shortest write pause.
+      - With V(sentinel), Sentinel does both. The write pause lasts until Sentinel's next C(INFO) shows the promotion.
+      - V(auto) selects V(program) if the module can publish to the Sentinels, its latency is low enough to be faster than they are, and none of them has a
+        C(client-reconfig-script). Otherwise it selects V(sentinel). Such a script is called as C(leader) only if Sentinel promotes.
     type: str
     choices: [auto, program, sentinel]
     default: auto
@@ -58,49 +57,49 @@ options:
     default: auto
   accept_loss:
     description:
-      - Whether acknowledged writes may be lost. The strategy V(plain) is refused without it if the master answers and is not loading.
+      - Whether to accept the loss of acknowledged writes. Required for the strategy V(plain) if the master responds and is not loading.
     type: bool
     default: false
   not_after:
     description:
-      - The latest moment at which writes may be stopped. A time with its zone such as C(2026-01-31T02:00:00Z), or a duration from the start of
-        the run, such as C(10m), C(2h), or up to 86400 seconds.
-      - A larger number, and one with a leading zero, is refused. Quote the value in YAML, which makes the number 930 of an unquoted C(15:30).
-      - After that moment nothing is moved, and the task fails, also in check mode.
+      - Deadline for starting the write pause. Either a time with a time zone, such as C(2026-01-31T02:00:00Z), or a duration from the start of the run, such
+        as C(10m), C(2h), or a number of seconds up to 86400.
+      - Larger numbers and numbers with a leading zero are refused. Quote the value, because YAML reads an unquoted C(15:30) as the number 930.
+      - After the deadline nothing is moved and the task fails, also in check mode.
     type: str
   max_lag_bytes:
     description:
-      - How far behind the master the replica to promote may be when the run begins, in bytes. At least 0.
+      - Maximum replication lag in bytes of the replica to promote, at the start of the run. At least 0.
     type: int
     default: 10485760
   catch_up_timeout:
     description:
-      - How many seconds the write pause may last until the replicas have caught up. From 0.05 to 60, and never more than half of the smallest
-        C(down-after-milliseconds) of the Sentinels. When it has passed, writes resume and nothing is moved.
-      - Before writes are stopped, the replica must show that it can reach the master's offset within this time.
+      - Maximum write pause in seconds while the replicas catch up. From 0.05 to 60, and capped at half of the Sentinels' smallest C(down-after-milliseconds).
+        On timeout, writes resume and nothing is moved.
+      - Before pausing writes, the module verifies that the replica can reach the master's offset within this time.
     type: float
     default: 1.0
   timeout:
     description:
-      - How many seconds to wait for the promotion, and then for all replicas together to follow. From 5 to 86400.
-      - If a replica may need a full synchronisation, set it longer than that takes. Replicas that need one get it one after the other.
-      - A run that moves the master on from where Sentinel had promoted a replica waits as long once more.
+      - Time in seconds to wait for the promotion, and then for all replicas together to follow. From 5 to 86400.
+      - If a replica may need a full synchronization, allow enough time for it. Replicas do their full synchronizations one at a time.
+      - If Sentinel promotes a different replica and the run moves the master a second time, the timeout applies again.
     type: float
     default: 120.0
   waivers:
     description:
-      - Names of checks whose critical finding is accepted, as M(redis_ha.sentinel.health_check) names them.
-      - This lifts a refusal for a difference between the master and its replica. A known loss needs O(accept_loss), and what a move cannot do
-        without is demanded in any case.
+      - Names of checks of M(redis_ha.sentinel.health_check) that may fail.
+      - A waiver allows a move despite a difference between the master and its replica. A known data loss requires O(accept_loss), and the prerequisites of a
+        move cannot be waived.
     type: list
     elements: str
     default: []
   rewrite_config:
     description:
-      - Whether the nodes save their new roles with C(CONFIG REWRITE). Set it to V(false) if their files are read-only or managed elsewhere. Then
-        the module rewrites no file, and a note says that a restarted node takes the role that its file gives it.
-      - A rewrite also saves every other setting that was changed at run time. If C(loadmodule) or C(replicaof) stands in an included file, a node may
-        not start after a rewrite, or start in its old role.
+      - Whether the nodes save their new roles with C(CONFIG REWRITE). Set to V(false) if their configuration files are read-only or managed elsewhere. The
+        module then rewrites no file, and notes that a restarted node takes the role in its file.
+      - A rewrite also saves every other setting that was changed at run time. If C(loadmodule) or C(replicaof) is in an included file, a node may fail to
+        start after a rewrite, or start in its old role.
     type: bool
     default: true
 """

@@ -19,17 +19,17 @@ attributes:
 options:
   operator:
     description:
-      - Who ran it, as the report shows it.
+      - The operator's name to show in the report.
     type: str
     default: ""
   job:
     description:
-      - The job of an automation controller in which it ran, as the report shows it.
+      - The automation controller job to show in the report.
     type: str
     default: ""
   directory:
     description:
-      - Folder on the controller for the files. It is made if it does not exist.
+      - Output directory on the controller. It is created if it does not exist.
     type: path
     required: true
   formats:

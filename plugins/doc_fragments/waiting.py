@@ -17,23 +17,23 @@ attributes:
 options:
   max_lag_bytes:
     description:
-      - How far behind the master a replica may be, in bytes. At least 0.
+      - Maximum replication lag in bytes. At least 0.
     type: int
     default: 10485760
   timeout:
     description:
-      - How many seconds to wait in all. From 5 to 86400.
+      - Total timeout in seconds. From 5 to 86400.
     type: float
     default: 3600.0
   stall_timeout:
     description:
-      - How many seconds to wait without any progress, for example because a server is down. From 1 to 86400.
+      - Fail if there is no progress for this many seconds, for example because a server is down. From 1 to 86400.
       - A replica shows no progress while it empties a large data set before loading the new one.
     type: float
     default: 300.0
   poll_interval:
     description:
-      - How many seconds lie between two polls. From 0.2 to 60.
+      - Polling interval in seconds. From 0.2 to 60.
     type: float
     default: 2.0
 """

@@ -11,13 +11,12 @@ DOCUMENTATION:
   description:
     - Turns what M(redis_ha.sentinel.failover) returned into a report that a change ticket can carry.
       The role P(redis_ha.sentinel.report#role) writes it to files.
-    - Takes a fixed list of fields from the result, none of which is secret, and escapes them. The HTML is one page that needs nothing from elsewhere, and
-      no script.
+    - Uses a fixed list of fields from the result, none of which is secret, and escapes them. The HTML is one self-contained page without scripts.
   positional: _input
   options:
     _input:
       description:
-        - What M(redis_ha.sentinel.failover) returned, failed or not. An empty dictionary says that it was not run.
+        - The result of M(redis_ha.sentinel.failover), even if it failed. An empty dictionary says that it was not run.
       type: dict
       required: true
     before:
@@ -32,33 +31,33 @@ DOCUMENTATION:
       default: {}
     master_name:
       description:
-        - Name of the master, as Sentinel knows it. If empty, it is the one that events in the result name.
+        - Name of the master in Sentinel. If empty, it is the one that events in the result name.
       type: str
       default: ""
     failure:
       description:
-        - What went wrong around the failover, for example the message of a task of your own that spoke against it.
+        - An error outside the module, for example the message of one of your own tasks that prevented the failover.
       type: str
       default: ""
     operator:
       description:
-        - Who ran it, as the report shows it.
+        - The operator's name to show in the report.
       type: str
       default: ""
     job:
       description:
-        - The job of an automation controller in which it ran, as the report shows it.
+        - The automation controller job to show in the report.
       type: str
       default: ""
     drill:
       description:
-        - What the role P(redis_ha.sentinel.drill#role) left in C(drill_result). The report is then on that automatic failover. O(_input) is the
-          switchover that gave the master back, and is shown beside it.
+        - The C(drill_result) of the role P(redis_ha.sentinel.drill#role). The report then covers that automatic failover. O(_input) is the failback, and is
+          shown beside it.
       type: dict
       default: {}
     title:
       description:
-        - Title of the report. If empty, it is made of the master's name.
+        - Title of the report. By default it is built from the master's name.
       type: str
       default: ""
     made_at:

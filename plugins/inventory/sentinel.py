@@ -11,17 +11,17 @@ name: sentinel
 short_description: Hosts and groups of Redis and Valkey deployments, as Sentinel sees them
 version_added: 0.1.0
 description:
-  - Asks the Sentinels that are named, those that they know, and every node that they know, once for all masters, and makes hosts of them.
-  - The name of the source's file ends in C(sentinel.yml) or C(sentinel.yaml); C(redis_ha_sentinel.yml) and C(fleet.sentinel.yml) are good names.
-  - A key that is no option is refused.
+  - Builds an inventory from the given Sentinels and every Sentinel and node that they know. Each server is queried once for all masters.
+  - The configuration file's name must end in C(sentinel.yml) or C(sentinel.yaml), for example C(redis_ha_sentinel.yml) or C(fleet.sentinel.yml).
+  - Unknown keys are refused.
   - Groups are C(redis_masters), C(redis_replicas) and C(redis_sentinels), and for each master C(redis_NAME) with the children C(redis_master_of_NAME),
     C(redis_replicas_of_NAME) and C(redis_sentinels_of_NAME). A character that a group name may not have becomes an underscore. If two masters would share a
     group, the source fails.
   - The master is the node that a majority of the answering Sentinels reports. Without a majority, a warning says what each of them said, and the nodes are in
     neither C(redis_masters) nor C(redis_replicas) because of this master.
-  - A server that cannot be asked is in the inventory all the same, with the reason in its C(error). If no Sentinel can be asked, the source fails.
+  - A server that cannot be queried is still added, with the reason in its C(error). If no Sentinel can be queried, the source fails.
   - A node that the Sentinels list but that belongs to another deployment is left out, and a warning names it.
-  - Sends questions only (C(INFO), C(ROLE), and the questions of C(SENTINEL)).
+  - Sends only read-only commands (C(INFO), C(ROLE), and C(SENTINEL) queries).
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -37,30 +37,30 @@ options:
     choices: [redis_ha.sentinel.sentinel]
   deployments:
     description:
-      - Several deployments in one inventory. Each is a dictionary with its C(name) and with those options of the connection, such as O(sentinels) and
-        O(redis_password), that differ from the options beside it. Values may be templates.
+      - Several deployments in one inventory. Each is a dictionary with a C(name) and any connection options, such as O(sentinels) and O(redis_password), that
+        override the top-level ones. Values may be templates.
       - With it, the groups of a master are called C(redis_DEPLOYMENT_NAME), C(redis_master_of_DEPLOYMENT_NAME) and so on, and C(redis_DEPLOYMENT) has all
         hosts of a deployment.
-      - If one of them cannot be asked, the source fails. An inventory that silently lacks a deployment would be worse than none.
+      - If one of them cannot be queried, the source fails rather than return an incomplete inventory.
     type: list
     elements: dict
     default: []
   master_names:
     description:
-      - Names of the masters to show. If empty, every master that the named Sentinels watch.
-      - If no Sentinel watches one of them, the source fails.
+      - Names of the masters to show. If empty, every master that the named Sentinels monitor.
+      - If no Sentinel monitors one of them, the source fails.
     type: list
     elements: str
     default: []
   host_for:
     description:
-      - V(machine) makes one host of all servers that are on one machine, however many masters it carries.
-      - V(server) makes one host of each server, called C(HOST_PORT).
+      - V(machine) creates one host for each machine, regardless of how many servers and masters it runs.
+      - V(server) creates one host for each server, named C(HOST_PORT).
     type: str
     choices: [machine, server]
     default: machine
   group_prefix:
-    description: How the names of the groups of masters and deployments begin.
+    description: Prefix for the group names of masters and deployments.
     type: str
     default: redis_
 notes:

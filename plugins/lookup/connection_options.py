@@ -27,7 +27,7 @@ EXAMPLES = r"""
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   block:
-    - name: Ask every Sentinel and every node
+    - name: Query the Sentinels and the nodes
       redis_ha.sentinel.topology_info:
 """
 

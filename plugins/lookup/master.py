@@ -11,9 +11,9 @@ name: master
 short_description: The address of the current master, as a majority of the Sentinels reports it
 version_added: 0.1.0
 description:
-  - Asks the named Sentinels, and the other Sentinels that they know, which node is the master. Returns the address that a majority of all of them names.
-  - Fails if no majority names one master, and says what each Sentinel said. A Sentinel that cannot be asked counts as one that does not agree.
-  - Asks Sentinels only. It asks again each time that it is evaluated. If several tasks need the same result, keep it with M(ansible.builtin.set_fact).
+  - Queries the named Sentinels, and the other Sentinels that they know, which node is the master. Returns the address that a majority of all of them names.
+  - Fails if no majority reports the same master, and lists each Sentinel's reply. A Sentinel that cannot be queried counts as disagreeing.
+  - Queries only Sentinels, each time it is evaluated. If several tasks need the same result, store it with M(ansible.builtin.set_fact).
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -21,7 +21,7 @@ extends_documentation_fragment:
   - redis_ha.sentinel.connection.plugin
 options:
   _terms:
-    description: Names of masters, as Sentinel knows them.
+    description: Names of masters in Sentinel.
     type: list
     elements: str
     required: true
@@ -56,7 +56,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _raw:
-  description: The address of the master, for each name in its place.
+  description: The address of each master, in the order of the names.
   type: list
   elements: raw
   sample: ["192.0.2.21:6379"]

@@ -12,13 +12,13 @@ module: drain
 short_description: Move every Redis or Valkey master away from some hosts without losing a write
 version_added: 0.1.0
 description:
-  - Moves every master that is on the given hosts to a replica on another host, several at once. Each is moved as M(redis_ha.sentinel.failover) moves
-    one master, with the same checks and the same promise.
-  - All servers are asked once for all masters. Writes are paused on one master after the other, so no write pause is longer than in a single move.
-  - Spreads the new masters over the remaining hosts, by the number of masters that each has today. It chooses only among replicas that are equal
-    by O(prefer), C(replica-priority), version and availability zone.
-  - A master that cannot be moved does not stop the others. The task then fails at its end, and says what became of each master.
-  - A second run moves the masters that are left, and finishes what an interrupted run has begun.
+  - Moves every master on the given hosts to a replica on another host, several in parallel. Each move has the same checks and guarantees as
+    M(redis_ha.sentinel.failover).
+  - Each server is queried once for all masters. Writes are paused on one master at a time, so no write pause is longer than in a single move.
+  - Balances the new masters across the remaining hosts, by their current number of masters. Balancing only breaks ties between replicas that are equal in
+    O(prefer), C(replica-priority), version and availability zone.
+  - A master that cannot be moved does not stop the others. The task then fails at the end, with the outcome for each master.
+  - A second run moves the remaining masters, and completes any interrupted move.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -35,36 +35,36 @@ attributes:
 options:
   hosts:
     description:
-      - Hosts to leave, by name or IP address. No replica on one of them is promoted.
-      - All addresses of one host may be given, such as C(ansible_all_ipv4_addresses). At least one of these must be among the servers, or nothing is done.
+      - Hosts to move the masters away from, by name or IP address. No replica on one of them is promoted.
+      - You can pass all addresses of a host, such as C(ansible_all_ipv4_addresses). Nothing is done unless at least one of them has a server.
     type: list
     elements: str
     required: true
   avoid:
     description:
-      - Hosts that get no master. Masters that are there already stay. At least one of these hosts must be among the servers.
+      - Hosts that must not get a master. Masters that are already there stay. At least one of these hosts must have a server.
     type: list
     elements: str
     default: []
   master_names:
-    description: Names of the masters to move, as Sentinel knows them. If empty, every master that the Sentinels monitor.
+    description: Names of the masters to move, as configured in Sentinel. If empty, every master that the Sentinels monitor.
     type: list
     elements: str
     default: []
   targets:
     description:
-      - The replica to promote, as C(host:port), by the name of the master. For masters that are not named here, one is chosen.
+      - Maps a master's name to the replica to promote, as C(host:port). For other masters the replica is chosen automatically.
     type: dict
     default: {}
   max_parallel:
     description:
-      - How many masters are moved at once, at most. From 1 to 32.
+      - Maximum number of masters to move in parallel. From 1 to 32.
     type: int
     default: 4
   stop_on_failure:
     description:
-      - Whether to begin no further move after one has failed. Moves that have begun are completed.
-      - If a move is refused before any has begun, none is begun.
+      - Whether to start no further move after one has failed. Moves in progress are completed.
+      - If a move is refused before any has started, none is started.
     type: bool
     default: false
 seealso:
@@ -102,7 +102,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 masters:
-  description: What became of each master, by name.
+  description: The result for each master, by name.
   returned: always
   type: list
   elements: dict
@@ -117,21 +117,21 @@ masters:
         - V(planned), check mode.
         - V(refused), its move did not begin. V(aborted), the move began and was rolled back.
         - V(incomplete), something is left to do; usually it was moved.
-        - V(unknown), how the move ended could not be established; it may still finish.
-        - V(not_begun), its turn did not come.
+        - V(unknown), how the move ended could not be determined; it may still finish.
+        - V(not_begun), the run stopped before its move.
         - The last five fail the task.
       type: str
     changed:
       description: Whether something was changed for it.
       type: bool
     error:
-      description: A code for what went wrong, see the list of errors in the documentation of the collection. Null if nothing did.
+      description: Error code, from the collection's list of errors. Null on success.
       type: str
     msg:
-      description: What went wrong, and what to do. Null if nothing did.
+      description: The error and how to fix it. Null on success.
       type: str
     remedy:
-      description: What to do now. Null if nothing went wrong.
+      description: How to fix the error. Null on success.
       type: str
     phase:
       description: The step in which its move ended, as M(redis_ha.sentinel.failover) returns it.
@@ -140,13 +140,13 @@ masters:
       description: The strategy that was used, or would be. Null if none.
       type: str
     promotion:
-      description: Who promoted the new master, V(program) or V(sentinel), or who would. Null if nobody does.
+      description: Who promoted the new master, or would, V(program) for the module or V(sentinel). Null if there is no promotion.
       type: str
     old_master:
-      description: The master before, as C(host:port). Null if it could not be established.
+      description: The master before the move, as C(host:port). Null if it could not be determined.
       type: str
     new_master:
-      description: The master now, as C(host:port). Null if it could not be established.
+      description: The master now, as C(host:port). Null if it could not be determined.
       type: str
     planned_master:
       description: The master that was planned, as C(host:port). Null where none was.
@@ -155,7 +155,7 @@ masters:
       description: Whether no acknowledged write was lost. Null if it was not moved.
       type: bool
     lossless_reason:
-      description: Why RV(masters[].lossless) is what it is.
+      description: The reason for RV(masters[].lossless).
       type: str
     write_gap_ms:
       description: Its write pause in milliseconds, as M(redis_ha.sentinel.failover) returns it. Null if there was none, or if it is not known.
@@ -170,11 +170,11 @@ masters:
       description: When its move ended, in UTC. Null if none began.
       type: str
     repaired:
-      description: What an interrupted run had left and this one restored.
+      description: Leftovers of an interrupted run that this run restored.
       type: list
       elements: str
     notes:
-      description: What the caller should know.
+      description: Notes and warnings.
       type: list
       elements: str
     clients:
@@ -191,7 +191,7 @@ counts:
   type: dict
   sample: {switched: 48, unchanged: 12, refused: 2}
 plan:
-  description: Where each master was to go. It lists the masters for which there was something to do, and those that were refused.
+  description: The planned destination of each master. Lists only masters that needed an action or were refused.
   returned: always
   type: list
   elements: dict
@@ -202,11 +202,11 @@ plan:
     action:
       description:
         - V(move), or V(refused).
-        - V(finish), V(join) or V(repair), for something that somebody has begun.
-        - V(nothing), if only what was left is restored.
+        - V(finish), V(join) or V(repair), for a move that was already started.
+        - V(nothing), if only leftover settings are restored.
       type: str
     old_master:
-      description: The master before, as C(host:port).
+      description: The master before the move, as C(host:port).
       type: str
     planned_master:
       description: The replica to promote, as C(host:port).
@@ -217,7 +217,7 @@ plan:
   sample:
     - {name: cache-1, action: move, old_master: '192.0.2.21:6379', planned_master: '192.0.2.22:6379', reason: null}
 hosts:
-  description: How many masters each host had, and was to have by the plan.
+  description: Number of masters on each host, before the run and as planned.
   returned: always
   type: list
   elements: dict
@@ -226,15 +226,15 @@ hosts:
       description: The host, as Sentinel shows it.
       type: str
     masters:
-      description: How many masters were on it.
+      description: Number of masters before the run.
       type: int
     masters_planned:
-      description: How many were to be on it.
+      description: Planned number of masters.
       type: int
   sample:
     - {host: 192.0.2.21, masters: 50, masters_planned: 0}
 unknown_hosts:
-  description: Of O(hosts), O(avoid) and O(prefer), those on which no server was found.
+  description: Entries of O(hosts), O(avoid) and O(prefer) on which no server was found.
   returned: always
   type: list
   elements: str
@@ -247,7 +247,7 @@ longest_write_gap_ms:
 error:
   description:
     - V(masters_left) if a master could not be moved, else a code from the list of errors in the documentation of the collection.
-    - Null if nothing went wrong.
+    - Null on success.
   returned: always
   type: str
   sample: masters_left
@@ -257,7 +257,7 @@ phase:
   type: str
   sample: options
 remedy:
-  description: What to do now. Null if nothing went wrong.
+  description: How to fix the error. Null on success.
   returned: always
   type: str
   sample: Do for each master under masters what its remedy says, and run again.

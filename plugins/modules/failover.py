@@ -12,12 +12,12 @@ module: failover
 short_description: Move a Redis or Valkey master under Sentinel without losing a write
 version_added: 0.1.0
 description:
-  - Makes a switchover. Moves the master of a deployment under Redis or Valkey Sentinel to a replica, verifies the end state, and reports what happened.
+  - Performs a switchover. Moves the master of a Redis or Valkey Sentinel deployment to a replica, verifies the result, and reports what happened.
   - With the strategy V(fenced), no write that the old master acknowledged is lost, and writes pause only briefly.
     The old master stops being a master before the new one becomes one.
   - It never promotes a replica that M(redis_ha.sentinel.cordon) has cordoned.
-  - It checks first. If anything speaks against the move, nothing is touched, and one message names all of it.
-  - A run that was interrupted is finished or undone by the next one.
+  - Runs its checks first. If any fails, nothing is changed, and one message lists all problems.
+  - An interrupted run is completed or rolled back by the next one.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -51,21 +51,22 @@ options:
   target:
     description:
       - The replica to promote, as C(host:port). If it is the master already, nothing is done.
-      - If this host is too slow, Sentinel may promote another replica. Nothing is lost then, and the run moves the master on to this one by itself.
-      - If left out, replicas that differ from the master in a way that may hurt applications are passed over. Of the others, those on a host of
-        O(prefer) come first, then those with the lowest C(replica-priority). Among equals, the master's own version comes first, then a newer
-        version, then an older one. Then the master's C(availability-zone) decides, which Valkey reports, and last Sentinel's own preference.
+      - If the host that runs the module is too slow, Sentinel may promote another replica. No write is lost, and the run then moves the master to the target.
+      - If omitted, replicas that differ from the master in a way that may affect applications are skipped. The others are ranked by O(prefer), then by lowest
+        C(replica-priority), then by version (the master's, then newer, then older), then by the master's C(availability-zone) on Valkey, and last by
+        Sentinel's own order.
     type: str
   avoid:
     description:
-      - Hosts to leave, by name or IP address. The master is moved only if it is on one of them. A replica on one of them is never promoted.
+      - Hosts to move the master away from, by name or IP address. The master is moved only if it is on one of them. A replica on one of them is never
+        promoted.
     type: list
     elements: str
     default: []
   expected_master:
     description:
       - The node that must be the master now, as C(host:port). If another node is the master, nothing is done and the task fails.
-      - If an interrupted run began at another master, its move is finished only if it leads to O(target), or away from the hosts of O(avoid).
+      - If an interrupted run started from another master, its move is completed only if it leads to O(target), or away from the hosts in O(avoid).
     type: str
 seealso:
   - module: redis_ha.sentinel.topology_info
@@ -114,7 +115,7 @@ outcome:
     - V(planned), check mode.
     - V(refused), the move did not begin; a priority that was raised for it was restored. V(aborted), the move began and was rolled back.
     - V(incomplete), something is left to do; usually the master was moved.
-    - V(unknown), how the move ended could not be established; it may still finish.
+    - V(unknown), how the move ended could not be determined; it may still finish.
     - The last four fail the task.
   returned: always
   type: str
@@ -127,24 +128,24 @@ phase:
   type: str
   sample: settle
 error:
-  description: A code for what went wrong, see the list of errors in the documentation of the collection. Null if nothing did.
+  description: Error code, from the collection's list of errors. Null on success.
   returned: always
   type: str
   sample: target_lagging
 remedy:
-  description: What to do now. Null if nothing went wrong.
+  description: How to fix the error. Null on success.
   returned: always
   type: str
   sample: Wait until it has caught up, or raise max_lag_bytes.
 seen:
   description:
-    - What was seen last, for example every reason for a refusal under C(reasons).
+    - Diagnostic details of the failure, for example every reason for a refusal under C(reasons).
     - C(unwritable) lists the nodes that could not write their configuration files. C(outage) says why no write succeeds, if none does.
   returned: when the task fails
   type: dict
   sample: {}
 understood:
-  description: The request as the module understood it, in one line.
+  description: One-line summary of the request, as the module parsed it.
   returned: always
   type: str
   sample: master mymaster; target any; away from 192.0.2.21; expected any; strategy auto; promotion auto
@@ -159,17 +160,17 @@ strategy:
   type: str
   sample: fenced
 promotion:
-  description: Who promoted the new master, V(program) or V(sentinel), or who would. Null if nobody does.
+  description: Who promoted the new master, or would, V(program) for the module or V(sentinel). Null if there is no promotion.
   returned: always
   type: str
   sample: program
 promotion_reason:
-  description: Why RV(promotion) is what it is. Null if nobody promotes.
+  description: The reason for RV(promotion). Null if nobody promotes.
   returned: always
   type: str
   sample: Sentinel 192.0.2.11:26379 and the others accept a hello
 old_master:
-  description: The master before. Null if it could not be established.
+  description: The master before the move. Null if it could not be determined.
   returned: always
   type: dict
   contains:
@@ -182,7 +183,7 @@ old_master:
   sample: {host: 192.0.2.21, port: 6379}
 new_master:
   description:
-    - The master after the run. After V(refused) and V(aborted) it is the old master. Null if it could not be established.
+    - The master after the run. After V(refused) and V(aborted) it is the old master. Null if it could not be determined.
     - In check mode, and if the outcome is V(unknown), it may be the planned one.
   returned: always
   type: dict
@@ -200,20 +201,20 @@ leader:
   type: str
   sample: 192.0.2.12:26379
 plan:
-  description: What was decided, and the steps that follow from it. Null if the run was refused before anything was decided.
+  description: The planned action and its steps. Null if the run was refused before planning.
   returned: always
   type: dict
   contains:
     action:
       description:
         - V(move), or V(nothing).
-        - V(finish), what an interrupted run began. V(join), a failover that is in progress. V(repair), only settings that an interrupted run left.
+        - V(finish) completes an interrupted run. V(join) follows a failover in progress. V(repair) only restores settings that an interrupted run left.
       type: str
     strategy:
       description: V(fenced), V(coordinated) or V(plain). Empty if nothing is moved.
       type: str
     old_master:
-      description: The master before.
+      description: The master before the move.
       type: dict
       contains:
         host:
@@ -248,26 +249,26 @@ plan:
       description: Who is to promote, V(program) or V(sentinel). Null if no replica is promoted.
       type: str
     promotion_reason:
-      description: Why RV(plan.promotion) is what it is. Null if no replica is promoted.
+      description: The reason for RV(plan.promotion). Null if no replica is promoted.
       type: str
     steering:
-      description: The replicas whose C(replica-priority) is raised during the failover, by their addresses. Each has the priority before (C(from)) and
-        during it (C(to)).
+      description: The replicas whose C(replica-priority) is raised during the failover, by address, with the original (C(from)) and the temporary (C(to))
+        value.
       type: dict
     repairs:
       description: What is restored after an interrupted run.
       type: list
       elements: str
     notes:
-      description: What the caller should know.
+      description: Notes and warnings.
       type: list
       elements: str
     steps:
-      description: The steps, for a person.
+      description: The steps, in human-readable form.
       type: list
       elements: str
     fence:
-      description: What stops writes, V(pause) or V(min_replicas). Empty without a fence.
+      description: How writes are stopped, V(pause) or V(min_replicas). Empty without a fence.
       returned: when the master is to be moved
       type: str
     lease_ms:
@@ -293,13 +294,13 @@ plan:
   sample: {action: move, strategy: fenced}
 lossless:
   description:
-    - Whether no acknowledged write was lost. True only where the new master is shown to have applied the offset at which the old one stopped being a master.
-    - Null if nothing was moved. But it is false if a move was given up and may have cost writes, for example with the error V(writes_lost).
+    - Whether no acknowledged write was lost. True only if the new master is verified to have reached the offset at which the old master was demoted.
+    - Null if nothing was moved, but false if an aborted move may have lost writes, for example with the error V(writes_lost).
   returned: always
   type: bool
   sample: true
 lossless_reason:
-  description: Why RV(lossless) is what it is.
+  description: The reason for RV(lossless).
   returned: always
   type: str
   sample: 192.0.2.22:6379 had applied offset 4711, the last that 192.0.2.21:6379 reached when it stopped being a master
@@ -344,7 +345,7 @@ phases_ms:
   type: dict
   sample: {discover: 31.0, fence: 0.9}
 timeline:
-  description: What happened, in the order of time.
+  description: The events of the run, in chronological order.
   returned: always
   type: list
   elements: dict
@@ -356,7 +357,7 @@ timeline:
       description: V(program) for the module, or C(sentinel host:port).
       type: str
     kind:
-      description: What kind of entry it is. Of a Sentinel, the channel of its event.
+      description: Type of the entry. For a Sentinel event, its channel.
       type: str
     step:
       description: The step that the run was in, as in RV(phase).
@@ -365,10 +366,10 @@ timeline:
       description: The step that begins, what the module did, or the event of a Sentinel. RV(timeline[].kind) and RV(timeline[].step) tell these apart.
       type: str
     subject:
-      description: The server that it is about, as C(host:port). Empty if it is about none.
+      description: The server concerned, as C(host:port). Empty if none.
       type: str
     detail:
-      description: The rest, for a person.
+      description: Human-readable details.
       type: str
   sample: []
 replicas:
@@ -387,13 +388,13 @@ replicas:
       description: Whether it follows the new master with its link up.
       type: bool
     detail:
-      description: What it does, or what is missing.
+      description: Its state, or what it is waiting for.
       type: str
     resync:
       description: V(partial), V(full) or V(unknown).
       type: str
     excused:
-      description: Whether it was not waited for, because it was down before the run, or only the module cannot reach it.
+      description: Whether the module did not wait for it, because it was down before the run or is unreachable only from the module.
       type: bool
   sample: []
 clients:
@@ -430,13 +431,13 @@ clients:
       type: bool
   sample: []
 repaired:
-  description: What an interrupted run had left and this one restored.
+  description: Leftovers of an interrupted run that this run restored.
   returned: always
   type: list
   elements: str
   sample: []
 server_versions:
-  description: What each node runs, by its address.
+  description: Product and version of each node, by address.
   returned: always
   type: dict
   sample: {'192.0.2.21:6379': redis 7.0.15}
@@ -450,7 +451,7 @@ way_back:
     ansible localhost -m redis_ha.sentinel.failover -a 'sentinels=192.0.2.11:26379 master_name=mymaster target=192.0.2.21:6379
     expected_master=192.0.2.22:6379'
 notes:
-  description: What the caller should know.
+  description: Notes and warnings.
   returned: always
   type: list
   elements: str

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: forget
-short_description: Let the Sentinels forget replicas and Sentinels that are gone
+short_description: Remove stale replicas and Sentinels from the Sentinels' lists
 version_added: 0.1.0
 description:
   - Sentinel never forgets a server by itself. This module sends C(SENTINEL RESET) to each Sentinel that lists a stale entry, one at a time,

@@ -12,10 +12,10 @@ module: health_check
 short_description: Check a Redis or Valkey deployment under Sentinel before or after its master is moved
 version_added: 0.1.0
 description:
-  - Asks every Sentinel and every node, and makes a list of named checks. Each says what was found, and what to do about it.
-  - It does not fail on a deployment that is not healthy. It returns RV(healthy), and the caller decides.
-  - The list of all checks, and of what servers do not let anyone see, is in the documentation of the collection (C(docs/checks.md)).
-  - Changes no role, no setting and no key. Some commands are tried in a transaction that is discarded, and C(PFCOUNT) is run with a key that nobody has.
+  - Queries every Sentinel and every node, and runs a list of named checks. Each returns its finding and a remedy.
+  - Does not fail if the deployment is unhealthy. Test RV(healthy) instead.
+  - The collection's documentation (C(docs/checks.md)) lists all checks, and what cannot be checked because servers do not expose it.
+  - Changes no role, setting or key. Some commands are tested in a transaction that is discarded, and C(PFCOUNT) is run on a nonexistent key.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -27,7 +27,7 @@ attributes:
     description: Whether the task can run in the background.
     support: none
   check_mode:
-    description: Changes nothing. In check mode it writes no file either, whatever O(check_config_writable) says.
+    description: Changes nothing. In check mode no file is written, even with O(check_config_writable).
     support: full
   diff_mode:
     description: There is nothing to compare.
@@ -38,41 +38,41 @@ attributes:
 options:
   master_name:
     description:
-      - Name of the master, as Sentinel knows it.
+      - Name of the master in Sentinel.
     type: str
     required: true
   phase:
     description:
-      - V(before), whether the master can be moved safely.
-      - V(after), whether the move has ended as it should.
+      - V(before) checks whether the master can be moved safely.
+      - V(after) checks whether the move has completed correctly.
     type: str
     choices: [before, after]
     default: before
   min_sentinels:
     description:
-      - How many Sentinels must answer, from 1 to 1000. If left out, all that are known must.
+      - Number of Sentinels that must respond, from 1 to 1000. Defaults to all known Sentinels.
     type: int
   min_fit_replicas:
     description:
-      - How many replicas must be eligible for promotion, from 0 to 1000.
+      - Minimum number of replicas that are eligible for promotion, from 0 to 1000.
       - Each replica that is not eligible is a warning. Too few eligible replicas are critical.
     type: int
     default: 1
   max_lag_bytes:
     description:
-      - How far behind the master a replica may be, in bytes. At least 0.
+      - Maximum replication lag in bytes. At least 0.
     type: int
     default: 10485760
   max_info_age:
     description:
-      - How old the last C(INFO) that a Sentinel has of a replica may be, in seconds. From 1 to 3600. Sentinel asks every ten seconds, and does not promote a
-        replica of which it has heard nothing for thirty.
+      - Maximum age in seconds of a Sentinel's last C(INFO) reply from a replica. From 1 to 3600. Sentinel polls every ten seconds, and does not promote a
+        replica whose last reply is older than thirty.
     type: float
     default: 30.0
   max_link_silence:
     description:
-      - How long a replica may have heard nothing from the master, in seconds. From 1 to 86400. A master sends something every
-        C(repl-ping-replica-period), ten seconds if nobody changed it.
+      - Maximum time in seconds since a replica last heard from the master. From 1 to 86400. A master pings its replicas every C(repl-ping-replica-period),
+        ten seconds by default.
     type: float
     default: 30.0
   baseline:
@@ -81,16 +81,15 @@ options:
     type: dict
   check_config_writable:
     description:
-      - Whether to let each Sentinel save its configuration (C(SENTINEL FLUSHCONFIG)), to see whether it can. Sentinel rewrites its own file, as it
-        does at every change. The task then counts as changed, because files are written.
-      - The nodes whose role a move changes rewrite their configuration files as well (C(CONFIG REWRITE)), as Sentinel and the failover let them do.
-        With O(phase=before), these are the master and every replica. With O(phase=after) and O(baseline), they are the old and the new master.
+      - Whether to test that each Sentinel can save its configuration, by running C(SENTINEL FLUSHCONFIG). Sentinel rewrites its own file, as it does on every
+        change. The task then reports a change, because files are written.
+      - Also runs C(CONFIG REWRITE) on the nodes whose role a move changes, as Sentinel and the failover do. With O(phase=before), these are the master and
+        every replica. With O(phase=after) and O(baseline), they are the old and the new master.
     type: bool
     default: false
   patience:
     description:
-      - For how many seconds to retry the checks while a problem may pass by itself, for example while Sentinel connects again after a
-        failover. From 0 to 600.
+      - Time in seconds to retry the checks while a problem may be transient, for example while Sentinel connects again after a failover. From 0 to 600.
     type: float
     default: 3.0
 seealso:
@@ -181,13 +180,13 @@ checks:
       differences: []
 snapshot:
   description:
-    - What every server replied. Hand it to a later run as O(baseline).
+    - The replies of all servers. Pass it to a later run as O(baseline).
     - Beside RV(snapshot.master_name) and RV(snapshot.taken_at) it has what M(redis_ha.sentinel.topology_info) returns for one master. It holds no secrets.
   returned: success
   type: dict
   contains:
     format:
-      description: Version of the form of this dictionary. A release refuses a O(baseline) with a newer one than it writes.
+      description: Format version of this dictionary. A O(baseline) in a newer format than the release writes is refused.
       type: int
     master_name:
       description: Name of the master.
@@ -199,16 +198,16 @@ snapshot:
       description: The address that all Sentinels report. Null if they disagree.
       type: str
     sentinels:
-      description: What each Sentinel says.
+      description: The state that each Sentinel reports.
       type: list
       elements: dict
     nodes:
-      description: What each node says.
+      description: The state that each node reports.
       type: list
       elements: dict
   sample: {format: 2, master_name: mymaster, taken_at: "2026-10-05T03:12:45Z", master: "192.0.2.21:6379", sentinels: [], nodes: []}
 error:
-  description: A code for what went wrong, see the list of errors in the documentation of the collection.
+  description: Error code, from the collection's list of errors.
   returned: when the task fails
   type: str
   sample: master_unknown
@@ -218,7 +217,7 @@ phase:
   type: str
   sample: check
 remedy:
-  description: What to do now.
+  description: How to fix the error.
   returned: when the task fails
   type: str
   sample: Use a name that `redis_ha.sentinel.topology_info` lists.

@@ -13,8 +13,8 @@ short_description: Make the node with the newest data the only master when Senti
 version_added: 0.1.0
 description:
   - Use it when no node takes writes, several do, or the Sentinels report the wrong one. It changes nothing on a healthy deployment.
-  - It chooses by replication history and offset, never by the number of keys. It then demotes the other masters, promotes that node, and leads the
-    Sentinels and the replicas to it. It edits no file and starts no server.
+  - Chooses by replication history and offset, never by the number of keys. It then demotes the other masters, promotes that node, and points the Sentinels
+    and the replicas to it. It edits no file and starts no server.
   - If no node is known to have every write of the others, it refuses, and asks for O(target) and O(accept_loss).
   - It refuses while a replica or a Sentinel still hears a master that does not answer the module. It waits for a failover that is making progress.
     It leaves nodes of other deployments alone.
@@ -40,7 +40,7 @@ attributes:
 options:
   master_name:
     description:
-      - Name of the master, as Sentinel knows it.
+      - Name of the master in Sentinel.
     type: str
     required: true
   nodes:
@@ -62,7 +62,7 @@ options:
     default: false
   min_sentinels:
     description:
-      - How many Sentinels must answer. From 1 to 1000. By default a majority.
+      - Number of Sentinels that must respond. From 1 to 1000. By default a majority.
       - Fewer than a majority also need O(accept_loss), because the others may have a master.
     type: int
   rewrite_config:
@@ -72,7 +72,7 @@ options:
     default: true
   timeout:
     description:
-      - How many seconds to wait for a failover in progress, and for the other nodes to follow. From 5 to 86400.
+      - Time in seconds to wait for a failover in progress, and for the other nodes to follow. From 5 to 86400.
     type: float
     default: 120.0
 notes:
@@ -139,7 +139,7 @@ lossless:
   type: bool
   sample: false
 lossless_reason:
-  description: Why RV(lossless) is what it is. Null if nothing was recovered.
+  description: The reason for RV(lossless). Null if nothing was recovered.
   returned: always
   type: str
   sample: 192.0.2.21:6379 does not answer, and writes that only it has are lost
@@ -203,7 +203,7 @@ silent:
       type: str
   sample: []
 notes:
-  description: What you should know, although nothing has failed.
+  description: Notes and warnings that do not fail the task.
   returned: always
   type: list
   elements: str
@@ -220,7 +220,7 @@ error:
   type: str
   sample: target_needed
 remedy:
-  description: What to do now. Null on success.
+  description: How to fix the error. Null on success.
   returned: always
   type: str
   sample: Fix it, and rerun.

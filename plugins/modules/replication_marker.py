@@ -9,12 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: replication_marker
-short_description: Prove replication by a key that is written on the master and read on every replica
+short_description: Verify replication by writing a key on the master and reading it on every replica
 version_added: 0.1.0
 description:
-  - Writes one key with a short life on the master that the Sentinels report, and reads it on every replica until it is there.
-  - It is the plainest proof that the master takes writes and that they reach everybody.
-  - The key has a name that no other run uses. It is left to expire, so nobody needs the permission to delete it.
+  - Writes one short-lived key on the master that the Sentinels report, and polls every replica until the key arrives.
+  - This shows that the master accepts writes and that they reach every replica.
+  - The key name is unique to the run. The key expires, so no permission to delete it is needed.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -32,23 +32,23 @@ attributes:
 options:
   key_prefix:
     description:
-      - What the name of the key begins with. Choose one that the rules of the user permit, and that your applications do not use.
+      - Prefix of the key name. Choose one that the user's ACL rules allow, and that your applications do not use.
     type: str
     default: "redis_ha.sentinel:marker:"
   ttl:
     description:
-      - After how many seconds the key expires. From 1 to 3600, and longer than O(timeout).
+      - Time to live of the key in seconds. From 1 to 3600, and longer than O(timeout).
     type: int
     default: 60
   excused:
     description:
-      - Replicas that are not asked, each as C(host:port).
+      - Replicas to skip, each as C(host:port).
     type: list
     elements: str
     default: []
   timeout:
     description:
-      - How many seconds the key may take to arrive everywhere. From 5 to 86400.
+      - Time in seconds to wait for the key on all replicas. From 5 to 86400.
     type: float
     default: 10.0
 seealso:
@@ -77,7 +77,7 @@ key:
   type: str
   sample: redis_ha.sentinel:marker:5f1c0b9e7a3d4c62
 master:
-  description: The master. Null if it could not be established.
+  description: The master. Null if it could not be determined.
   returned: always
   type: dict
   contains:
@@ -104,19 +104,19 @@ replicas:
       description: Whether the key is there.
       type: bool
     after_ms:
-      description: Milliseconds from the answer of the master until it was seen there. Null if it was not.
+      description: Milliseconds from the master's reply until the key was seen on the replica. Null if it was not.
       type: float
     detail:
-      description: The same for a person, or what went wrong.
+      description: Human-readable result, or the error.
       type: str
   sample: []
 error:
-  description: A code for what went wrong, V(marker_not_written), V(marker_not_arrived) or another one of the list of errors. Null if nothing did.
+  description: Error code, V(marker_not_written), V(marker_not_arrived) or another from the collection's list of errors. Null on success.
   returned: always
   type: str
   sample: marker_not_arrived
 remedy:
-  description: What to do now. Null if nothing went wrong.
+  description: How to fix the error. Null on success.
   returned: always
   type: str
   sample: Look at the link of this replica.

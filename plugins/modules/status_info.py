@@ -9,11 +9,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: status_info
-short_description: Show how every Redis or Valkey master under Sentinel is, one row for each
+short_description: Show the status of every Redis or Valkey master under Sentinel
 version_added: 0.1.0
 description:
-  - Makes for each master the checks that M(redis_ha.sentinel.health_check) makes before a move, and finds the replica that would be promoted.
-  - One run does that for all masters. It asks once, and does not wait for a problem to pass.
+  - Runs the pre-move checks of M(redis_ha.sentinel.health_check) for each master, and finds the replica that would be promoted.
+  - One run covers all masters. It queries the servers once, and does not retry on transient problems.
   - Changes no role, no setting and no key. It needs the permissions of M(redis_ha.sentinel.health_check).
   - Shows the rows as a table, unless O(brief) is set. The playbook C(redis_ha.sentinel.status) shows only that table.
 author:
@@ -28,21 +28,21 @@ extends_documentation_fragment:
 options:
   master_name:
     description:
-      - Name of the master, as Sentinel knows it. If left out or empty, every master that the named Sentinels monitor is shown.
+      - Name of the master in Sentinel. If omitted or empty, every master that the named Sentinels monitor is shown.
     type: str
   min_sentinels:
     description:
-      - How many Sentinels must answer, from 1 to 1000. If left out, all that are known must.
+      - Number of Sentinels that must respond, from 1 to 1000. Defaults to all known Sentinels.
     type: int
   max_lag_bytes:
     description:
-      - How far behind the master a replica may be, in bytes. At least 0.
+      - Maximum replication lag in bytes. At least 0.
     type: int
     default: 10485760
   fail_on:
     description:
-      - The RV(status) from which on the task fails, with the error V(not_well) and the whole result. V(warning) includes V(critical).
-      - Whatever it says, the task fails if no Sentinel can be asked, or none knows O(master_name).
+      - Fail if RV(status) is this or worse, with the error V(not_well) and the full result. V(warning) includes V(critical).
+      - The task always fails if no Sentinel can be queried, or none knows O(master_name).
     type: str
     choices: [never, critical, warning]
     default: never
@@ -106,7 +106,7 @@ masters:
       type: list
       elements: dict
     details:
-      description: More about the master that O(master_name) names, or about the five worst of those that are not well. Null for the others.
+      description: Details of the master in O(master_name), or of the five least healthy masters that have a problem. Null for the others.
       type: dict
       contains:
         topology:
@@ -136,7 +136,7 @@ masters:
       findings: []
       details: null
 error:
-  description: A code for what went wrong, see the list of errors in the documentation of the collection.
+  description: Error code, from the collection's list of errors.
   returned: when the task fails
   type: str
   sample: not_well
@@ -146,7 +146,7 @@ phase:
   type: str
   sample: check
 remedy:
-  description: What to do now.
+  description: How to fix the error.
   returned: when the task fails
   type: str
   sample: Start it, or open the network to it.

@@ -9,13 +9,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: topology_info
-short_description: Show what every Sentinel and every node of a Redis or Valkey deployment says
+short_description: Gather what every Sentinel and node of a Redis or Valkey deployment reports
 version_added: 0.1.0
 description:
-  - Asks the named Sentinels, the other Sentinels that they know, and every node. Returns what each of them reports.
-  - If they disagree, the result shows it. This module does not judge; M(redis_ha.sentinel.health_check) does.
-  - A server that cannot be asked is listed with the reason. The task fails only if no Sentinel can be asked, or none knows the master.
-  - Sends questions only (C(INFO), C(ROLE), C(CONFIG GET), C(MODULE LIST), and the questions of C(SENTINEL)), and returns no secrets.
+  - Queries the named Sentinels, the other Sentinels that they know, and every node. Returns what each of them reports.
+  - The result shows any disagreement. This module does not evaluate health; use M(redis_ha.sentinel.health_check) for that.
+  - A server that cannot be queried is listed with the reason. The task fails only if no Sentinel can be queried, or none knows the master.
+  - Sends only read-only commands (C(INFO), C(ROLE), C(CONFIG GET), C(MODULE LIST), and C(SENTINEL) queries), and returns no secrets.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -27,7 +27,7 @@ extends_documentation_fragment:
 options:
   master_name:
     description:
-      - Name of the master, as Sentinel knows it. If left out or empty, every master that the named Sentinels monitor is shown.
+      - Name of the master in Sentinel. If omitted or empty, every master that the named Sentinels monitor is shown.
     type: str
 seealso:
   - module: redis_ha.sentinel.health_check
@@ -56,7 +56,7 @@ RETURN = r"""
 masters:
   description:
     - What the servers report of each master, by its name. The keys below are those of each of them.
-    - What a server does not report is null. So is everything of a server that could not be asked, beside its address, C(error) and C(error_code).
+    - What a server does not report is null. So is everything of a server that could not be queried, beside its address, C(error) and C(error_code).
   returned: success
   type: dict
   contains:
@@ -64,7 +64,7 @@ masters:
       description: The address that all Sentinels report. Null if they disagree.
       type: str
     sentinels:
-      description: What each Sentinel says.
+      description: The state that each Sentinel reports.
       type: list
       elements: dict
       contains:
@@ -72,7 +72,7 @@ masters:
           description: Address of the Sentinel.
           type: str
         error:
-          description: Why it could not be asked.
+          description: Why it could not be queried.
           type: str
         error_code:
           description: V(unreachable), V(auth), V(tls), V(not_permitted) or V(error_reply).
@@ -93,7 +93,7 @@ masters:
           description: The master's address, as this Sentinel gives it to applications.
           type: str
         flags:
-          description: How it sees the master, in Sentinel's own words.
+          description: This Sentinel's flags for the master.
           type: list
           elements: str
         role_reported:
@@ -103,16 +103,16 @@ masters:
           description: The configuration epoch of its view.
           type: int
         quorum:
-          description: The quorum that is set here.
+          description: The quorum of this Sentinel.
           type: int
         down_after_ms:
-          description: C(down-after-milliseconds) that is set here.
+          description: C(down-after-milliseconds) of this Sentinel.
           type: int
         failover_timeout_ms:
-          description: C(failover-timeout) that is set here.
+          description: C(failover-timeout) of this Sentinel.
           type: int
         parallel_syncs:
-          description: C(parallel-syncs) that is set here.
+          description: C(parallel-syncs) of this Sentinel.
           type: int
         failover_in_progress:
           description: Whether it leads a failover now.
@@ -127,7 +127,7 @@ masters:
           description: Whether it sees quorum and majority.
           type: bool
         quorum_detail:
-          description: What C(SENTINEL CKQUORUM) answers.
+          description: The reply to C(SENTINEL CKQUORUM).
           type: str
         replicas:
           description: The replicas that it knows.
@@ -141,11 +141,11 @@ masters:
               description: Its run id.
               type: str
             flags:
-              description: How this Sentinel sees it, in Sentinel's own words.
+              description: This Sentinel's flags for the replica.
               type: list
               elements: str
             down:
-              description: Whether this Sentinel takes it for down or has no connection to it.
+              description: Whether this Sentinel considers it down or is disconnected from it.
               type: bool
             master:
               description: The address that the replica follows.
@@ -154,7 +154,7 @@ masters:
               description: Whether its link to the master was up.
               type: bool
             link_down_ms:
-              description: For how long that link had been down.
+              description: How long that link had been down.
               type: int
             priority:
               description: Its C(replica-priority).
@@ -180,17 +180,17 @@ masters:
               description: Its id.
               type: str
             flags:
-              description: How this Sentinel sees it, in Sentinel's own words.
+              description: This Sentinel's flags for the replica.
               type: list
               elements: str
             down:
-              description: Whether this Sentinel takes it for down or has no connection to it.
+              description: Whether this Sentinel considers it down or is disconnected from it.
               type: bool
             last_hello_ms:
               description: How long ago this Sentinel heard its last hello.
               type: int
     nodes:
-      description: What each node says of itself, for every node that a Sentinel knows.
+      description: The state that each node reports, for every node that a Sentinel knows.
       type: list
       elements: dict
       contains:
@@ -204,7 +204,7 @@ masters:
           description: The port of that address.
           type: int
         error:
-          description: Why it could not be asked.
+          description: Why it could not be queried.
           type: str
         error_code:
           description: V(unreachable), V(auth), V(tls), V(not_permitted) or V(error_reply).
@@ -216,20 +216,21 @@ masters:
           description: Its version.
           type: str
         run_id:
-          description: Its run id, another one after each start.
+          description: Its run id, which changes on every start.
           type: str
         foreign:
           description:
-            - Whether it belongs to another deployment, though the Sentinels list it. It has another replication id, and a master that is not of this one.
-            - It is asked what it is, and nothing more. Null where it cannot be asked.
+            - Whether it belongs to another deployment, although the Sentinels list it. Its replication id differs, and its master is not part of this
+              deployment.
+            - Such a node is only identified, and not queried further. Null if it cannot be queried.
           type: bool
         hidden:
-          description: Whether it is attached to the master and no Sentinel lists it. It is new, or says C(replica-announced no).
+          description: Whether it is attached to the master but not listed by any Sentinel. It is new, or has C(replica-announced no).
           type: bool
         cordoned:
           description:
             - Whether M(redis_ha.sentinel.cordon) has cordoned it. Its C(replica-priority) is then 2000000000 higher.
-            - If it cannot be asked, what the Sentinels read last.
+            - If it cannot be queried, what the Sentinels read last.
           type: bool
         uptime_s:
           description: Seconds since it started.
@@ -238,7 +239,7 @@ masters:
           description: V(master) or V(replica).
           type: str
         link:
-          description: What a replica's C(ROLE) says of its link, V(connected) is the good one.
+          description: A replica's link state from C(ROLE). V(connected) is healthy.
           type: str
         loading:
           description: Whether it is loading its data.
@@ -272,13 +273,13 @@ masters:
           description: C(min-replicas-max-lag).
           type: int
         full_resyncs:
-          description: Full synchronisations that it has served since it started.
+          description: Full synchronizations that it has served since it started.
           type: int
         partial_resyncs:
-          description: Partial synchronisations that it has served since it started.
+          description: Partial synchronizations that it has served since it started.
           type: int
         replication:
-          description: Its replication.
+          description: Its replication state.
           type: dict
           contains:
             master:
@@ -288,25 +289,25 @@ masters:
               description: Whether its link to the master is up. Null for a master.
               type: bool
             link_down_s:
-              description: For how long that link has been down.
+              description: How long that link has been down.
               type: int
             sync_in_progress:
-              description: Whether it is in the middle of a full synchronisation.
+              description: Whether it is in the middle of a full synchronization.
               type: bool
             sync_read_bytes:
-              description: How much of that it has read.
+              description: Bytes of the full synchronization read so far.
               type: int
             sync_left_bytes:
-              description: How much is left.
+              description: Bytes left to read.
               type: int
             sync_total_bytes:
-              description: How much it is in all.
+              description: Total size of the full synchronization in bytes.
               type: int
             replid:
               description: Its replication id.
               type: str
             replid2:
-              description: Its previous replication id, under which a partial synchronisation is still possible.
+              description: Its previous replication id, under which a partial synchronization is still possible.
               type: str
             offset:
               description: Offset that it has reached.
@@ -330,16 +331,16 @@ masters:
               description: State of a C(FAILOVER) of its own, V(no-failover) if there is none.
               type: str
             backlog_active:
-              description: Whether it keeps a backlog for partial synchronisations.
+              description: Whether it keeps a backlog for partial synchronizations.
               type: bool
             backlog_size_bytes:
-              description: How much that can hold.
+              description: Size of the backlog in bytes.
               type: int
             backlog_first_offset:
               description: The first offset in it.
               type: int
             backlog_used_bytes:
-              description: How much it holds.
+              description: Bytes in the backlog.
               type: int
             replicas:
               description: Replicas that are attached to it.
@@ -350,7 +351,7 @@ masters:
                   description: Address of the replica.
                   type: str
                 state:
-                  description: State of its link, V(online) is the good one.
+                  description: State of its link. V(online) is healthy.
                   type: str
                 offset:
                   description: Offset that it has acknowledged.
@@ -364,7 +365,7 @@ masters:
       sentinels: []
       nodes: []
 error:
-  description: A code for what went wrong, see the list of errors in the documentation of the collection.
+  description: Error code, from the collection's list of errors.
   returned: when the task fails
   type: str
   sample: master_unknown
@@ -374,7 +375,7 @@ phase:
   type: str
   sample: check
 remedy:
-  description: What to do now.
+  description: How to fix the error.
   returned: when the task fails
   type: str
   sample: Start it, or open the network to it.

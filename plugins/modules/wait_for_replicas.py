@@ -9,13 +9,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: wait_for_replicas
-short_description: Wait until every replica follows the master, and show how far each has come
+short_description: Wait until every replica follows the master, and show the progress
 version_added: 0.1.0
 description:
   - Waits until the Sentinels agree on one master, no failover is in progress, and every replica follows that master with its link up and
     little lag.
-  - While it waits it shows what each replica does, as it happens. A full synchronisation is shown in bytes, and in percent where the server knows the total.
-  - It waits as long as there is progress, up to O(timeout), and gives up early when there was none for O(stall_timeout).
+  - Shows each replica's state while it waits. The progress of a full synchronization is shown in bytes, and in percent if the server knows the total.
+  - Waits up to O(timeout), and fails earlier if there is no progress for O(stall_timeout).
   - Changes nothing on any server.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
@@ -30,7 +30,7 @@ extends_documentation_fragment:
 options:
   excused:
     description:
-      - Replicas that are reported and not waited for, each as C(host:port). For example one that was down before.
+      - Replicas to report but not wait for, each as C(host:port), for example one that was already down.
     type: list
     elements: str
     default: []
@@ -51,7 +51,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 settled:
-  description: Whether nothing is missing any more.
+  description: Whether all conditions are met.
   returned: always
   type: bool
   sample: true
@@ -68,7 +68,7 @@ master:
       type: int
   sample: {host: 192.0.2.22, port: 6379}
 replicas:
-  description: What each replica does.
+  description: The state of each replica.
   returned: when the deployment could be asked
   type: list
   elements: dict
@@ -85,16 +85,16 @@ replicas:
           V(link_down), V(follows_another), V(is_master) or V(unreachable).
       type: str
     detail:
-      description: The same for a person.
+      description: The state in human-readable form.
       type: str
     in_sync:
       description: Whether it follows the master with its link up and little lag.
       type: bool
     received_bytes:
-      description: How much of a full synchronisation has arrived, or has been loaded. Null where the server does not report it.
+      description: How much of a full synchronization has arrived, or has been loaded. Null where the server does not report it.
       type: int
     total_bytes:
-      description: How much that will be in all. Null if the server does not know it.
+      description: Total size in bytes. Null if the server does not know it.
       type: int
     percent:
       description: RV(replicas[].received_bytes) in percent of RV(replicas[].total_bytes). Null if the total is not known.
@@ -106,11 +106,11 @@ replicas:
       description: Whether it is not waited for.
       type: bool
     remedy:
-      description: What to do if it stays so. Null if it is in sync.
+      description: What to do if the state persists. Null if it is in sync.
       type: str
   sample: []
 sentinels:
-  description: What each Sentinel says.
+  description: The state that each Sentinel reports.
   returned: when the deployment could be asked
   type: list
   elements: dict
@@ -125,14 +125,14 @@ sentinels:
       description: V(agreed), V(names_another), V(failover_in_progress) or V(unreachable).
       type: str
     detail:
-      description: The same for a person.
+      description: The state in human-readable form.
       type: str
     remedy:
-      description: What to do if it stays so. Null if it agrees.
+      description: What to do if the state persists. Null if it agrees.
       type: str
   sample: []
 unsettled:
-  description: What is waited for, in the form of the checks of M(redis_ha.sentinel.health_check).
+  description: The conditions that are not met yet, in the format of the checks of M(redis_ha.sentinel.health_check).
   returned: when the deployment could be asked
   type: list
   elements: dict
@@ -147,11 +147,11 @@ unsettled:
       description: What is missing, and where.
       type: str
     remedy:
-      description: What to do if it stays so.
+      description: What to do if the state persists.
       type: str
   sample: []
 mark:
-  description: A text that changes with any progress.
+  description: A string that changes whenever there is progress.
   returned: when the deployment could be asked
   type: str
   sample: 192.0.2.22:6379|192.0.2.21:6379 in_sync
@@ -168,14 +168,14 @@ progress:
   sample: []
 error:
   description:
-    - Null if all is well. V(replicas_stalled), no progress for O(stall_timeout). V(replicas_timeout), O(timeout) has passed.
-      V(master_unknown), no Sentinel that answered at the beginning knows this master.
-    - Else a code from the list of errors in the documentation of the collection.
+    - Null on success. V(replicas_stalled), no progress for O(stall_timeout). V(replicas_timeout), O(timeout) has passed. V(master_unknown), no Sentinel that
+      answered at the beginning knows this master.
+    - Otherwise a code from the collection's list of errors.
   returned: always
   type: str
   sample: replicas_stalled
 remedy:
-  description: What to do now. Null if all is well.
+  description: How to fix the error. Null on success.
   returned: always
   type: str
   sample: Start it, or fix the network to it; it then follows by itself.

@@ -14,8 +14,8 @@ version_added: 0.1.0
 description:
   - Waits until every node of the masters answers and follows its master with little lag, and every Sentinel answers, agrees with the others, and sees
     all of them.
-  - For many masters at once, as after a host with many servers was away. M(redis_ha.sentinel.wait_for_replicas) shows more of one master.
-  - While it waits it shows what is missing, as it changes.
+  - Covers many masters at once, for example after a host with many servers was down. M(redis_ha.sentinel.wait_for_replicas) shows more detail for one master.
+  - Shows what is still missing while it waits.
   - Changes nothing on any server, except with O(demote).
 author:
   - The redis_ha.sentinel authors (@redis-ha)
@@ -33,15 +33,14 @@ attributes:
 options:
   expected:
     description:
-      - The servers that must be back, by the name of the master, each with the lists C(nodes) and C(sentinels) of C(host:port). Take them from what was seen
-        before the hosts were taken away.
-      - If empty, every server that the Sentinels list now, of every master. If none of the named Sentinels answers yet, this is waited for, too.
+      - Maps a master's name to the servers to wait for, in the lists C(nodes) and C(sentinels) of C(host:port). Collect them before the hosts are taken down.
+      - If empty, every server that the Sentinels currently list, for every master. If none of the given Sentinels responds yet, the module waits for one.
     type: dict
     default: {}
   demote:
     description:
-      - Whether a node of O(expected) that has started as a second master is made a replica as soon as it is seen. That happens where configuration files are
-        reset at each start. Sentinel needs 8 s or more for it, and what clients write there meanwhile is lost.
+      - Whether to immediately demote a node in O(expected) that has started as a second master. This happens if configuration files are reset at each start.
+        Sentinel takes 8 seconds or more to do so, and writes to that node in the meantime are lost.
       - A node is left alone if it has a replica, was promoted, or has run for longer than the master.
     type: bool
     default: false
@@ -68,34 +67,34 @@ EXAMPLES = r"""
 
 RETURN = r"""
 settled:
-  description: Whether nothing is missing any more.
+  description: Whether all conditions are met.
   returned: always
   type: bool
   sample: true
 missing:
-  description: What is missing.
+  description: The conditions that are not met yet.
   returned: always
   type: list
   elements: dict
   contains:
     master_name:
-      description: Of which master. Null as long as no Sentinel has reported one.
+      description: The master concerned. Null until a Sentinel has reported one.
       type: str
     server:
-      description: At which server, as C(host:port). Null if at none.
+      description: The server concerned, as C(host:port). Null if none.
       type: str
     detail:
       description: What is missing there.
       type: str
     remedy:
-      description: What to do if it stays so.
+      description: What to do if the state persists.
       type: str
     silent:
       description: Whether the server does not answer.
       type: bool
   sample: []
 mark:
-  description: A text that changes with any progress.
+  description: A string that changes whenever there is progress.
   returned: always
   type: str
   sample: "shop 192.0.2.22:6379 loading None 2097152"
@@ -112,13 +111,13 @@ progress:
   sample: []
 error:
   description:
-    - Null if all is well. V(servers_stalled), no progress for O(stall_timeout). V(servers_timeout), O(timeout) has passed.
-    - Else a code from the list of errors in the documentation of the collection.
+    - Null on success. V(servers_stalled), no progress for O(stall_timeout). V(servers_timeout), O(timeout) has passed.
+    - Otherwise a code from the collection's list of errors.
   returned: always
   type: str
   sample: servers_stalled
 remedy:
-  description: What to do now. Null if all is well.
+  description: How to fix the error. Null on success.
   returned: always
   type: str
   sample: Start it, or fix the network to it.

@@ -9,14 +9,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: watch_failover
-short_description: Watch a failover that Sentinel makes by itself, and time each part of it
+short_description: Watch an automatic Sentinel failover, and time each phase
 version_added: 0.1.0
 description:
-  - Watches every node and every Sentinel of a deployment, many times a second, until the master has fallen silent and Sentinel has moved it to
-    a replica that all others follow.
-  - All times count from the last answer of the old master, by the clock of the host on which the module runs.
-  - Sends questions only. It stops nothing; whoever wants to see a failover stops the master while the module watches. The role
-    P(redis_ha.sentinel.drill#role) does.
+  - Polls every node and every Sentinel many times a second, until the master has stopped responding, Sentinel has promoted a replica, and all other replicas
+    follow it.
+  - All times are measured from the last reply of the old master, by the clock of the host that runs the module.
+  - Sends only read-only commands. To see a failover, stop the master while the module is running, as the role P(redis_ha.sentinel.drill#role) does.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -27,7 +26,7 @@ extends_documentation_fragment:
   - redis_ha.sentinel.master_name
 attributes:
   async:
-    description: Can run in the background, which is how it is meant to be used.
+    description: Can run in the background, which is its intended use.
     support: full
   check_mode:
     details:
@@ -35,22 +34,22 @@ attributes:
 options:
   expected_master:
     description:
-      - The master that the caller believes to be there, as C(host:port). If another one is, the module fails at once. Empty for any.
+      - The node that must be the master now, as C(host:port). If another node is the master, the module fails immediately. Empty for any.
     type: str
   stop_timeout:
     description:
-      - How many seconds the master may take to fall silent. From 1 to 3600.
+      - Time in seconds to wait for the master to stop responding. From 1 to 3600.
     type: float
     default: 60.0
   timeout:
     description:
-      - How many seconds may pass from then until every other replica follows the new master. From 5 to 86400.
+      - Time in seconds to wait, after the master has stopped, until every other replica follows the new master. From 5 to 86400.
     type: float
     default: 300.0
   ready_file:
     description:
-      - A file, on the host on which the module runs, that gets the word C(watching) when the watch has begun, and the word C(over) when it has
-        ended, however it ends. Its folder should be for this user alone.
+      - A file on the host that runs the module. The module writes C(watching) to it when it is ready, and C(over) when it ends, even on failure. Its
+        directory should be private to the user.
       - In check mode, the file is not written.
     type: path
 seealso:
@@ -78,7 +77,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 old_master:
-  description: The master that fell silent, or that is to.
+  description: The master that stopped responding, or is expected to.
   returned: when the deployment could be asked
   type: dict
   contains:
@@ -102,7 +101,7 @@ new_master:
       type: int
   sample: {host: 192.0.2.22, port: 6379}
 stopped_at:
-  description: The last answer of the old master by the wall clock, in UTC. Null if it has not fallen silent.
+  description: Time of the old master's last reply, in UTC. Null if it has not stopped responding.
   returned: always
   type: str
   sample: "2026-10-05T02:00:00.123Z"
@@ -112,7 +111,7 @@ figures_ms:
   type: dict
   contains:
     detected:
-      description: Until the first Sentinel takes it for down (C(+sdown)).
+      description: Until the first Sentinel marks it as down (C(+sdown)).
       type: float
     agreed:
       description: Until the Sentinels agree on that (C(+odown)).
@@ -137,13 +136,13 @@ write_gap_ms:
   sample: 6530.2
 missing_bytes:
   description:
-    - How much of what the old master had written the new one never got, at least. Null if that is not known.
-    - An automatic failover cannot fetch it. C(0) is no proof that nothing was lost.
+    - Lower bound of the replication bytes that the new master never received from the old one. Null if unknown.
+    - An automatic failover cannot recover them. C(0) does not prove that nothing was lost.
   returned: always
   type: int
   sample: 0
 timeline:
-  description: What happened from the last answer of the old master on, in the order of time.
+  description: What happened from the last answer of the old master on, in chronological order.
   returned: always
   type: list
   elements: dict
@@ -159,21 +158,21 @@ timeline:
       type: str
   sample: []
 notes:
-  description: What else is worth knowing, for example a Sentinel that sends no events.
+  description: Notes, for example on a Sentinel that sends no events.
   returned: always
   type: list
   elements: str
   sample: []
 error:
   description:
-    - Null if all is well. V(master_not_stopped), the master has not fallen silent. V(master_came_back), it answers again and nobody moved it.
-      V(watch_timeout), O(timeout) has passed.
-    - Else a code from the list of errors in the documentation of the collection.
+    - Null on success. V(master_not_stopped), the master kept responding. V(master_came_back), it responds again and was not failed over. V(watch_timeout),
+      O(timeout) has expired.
+    - Otherwise a code from the collection's list of errors.
   returned: always
   type: str
   sample: master_not_stopped
 remedy:
-  description: What to do now. Null if all is well.
+  description: How to fix the error. Null on success.
   returned: always
   type: str
   sample: Check the stop command.

@@ -338,15 +338,13 @@ class Demonstration:
             say(f" {edge} {at_ms:>10,.1f}  {say.dim(f'{who:<8}')}  {text}")
         if stopped_ms is not None:
             say()
-            say(
-                f" {say.bad('|')} writes stand still, as the applications see it: {stopped_ms[1] - stopped_ms[0]:.0f} ms"
-            )
+            say(f" {say.bad('|')} write pause, as the applications see it: {stopped_ms[1] - stopped_ms[0]:.0f} ms")
         say()
 
     def _story(self, entry: Mapping[str, Any]) -> tuple[str, str]:
         """Return who made an entry, and what it means in plain words. The text is empty if a person would learn nothing from it."""
         ours = entry["who"] == "program"
-        who = "program" if ours else self._names.shorten(entry["who"].removeprefix("sentinel "))
+        who = "module" if ours else self._names.shorten(entry["who"].removeprefix("sentinel "))
         # The text of a Sentinel's event has its own order of servers.
         named = self._names.named_in(f"{entry['subject']} {entry['detail']}" if ours else entry["detail"])
         kind = entry["kind"]

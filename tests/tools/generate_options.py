@@ -78,7 +78,7 @@ def _if_left_out(option: Option) -> list[str]:
     if option.default not in (None, {}):
         default = ",".join(option.default) if isinstance(option.default, list) else json.dumps(option.default)
         sources.append(f"V({default})")
-    return [f"If left out{' or empty' * option.can_be_empty}, {', then '.join(sources)}."] if sources else []
+    return [f"If omitted{' or empty' * option.can_be_empty}, {', then '.join(sources)}."] if sources else []
 
 
 def playbook_variables(playbook: str) -> Iterator[str]:

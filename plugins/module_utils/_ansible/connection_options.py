@@ -56,20 +56,20 @@ class Option:
 
 
 _KEEP_SECRET = (
-    "In an ad-hoc command, a password among the arguments stands in the list of processes. Use the environment variable, or a file of variables "
+    "In an ad-hoc command, a password in the arguments is visible in the process list. Use the environment variable, or a variables file "
     "that is encrypted with Ansible Vault."
 )
 
 OPTIONS = {
     "sentinels": Option(
         "list",
-        "Sentinels to begin with, each as C(host:port) or C(host); a text separated by commas will do. One is enough, the others are discovered.",
+        "Sentinels to connect to, each as C(host:port) or C(host). Accepts a comma-separated string. One is enough, the others are discovered.",
         (
-            "An IPv6 address is written C([address]:port). Commas, semicolons, blanks and line ends separate. C(host port), URLs such as "
-            "C(redis+sentinel://one:26379,two:26379/mymaster), pairs, and mappings with C(host) and C(port) are read, too. A URL with a password is "
+            "Write IPv6 as C([address]:port). Separate entries by commas, semicolons, spaces or newlines. C(host port), URLs such as "
+            "C(redis+sentinel://one:26379,two:26379/mymaster), pairs, and mappings with C(host) and C(port) also work. A URL with a password is "
             "refused.",
             "Here and in every other option that names a host or a server, a module also takes hosts and groups of the inventory.",
-            "All Sentinels that are known must answer, whichever are named here.",
+            "All known Sentinels must respond, not only those listed here.",
         ),
         default=["127.0.0.1:26379"],
         elements="raw",
@@ -77,56 +77,58 @@ OPTIONS = {
     ),
     "sentinel_username": Option(
         "str",
-        "User name for the Sentinels. Sentinel knows user names since Redis 6.2; leave it out for a password alone.",
+        "User name for the Sentinels. Requires Redis 6.2 or later. Omit it to authenticate with a password only.",
         environment="REDIS_SENTINEL_USERNAME",
     ),
     "sentinel_password": Option(
         "str", "Password for the Sentinels.", (_KEEP_SECRET,), environment="REDIS_SENTINEL_PASSWORD", is_secret=True
     ),
     "redis_username": Option(
-        "str", "User name for the data nodes; leave it out for a password alone.", environment="REDIS_USERNAME"
+        "str",
+        "User name for the data nodes. Omit it to authenticate with a password only.",
+        environment="REDIS_USERNAME",
     ),
     "redis_password": Option(
         "str", "Password for the data nodes.", (_KEEP_SECRET,), environment="REDIS_PASSWORD", is_secret=True
     ),
     "tls": Option(
         "bool",
-        "Whether to speak TLS to the data nodes, and to the Sentinels unless O(sentinel_tls) says otherwise.",
+        "Whether to use TLS for the data nodes, and for the Sentinels unless O(sentinel_tls) is set.",
         default=False,
         environment="REDIS_TLS",
     ),
     "sentinel_tls": Option(
         "bool",
-        "Whether to speak TLS to the Sentinels, where that differs from O(tls).",
+        "Whether to use TLS for the Sentinels, if that differs from O(tls).",
         environment="REDIS_SENTINEL_TLS",
         follows="tls",
     ),
     "validate_certs": Option(
         "bool",
-        "Whether a server's certificate must be signed by a trusted CA and name the host that is connected to.",
+        "Whether a server's certificate must be signed by a trusted CA and match the host name.",
         default=True,
         environment="REDIS_VALIDATE_CERTS",
     ),
     "ca_certs": Option(
         "path",
-        "File with the CA certificates to trust, in PEM form. Without it, those of the system are trusted.",
+        "File with the CA certificates to trust, in PEM format. Defaults to the system's CA certificates.",
         environment="REDIS_CA_CERTS",
     ),
     "client_cert_file": Option(
         "path",
-        "File with the client certificate, in PEM form. Needs O(client_key_file).",
+        "File with the client certificate, in PEM format. Requires O(client_key_file).",
         environment="REDIS_CLIENT_CERT_FILE",
     ),
     "client_key_file": Option(
         "path",
-        "File with the key of the client certificate, in PEM form. Needs O(client_cert_file).",
+        "File with the key of the client certificate, in PEM format. Requires O(client_cert_file).",
         environment="REDIS_CLIENT_KEY_FILE",
     ),
     "connect_timeout": Option(
         "float",
-        "How many seconds a connection, and a reply, may take.",
+        "Timeout in seconds for connecting, and for each reply.",
         (
-            "The time holds for the whole reply. A reply is also refused if it is garbled, or beyond a limit. The limits are 64 MiB for a text, "
+            "The timeout covers the whole reply. A reply is also rejected if it is malformed or too large. The limits are 64 MiB for a string, "
             "64 KiB for a line, and 8 MiB, 200,000 elements and 16 levels for a list.",
         ),
         default=3.0,
@@ -134,16 +136,16 @@ OPTIONS = {
     ),
     "address_map": Option(
         "dict",
-        "Where servers are reached from here, if not at the address that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as "
+        "Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as "
         "Sentinel announces it, to C(host:port) or C(host).",
         default={},
     ),
     "renamed_commands": Option(
         "dict",
-        "What the data nodes call commands that C(rename-command) renamed there. Maps, for example, C(CONFIG) to C(ADMINCONFIG).",
+        "Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to C(ADMINCONFIG).",
         (
-            "Each side is one word; what follows a command, as in C(CONFIG SET), stays.",
-            "Sentinel has to be told of the new names, too (C(sentinel rename-command)).",
+            "Keys and values are single words. Subcommands, as in C(CONFIG SET), are not renamed.",
+            "Sentinel must be configured with the new names as well (C(sentinel rename-command)).",
             "The new names are masked in all that a task prints, writes and returns. So a very short one, such as C(x), is masked wherever it occurs, "
             "even within other words.",
         ),

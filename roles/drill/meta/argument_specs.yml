@@ -4,21 +4,21 @@
 ---
 argument_specs:
   main:
-    short_description: Prove the automatic failover of a deployment that may be disrupted
+    short_description: Test the automatic failover of a deployment that may be disrupted
     version_added: 0.1.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Pauses the master, times how Sentinel moves it by itself, starts it again whatever happens, waits until all is well, and moves the master
-        back.
-      - Writes pause for seconds, and what the master had not replicated is lost. It refuses without O(drill_allowed) and O(drill_expected_master),
-        and on a deployment that does not pass the role P(redis_ha.sentinel.precheck#role).
-      - In check mode it checks, and says what it would do.
-      - Leaves what was seen in the variable C(drill_result).
+      - Pauses the master, times Sentinel's automatic failover, resumes the old master even on failure, waits until the deployment is healthy, and moves the
+        master back.
+      - Writes pause for seconds, and writes that were not replicated are lost. Requires O(drill_allowed) and O(drill_expected_master), and a deployment that
+        passes the role P(redis_ha.sentinel.precheck#role).
+      - In check mode it runs the checks and shows the plan.
+      - Stores the measurements in the variable C(drill_result).
     options:
       drill_master_name:
         description:
-          - Name of the master, as Sentinel knows it. If left out, the variable C(redis_ha_master_name).
+          - Name of the master in Sentinel. Defaults to C(redis_ha_master_name).
         type: str
         required: true
       drill_allowed:
@@ -36,79 +36,79 @@ argument_specs:
         type: str
       drill_stop_command:
         description:
-          - What stops or pauses the master, on its host. If left out, the processes of the service C(redis-server) are paused.
+          - Command that stops or pauses the master, run on its host. By default the processes of the service C(redis-server) are paused.
         type: str
         default: "systemctl kill --signal=SIGSTOP redis-server"
       drill_start_command:
         description:
-          - What undoes that. It is run whatever happens.
+          - Command that starts or resumes the master. It is run even on failure.
         type: str
         default: "systemctl kill --signal=SIGCONT redis-server"
       drill_become:
         description:
-          - Whether both are run as another user, C(root) unless C(ansible_become_user) says otherwise.
+          - Whether to run both commands with privilege escalation, as C(root) unless C(ansible_become_user) is set.
         type: bool
         default: true
       drill_stop_timeout:
         description:
-          - How many seconds the master may take to fall silent.
+          - Time in seconds to wait for the master to stop responding.
         type: float
         default: 60.0
       drill_timeout:
         description:
-          - How many seconds may pass from then until every other replica follows the new master.
+          - Time in seconds to wait, after the master has stopped, until every other replica follows the new master.
         type: float
         default: 300.0
       drill_give_back:
         description:
-          - Whether the master is moved back afterwards, as the role P(redis_ha.sentinel.failover#role) moves it. Its figures are shown beside those of the
-            drill.
+          - Whether to move the master back afterwards, as the role P(redis_ha.sentinel.failover#role) does. The timings of that move are shown beside those
+            of the drill.
         type: bool
         default: true
       drill_min_sentinels:
         description:
-          - How many Sentinels must answer when the master is moved back. V(0) stands for all that are known.
-          - If left out, the variable C(redis_ha_min_sentinels).
+          - Number of Sentinels that must respond when the master is moved back. V(0) means all known Sentinels.
+          - Defaults to C(redis_ha_min_sentinels).
         type: int
         default: 0
       drill_max_lag_bytes:
         description:
-          - How far behind the new master the old one may be when the master is moved back, in bytes. If left out, the variable C(redis_ha_max_lag_bytes).
+          - Maximum replication lag in bytes of the old master when the master is moved back. Defaults to C(redis_ha_max_lag_bytes).
         type: int
         default: 10485760
       drill_history_file:
         description:
-          - The drill adds its lines to this history.
-          - The history that the role P(redis_ha.sentinel.failover#role) has written. The newest move of this master is shown beside the drill where none gave
-            it back. A relative path begins in the folder in which Ansible was started. Empty for none.
+          - History file to which the drill appends its entries.
+          - Use the file of the role P(redis_ha.sentinel.failover#role). Without a failback, the latest recorded move of this master is shown beside the
+            drill. A relative path is resolved from the directory in which Ansible was started. Empty for none.
         type: path
       drill_report:
         description:
-          - Whether to write a report with the role P(redis_ha.sentinel.report#role), once the master was stopped, however it ends. The variables of that
-            role count.
+          - Whether to write a report with the role P(redis_ha.sentinel.report#role), whose variables apply. Once the master was stopped, the report is
+            written even on failure.
         type: bool
         default: true
       drill_waivers:
         description:
-          - Names of checks whose critical finding is accepted; a text separated by commas will do. Those of C(redis_ha_waivers) count, too.
+          - Names of checks that may fail. Accepts a comma-separated string. The checks in C(redis_ha_waivers) are waived as well.
         type: list
         elements: str
       drill_rewrite_config:
         description:
           - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
-          - If left out, the variable C(redis_ha_rewrite_config).
+          - Defaults to C(redis_ha_rewrite_config).
         type: bool
         default: true
       drill_disconnect_clients:
         description:
           - When the connections to the old master are closed; see O(redis_ha.sentinel.failover#module:disconnect_clients).
-          - If left out, the variable C(redis_ha_disconnect_clients).
+          - Defaults to C(redis_ha_disconnect_clients).
         type: str
         choices: [auto, late]
         default: "auto"
       drill_confirm:
         description:
-          - Whether to show the plan and ask a person before anything is changed. Fails under AWX and ansible-runner, where nobody can answer.
+          - Whether to show the plan and ask for confirmation before any change. Fails under AWX and ansible-runner, where nobody can answer.
         type: bool
         default: false
       drill_not_after:
@@ -124,101 +124,100 @@ argument_specs:
         description:
           - >-
             Host on which the modules run: the controller, or a host from which Sentinels and nodes can be reached.
-          - If left out, the variable C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
         type: str
         default: "localhost"
       drill_run_once:
         description:
-          - Whether the role acts once for all hosts of the play.
-          - If left out, the variable C(redis_ha_run_once). Set it to V(false) where each host of the play stands for a deployment of its own.
+          - Whether the role runs once for all hosts of the play.
+          - Defaults to C(redis_ha_run_once). Set it to V(false) where each host of the play represents a separate deployment.
         type: bool
         default: true
       drill_python_interpreter:
         description:
-          - Python that runs the modules; it needs redis-py.
-          - If left out, the variable C(redis_ha_python_interpreter), then Ansible's own Python if O(drill_delegate_to=localhost) (a C(localhost) in
-            the inventory would use the system's), else what the inventory says of that host.
+          - Python interpreter for the modules. It needs redis-py.
+          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(drill_delegate_to=localhost), Ansible's own Python is used (a C(localhost) in
+            the inventory would use the system's). Other hosts use their inventory setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of variables that belong to something else, although they look like variables of this collection. They are not refused.
-            A text separated by commas will do.
+          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
       redis_ha_sentinels:
         description:
-          - Sentinels to begin with, each as C(host:port) or C(host); a text separated by commas will do. One is enough, the others are discovered.
-          - If left out or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
+          - Sentinels to connect to, each as C(host:port) or C(host). Accepts a comma-separated string. One is enough, the others are discovered.
+          - If omitted or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
         type: list
         elements: raw
       redis_ha_sentinel_username:
         description:
-          - User name for the Sentinels. Sentinel knows user names since Redis 6.2; leave it out for a password alone.
-          - If left out or empty, the environment variable E(REDIS_SENTINEL_USERNAME).
+          - User name for the Sentinels. Requires Redis 6.2 or later. Omit it to authenticate with a password only.
+          - If omitted or empty, the environment variable E(REDIS_SENTINEL_USERNAME).
         type: str
       redis_ha_sentinel_password:
         description:
           - Password for the Sentinels.
-          - If left out or empty, the environment variable E(REDIS_SENTINEL_PASSWORD).
+          - If omitted or empty, the environment variable E(REDIS_SENTINEL_PASSWORD).
           - Keep it in Ansible Vault.
         type: str
         no_log: true
       redis_ha_redis_username:
         description:
-          - User name for the data nodes; leave it out for a password alone.
-          - If left out or empty, the environment variable E(REDIS_USERNAME).
+          - User name for the data nodes. Omit it to authenticate with a password only.
+          - If omitted or empty, the environment variable E(REDIS_USERNAME).
         type: str
       redis_ha_redis_password:
         description:
           - Password for the data nodes.
-          - If left out or empty, the environment variable E(REDIS_PASSWORD).
+          - If omitted or empty, the environment variable E(REDIS_PASSWORD).
           - Keep it in Ansible Vault.
         type: str
         no_log: true
       redis_ha_tls:
         description:
-          - Whether to speak TLS to the data nodes, and to the Sentinels unless O(redis_ha_sentinel_tls) says otherwise.
-          - If left out, the environment variable E(REDIS_TLS), then V(false).
+          - Whether to use TLS for the data nodes, and for the Sentinels unless O(redis_ha_sentinel_tls) is set.
+          - If omitted, the environment variable E(REDIS_TLS), then V(false).
         type: bool
       redis_ha_sentinel_tls:
         description:
-          - Whether to speak TLS to the Sentinels, where that differs from O(redis_ha_tls).
-          - If left out, the environment variable E(REDIS_SENTINEL_TLS).
+          - Whether to use TLS for the Sentinels, if that differs from O(redis_ha_tls).
+          - If omitted, the environment variable E(REDIS_SENTINEL_TLS).
         type: bool
       redis_ha_validate_certs:
         description:
-          - Whether a server's certificate must be signed by a trusted CA and name the host that is connected to.
-          - If left out, the environment variable E(REDIS_VALIDATE_CERTS), then V(true).
+          - Whether a server's certificate must be signed by a trusted CA and match the host name.
+          - If omitted, the environment variable E(REDIS_VALIDATE_CERTS), then V(true).
         type: bool
       redis_ha_ca_certs:
         description:
-          - File with the CA certificates to trust, in PEM form. Without it, those of the system are trusted.
-          - If left out or empty, the environment variable E(REDIS_CA_CERTS).
+          - File with the CA certificates to trust, in PEM format. Defaults to the system's CA certificates.
+          - If omitted or empty, the environment variable E(REDIS_CA_CERTS).
         type: path
       redis_ha_client_cert_file:
         description:
-          - File with the client certificate, in PEM form. Needs O(redis_ha_client_key_file).
-          - If left out or empty, the environment variable E(REDIS_CLIENT_CERT_FILE).
+          - File with the client certificate, in PEM format. Requires O(redis_ha_client_key_file).
+          - If omitted or empty, the environment variable E(REDIS_CLIENT_CERT_FILE).
         type: path
       redis_ha_client_key_file:
         description:
-          - File with the key of the client certificate, in PEM form. Needs O(redis_ha_client_cert_file).
-          - If left out or empty, the environment variable E(REDIS_CLIENT_KEY_FILE).
+          - File with the key of the client certificate, in PEM format. Requires O(redis_ha_client_cert_file).
+          - If omitted or empty, the environment variable E(REDIS_CLIENT_KEY_FILE).
         type: path
       redis_ha_connect_timeout:
         description:
-          - How many seconds a connection, and a reply, may take. From 0.1 to 60.
-          - If left out, V(3.0).
+          - Timeout in seconds for connecting, and for each reply. From 0.1 to 60.
+          - If omitted, V(3.0).
         type: float
       redis_ha_address_map:
         description:
-          - Where servers are reached from here, if not at the address that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
+          - Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
             announces it, to C(host:port) or C(host).
         type: dict
       redis_ha_renamed_commands:
         description:
-          - What the data nodes call commands that C(rename-command) renamed there. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
+          - Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
           - Keep it in Ansible Vault.
         type: dict
         no_log: true

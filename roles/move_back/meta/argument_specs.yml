@@ -9,55 +9,55 @@ argument_specs:
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Moves every master that is not where it is to be, several at once, as M(redis_ha.sentinel.drain) does. The others stay.
-      - In check mode it plans.
-      - Leaves what the module returned, for each host that masters leave, in the variable C(move_back_result), under C(results).
+      - Moves every master that is not on its target, several in parallel, as M(redis_ha.sentinel.drain) does. The others stay.
+      - In check mode it only plans.
+      - Stores the module's results in C(move_back_result.results), one for each host that masters leave.
     options:
       move_back_targets:
         description:
-          - Where each master is to be, as C(host:port), by its name.
+          - Maps a master's name to the node that should be its master, as C(host:port).
         type: dict
       move_back_state_file:
         description:
-          - Where there are no O(move_back_targets), the file on the controller that the role P(redis_ha.sentinel.rolling#role) has written.
-          - A relative path begins in the folder in which Ansible was started.
+          - State file of the role P(redis_ha.sentinel.rolling#role), on the controller. Used if O(move_back_targets) is empty.
+          - A relative path is resolved from the directory in which Ansible was started.
         type: path
       move_back_max_parallel:
         description:
-          - How many masters are moved at once, at most.
+          - Maximum number of masters to move in parallel.
         type: int
         default: 4
       move_back_min_sentinels:
         description:
-          - How many Sentinels must answer. V(0) stands for all that are known. If left out, the variable C(redis_ha_min_sentinels).
+          - Number of Sentinels that must respond. V(0) means all known Sentinels. Defaults to C(redis_ha_min_sentinels).
         type: int
         default: 0
       move_back_max_lag_bytes:
         description:
-          - How far behind the master a replica may be, in bytes. If left out, the variable C(redis_ha_max_lag_bytes).
+          - Maximum replication lag in bytes. Defaults to C(redis_ha_max_lag_bytes).
         type: int
         default: 10485760
       move_back_waivers:
         description:
-          - Names of checks whose critical finding is accepted; a text separated by commas will do. Those of C(redis_ha_waivers) count, too.
+          - Names of checks that may fail. Accepts a comma-separated string. The checks in C(redis_ha_waivers) are waived as well.
         type: list
         elements: str
       move_back_rewrite_config:
         description:
           - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
-          - If left out, the variable C(redis_ha_rewrite_config).
+          - Defaults to C(redis_ha_rewrite_config).
         type: bool
         default: true
       move_back_disconnect_clients:
         description:
           - When the connections to the old master are closed; see O(redis_ha.sentinel.failover#module:disconnect_clients).
-          - If left out, the variable C(redis_ha_disconnect_clients).
+          - Defaults to C(redis_ha_disconnect_clients).
         type: str
         choices: [auto, late]
         default: "auto"
       move_back_confirm:
         description:
-          - Whether to show the plan and ask a person before anything is changed. Fails under AWX and ansible-runner, where nobody can answer.
+          - Whether to show the plan and ask for confirmation before any change. Fails under AWX and ansible-runner, where nobody can answer.
         type: bool
         default: false
       move_back_not_after:
@@ -66,11 +66,11 @@ argument_specs:
         type: str
       move_back_history_file:
         description:
-          - File on the controller to which a line is added for each master that the run moves or fails to move. Empty for none.
+          - History file on the controller. A line is appended for each master that the run moves or fails to move. Empty for none.
         type: path
       move_back_report:
         description:
-          - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) say where.
+          - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) set its location.
         type: bool
         default: true
       move_back_set_stats:
@@ -82,95 +82,94 @@ argument_specs:
         description:
           - >-
             Host on which the modules run: the controller, or a host from which Sentinels and nodes can be reached.
-          - If left out, the variable C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
         type: str
         default: "localhost"
       move_back_python_interpreter:
         description:
-          - Python that runs the modules; it needs redis-py.
-          - If left out, the variable C(redis_ha_python_interpreter), then Ansible's own Python if O(move_back_delegate_to=localhost) (a C(localhost) in
-            the inventory would use the system's), else what the inventory says of that host.
+          - Python interpreter for the modules. It needs redis-py.
+          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(move_back_delegate_to=localhost), Ansible's own Python is used (a
+            C(localhost) in the inventory would use the system's). Other hosts use their inventory setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of variables that belong to something else, although they look like variables of this collection. They are not refused.
-            A text separated by commas will do.
+          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
       redis_ha_sentinels:
         description:
-          - Sentinels to begin with, each as C(host:port) or C(host); a text separated by commas will do. One is enough, the others are discovered.
-          - If left out or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
+          - Sentinels to connect to, each as C(host:port) or C(host). Accepts a comma-separated string. One is enough, the others are discovered.
+          - If omitted or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
         type: list
         elements: raw
       redis_ha_sentinel_username:
         description:
-          - User name for the Sentinels. Sentinel knows user names since Redis 6.2; leave it out for a password alone.
-          - If left out or empty, the environment variable E(REDIS_SENTINEL_USERNAME).
+          - User name for the Sentinels. Requires Redis 6.2 or later. Omit it to authenticate with a password only.
+          - If omitted or empty, the environment variable E(REDIS_SENTINEL_USERNAME).
         type: str
       redis_ha_sentinel_password:
         description:
           - Password for the Sentinels.
-          - If left out or empty, the environment variable E(REDIS_SENTINEL_PASSWORD).
+          - If omitted or empty, the environment variable E(REDIS_SENTINEL_PASSWORD).
           - Keep it in Ansible Vault.
         type: str
         no_log: true
       redis_ha_redis_username:
         description:
-          - User name for the data nodes; leave it out for a password alone.
-          - If left out or empty, the environment variable E(REDIS_USERNAME).
+          - User name for the data nodes. Omit it to authenticate with a password only.
+          - If omitted or empty, the environment variable E(REDIS_USERNAME).
         type: str
       redis_ha_redis_password:
         description:
           - Password for the data nodes.
-          - If left out or empty, the environment variable E(REDIS_PASSWORD).
+          - If omitted or empty, the environment variable E(REDIS_PASSWORD).
           - Keep it in Ansible Vault.
         type: str
         no_log: true
       redis_ha_tls:
         description:
-          - Whether to speak TLS to the data nodes, and to the Sentinels unless O(redis_ha_sentinel_tls) says otherwise.
-          - If left out, the environment variable E(REDIS_TLS), then V(false).
+          - Whether to use TLS for the data nodes, and for the Sentinels unless O(redis_ha_sentinel_tls) is set.
+          - If omitted, the environment variable E(REDIS_TLS), then V(false).
         type: bool
       redis_ha_sentinel_tls:
         description:
-          - Whether to speak TLS to the Sentinels, where that differs from O(redis_ha_tls).
-          - If left out, the environment variable E(REDIS_SENTINEL_TLS).
+          - Whether to use TLS for the Sentinels, if that differs from O(redis_ha_tls).
+          - If omitted, the environment variable E(REDIS_SENTINEL_TLS).
         type: bool
       redis_ha_validate_certs:
         description:
-          - Whether a server's certificate must be signed by a trusted CA and name the host that is connected to.
-          - If left out, the environment variable E(REDIS_VALIDATE_CERTS), then V(true).
+          - Whether a server's certificate must be signed by a trusted CA and match the host name.
+          - If omitted, the environment variable E(REDIS_VALIDATE_CERTS), then V(true).
         type: bool
       redis_ha_ca_certs:
         description:
-          - File with the CA certificates to trust, in PEM form. Without it, those of the system are trusted.
-          - If left out or empty, the environment variable E(REDIS_CA_CERTS).
+          - File with the CA certificates to trust, in PEM format. Defaults to the system's CA certificates.
+          - If omitted or empty, the environment variable E(REDIS_CA_CERTS).
         type: path
       redis_ha_client_cert_file:
         description:
-          - File with the client certificate, in PEM form. Needs O(redis_ha_client_key_file).
-          - If left out or empty, the environment variable E(REDIS_CLIENT_CERT_FILE).
+          - File with the client certificate, in PEM format. Requires O(redis_ha_client_key_file).
+          - If omitted or empty, the environment variable E(REDIS_CLIENT_CERT_FILE).
         type: path
       redis_ha_client_key_file:
         description:
-          - File with the key of the client certificate, in PEM form. Needs O(redis_ha_client_cert_file).
-          - If left out or empty, the environment variable E(REDIS_CLIENT_KEY_FILE).
+          - File with the key of the client certificate, in PEM format. Requires O(redis_ha_client_cert_file).
+          - If omitted or empty, the environment variable E(REDIS_CLIENT_KEY_FILE).
         type: path
       redis_ha_connect_timeout:
         description:
-          - How many seconds a connection, and a reply, may take. From 0.1 to 60.
-          - If left out, V(3.0).
+          - Timeout in seconds for connecting, and for each reply. From 0.1 to 60.
+          - If omitted, V(3.0).
         type: float
       redis_ha_address_map:
         description:
-          - Where servers are reached from here, if not at the address that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
+          - Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
             announces it, to C(host:port) or C(host).
         type: dict
       redis_ha_renamed_commands:
         description:
-          - What the data nodes call commands that C(rename-command) renamed there. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
+          - Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
           - Keep it in Ansible Vault.
         type: dict
         no_log: true

@@ -9,156 +9,155 @@ argument_specs:
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Asks every Sentinel and every node, and fails with every reason that speaks against a failover, each with what to do about it.
+      - Queries every Sentinel and every node, and fails with every problem that makes a failover unsafe, each with its remedy.
       - Changes nothing, and works in check mode.
-      - Leaves what RV(redis_ha.sentinel.health_check#module:checks) holds in the variable C(precheck_result).
+      - Stores the result, with RV(redis_ha.sentinel.health_check#module:checks), in the variable C(precheck_result).
     options:
       precheck_master_name:
         description:
-          - Name of the master, as Sentinel knows it. If left out, the variable C(redis_ha_master_name).
+          - Name of the master in Sentinel. Defaults to C(redis_ha_master_name).
         type: str
         required: true
       precheck_min_fit_replicas:
         description:
-          - How many replicas must be eligible for promotion.
+          - Minimum number of replicas that are eligible for promotion.
         type: int
         default: 1
       precheck_max_lag_bytes:
         description:
-          - How far behind the master a replica may be, in bytes. If left out, the variable C(redis_ha_max_lag_bytes).
+          - Maximum replication lag in bytes. Defaults to C(redis_ha_max_lag_bytes).
         type: int
         default: 10485760
       precheck_min_sentinels:
         description:
-          - How many Sentinels must answer. V(0) stands for all that are known. If left out, the variable C(redis_ha_min_sentinels).
+          - Number of Sentinels that must respond. V(0) means all known Sentinels. Defaults to C(redis_ha_min_sentinels).
         type: int
         default: 0
       precheck_max_info_age:
         description:
-          - How old the last C(INFO) that a Sentinel has of a replica may be, in seconds.
+          - Maximum age in seconds of a Sentinel's last C(INFO) reply from a replica.
         type: float
         default: 30.0
       precheck_max_link_silence:
         description:
-          - How long a replica may have heard nothing from the master, in seconds.
+          - Maximum time in seconds since a replica last heard from the master.
         type: float
         default: 30.0
       precheck_patience:
         description:
-          - For how many seconds to repeat the checks while a problem may pass by itself.
+          - Time in seconds to retry the checks while a problem may be transient.
         type: float
         default: 3.0
       precheck_check_config_writable:
         description:
-          - Whether to let the Sentinels, the master and every replica save their configuration, to see whether they can. They rewrite their own files,
-            so check mode does not.
+          - Whether to test that the Sentinels, the master and every replica can save their configuration. This rewrites their files, so it is skipped in
+            check mode.
         type: bool
         default: false
       precheck_waivers:
         description:
-          - Names of checks whose failure is accepted; a text separated by commas will do. They are shown as waived.
-          - Those of C(redis_ha_waivers) count, too. What a move cannot do without, M(redis_ha.sentinel.failover) still demands.
+          - Names of checks that may fail. Accepts a comma-separated string. They are shown as waived.
+          - The checks in C(redis_ha_waivers) are waived as well. M(redis_ha.sentinel.failover) still enforces the prerequisites of a move.
         type: list
         elements: str
       precheck_delegate_to:
         description:
           - >-
             Host on which the modules run: the controller, or a host from which Sentinels and nodes can be reached.
-          - If left out, the variable C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
         type: str
         default: "localhost"
       precheck_run_once:
         description:
-          - Whether the role acts once for all hosts of the play.
-          - If left out, the variable C(redis_ha_run_once). Set it to V(false) where each host of the play stands for a deployment of its own.
+          - Whether the role runs once for all hosts of the play.
+          - Defaults to C(redis_ha_run_once). Set it to V(false) where each host of the play represents a separate deployment.
         type: bool
         default: true
       precheck_python_interpreter:
         description:
-          - Python that runs the modules; it needs redis-py.
-          - If left out, the variable C(redis_ha_python_interpreter), then Ansible's own Python if O(precheck_delegate_to=localhost) (a C(localhost) in
-            the inventory would use the system's), else what the inventory says of that host.
+          - Python interpreter for the modules. It needs redis-py.
+          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(precheck_delegate_to=localhost), Ansible's own Python is used (a C(localhost)
+            in the inventory would use the system's). Other hosts use their inventory setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of variables that belong to something else, although they look like variables of this collection. They are not refused.
-            A text separated by commas will do.
+          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
       redis_ha_sentinels:
         description:
-          - Sentinels to begin with, each as C(host:port) or C(host); a text separated by commas will do. One is enough, the others are discovered.
-          - If left out or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
+          - Sentinels to connect to, each as C(host:port) or C(host). Accepts a comma-separated string. One is enough, the others are discovered.
+          - If omitted or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
         type: list
         elements: raw
       redis_ha_sentinel_username:
         description:
-          - User name for the Sentinels. Sentinel knows user names since Redis 6.2; leave it out for a password alone.
-          - If left out or empty, the environment variable E(REDIS_SENTINEL_USERNAME).
+          - User name for the Sentinels. Requires Redis 6.2 or later. Omit it to authenticate with a password only.
+          - If omitted or empty, the environment variable E(REDIS_SENTINEL_USERNAME).
         type: str
       redis_ha_sentinel_password:
         description:
           - Password for the Sentinels.
-          - If left out or empty, the environment variable E(REDIS_SENTINEL_PASSWORD).
+          - If omitted or empty, the environment variable E(REDIS_SENTINEL_PASSWORD).
           - Keep it in Ansible Vault.
         type: str
         no_log: true
       redis_ha_redis_username:
         description:
-          - User name for the data nodes; leave it out for a password alone.
-          - If left out or empty, the environment variable E(REDIS_USERNAME).
+          - User name for the data nodes. Omit it to authenticate with a password only.
+          - If omitted or empty, the environment variable E(REDIS_USERNAME).
         type: str
       redis_ha_redis_password:
         description:
           - Password for the data nodes.
-          - If left out or empty, the environment variable E(REDIS_PASSWORD).
+          - If omitted or empty, the environment variable E(REDIS_PASSWORD).
           - Keep it in Ansible Vault.
         type: str
         no_log: true
       redis_ha_tls:
         description:
-          - Whether to speak TLS to the data nodes, and to the Sentinels unless O(redis_ha_sentinel_tls) says otherwise.
-          - If left out, the environment variable E(REDIS_TLS), then V(false).
+          - Whether to use TLS for the data nodes, and for the Sentinels unless O(redis_ha_sentinel_tls) is set.
+          - If omitted, the environment variable E(REDIS_TLS), then V(false).
         type: bool
       redis_ha_sentinel_tls:
         description:
-          - Whether to speak TLS to the Sentinels, where that differs from O(redis_ha_tls).
-          - If left out, the environment variable E(REDIS_SENTINEL_TLS).
+          - Whether to use TLS for the Sentinels, if that differs from O(redis_ha_tls).
+          - If omitted, the environment variable E(REDIS_SENTINEL_TLS).
         type: bool
       redis_ha_validate_certs:
         description:
-          - Whether a server's certificate must be signed by a trusted CA and name the host that is connected to.
-          - If left out, the environment variable E(REDIS_VALIDATE_CERTS), then V(true).
+          - Whether a server's certificate must be signed by a trusted CA and match the host name.
+          - If omitted, the environment variable E(REDIS_VALIDATE_CERTS), then V(true).
         type: bool
       redis_ha_ca_certs:
         description:
-          - File with the CA certificates to trust, in PEM form. Without it, those of the system are trusted.
-          - If left out or empty, the environment variable E(REDIS_CA_CERTS).
+          - File with the CA certificates to trust, in PEM format. Defaults to the system's CA certificates.
+          - If omitted or empty, the environment variable E(REDIS_CA_CERTS).
         type: path
       redis_ha_client_cert_file:
         description:
-          - File with the client certificate, in PEM form. Needs O(redis_ha_client_key_file).
-          - If left out or empty, the environment variable E(REDIS_CLIENT_CERT_FILE).
+          - File with the client certificate, in PEM format. Requires O(redis_ha_client_key_file).
+          - If omitted or empty, the environment variable E(REDIS_CLIENT_CERT_FILE).
         type: path
       redis_ha_client_key_file:
         description:
-          - File with the key of the client certificate, in PEM form. Needs O(redis_ha_client_cert_file).
-          - If left out or empty, the environment variable E(REDIS_CLIENT_KEY_FILE).
+          - File with the key of the client certificate, in PEM format. Requires O(redis_ha_client_cert_file).
+          - If omitted or empty, the environment variable E(REDIS_CLIENT_KEY_FILE).
         type: path
       redis_ha_connect_timeout:
         description:
-          - How many seconds a connection, and a reply, may take. From 0.1 to 60.
-          - If left out, V(3.0).
+          - Timeout in seconds for connecting, and for each reply. From 0.1 to 60.
+          - If omitted, V(3.0).
         type: float
       redis_ha_address_map:
         description:
-          - Where servers are reached from here, if not at the address that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
+          - Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
             announces it, to C(host:port) or C(host).
         type: dict
       redis_ha_renamed_commands:
         description:
-          - What the data nodes call commands that C(rename-command) renamed there. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
+          - Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
           - Keep it in Ansible Vault.
         type: dict
         no_log: true

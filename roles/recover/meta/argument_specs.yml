@@ -10,11 +10,11 @@ argument_specs:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
       - Plans and runs M(redis_ha.sentinel.recover), for one master or for every master that needs it. In check mode it only plans.
-      - Leaves what the module returned in the variable C(recover_result), by the name of each master.
+      - Stores the module's result in the variable C(recover_result), by the name of each master.
     options:
       recover_master_name:
         description:
-          - Name of the master. If left out, the variable C(redis_ha_master_name), then every master that is not healthy.
+          - Name of the master. Defaults to C(redis_ha_master_name), then every master that is not healthy.
         type: str
       recover_nodes:
         description:
@@ -33,32 +33,32 @@ argument_specs:
         default: false
       recover_min_sentinels:
         description:
-          - How many Sentinels must answer. V(0) stands for a majority. If left out, the variable C(redis_ha_min_sentinels).
+          - Number of Sentinels that must respond. V(0) means a majority. Defaults to C(redis_ha_min_sentinels).
         type: int
         default: 0
       recover_timeout:
         description:
-          - How many seconds to wait for a failover in progress, and for the other nodes to follow.
+          - Time in seconds to wait for a failover in progress, and for the other nodes to follow.
         type: float
         default: 120.0
       recover_rewrite_config:
         description:
           - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
-          - If left out, the variable C(redis_ha_rewrite_config).
+          - Defaults to C(redis_ha_rewrite_config).
         type: bool
         default: true
       recover_confirm:
         description:
-          - Whether to show the plan and ask a person before anything is changed. Fails under AWX and ansible-runner, where nobody can answer.
+          - Whether to show the plan and ask for confirmation before any change. Fails under AWX and ansible-runner, where nobody can answer.
         type: bool
         default: false
       recover_history_file:
         description:
-          - File on the controller to which a line is added for each master that the run recovers or fails to recover. Empty for none.
+          - History file on the controller. A line is appended for each master that the run recovers or fails to recover. Empty for none.
         type: path
       recover_report:
         description:
-          - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) say where.
+          - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) set its location.
         type: bool
         default: true
       recover_set_stats:
@@ -70,95 +70,94 @@ argument_specs:
         description:
           - >-
             Host on which the modules run: the controller, or a host from which Sentinels and nodes can be reached.
-          - If left out, the variable C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
         type: str
         default: "localhost"
       recover_python_interpreter:
         description:
-          - Python that runs the modules; it needs redis-py.
-          - If left out, the variable C(redis_ha_python_interpreter), then Ansible's own Python if O(recover_delegate_to=localhost) (a C(localhost) in
-            the inventory would use the system's), else what the inventory says of that host.
+          - Python interpreter for the modules. It needs redis-py.
+          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(recover_delegate_to=localhost), Ansible's own Python is used (a C(localhost)
+            in the inventory would use the system's). Other hosts use their inventory setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of variables that belong to something else, although they look like variables of this collection. They are not refused.
-            A text separated by commas will do.
+          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
       redis_ha_sentinels:
         description:
-          - Sentinels to begin with, each as C(host:port) or C(host); a text separated by commas will do. One is enough, the others are discovered.
-          - If left out or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
+          - Sentinels to connect to, each as C(host:port) or C(host). Accepts a comma-separated string. One is enough, the others are discovered.
+          - If omitted or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
         type: list
         elements: raw
       redis_ha_sentinel_username:
         description:
-          - User name for the Sentinels. Sentinel knows user names since Redis 6.2; leave it out for a password alone.
-          - If left out or empty, the environment variable E(REDIS_SENTINEL_USERNAME).
+          - User name for the Sentinels. Requires Redis 6.2 or later. Omit it to authenticate with a password only.
+          - If omitted or empty, the environment variable E(REDIS_SENTINEL_USERNAME).
         type: str
       redis_ha_sentinel_password:
         description:
           - Password for the Sentinels.
-          - If left out or empty, the environment variable E(REDIS_SENTINEL_PASSWORD).
+          - If omitted or empty, the environment variable E(REDIS_SENTINEL_PASSWORD).
           - Keep it in Ansible Vault.
         type: str
         no_log: true
       redis_ha_redis_username:
         description:
-          - User name for the data nodes; leave it out for a password alone.
-          - If left out or empty, the environment variable E(REDIS_USERNAME).
+          - User name for the data nodes. Omit it to authenticate with a password only.
+          - If omitted or empty, the environment variable E(REDIS_USERNAME).
         type: str
       redis_ha_redis_password:
         description:
           - Password for the data nodes.
-          - If left out or empty, the environment variable E(REDIS_PASSWORD).
+          - If omitted or empty, the environment variable E(REDIS_PASSWORD).
           - Keep it in Ansible Vault.
         type: str
         no_log: true
       redis_ha_tls:
         description:
-          - Whether to speak TLS to the data nodes, and to the Sentinels unless O(redis_ha_sentinel_tls) says otherwise.
-          - If left out, the environment variable E(REDIS_TLS), then V(false).
+          - Whether to use TLS for the data nodes, and for the Sentinels unless O(redis_ha_sentinel_tls) is set.
+          - If omitted, the environment variable E(REDIS_TLS), then V(false).
         type: bool
       redis_ha_sentinel_tls:
         description:
-          - Whether to speak TLS to the Sentinels, where that differs from O(redis_ha_tls).
-          - If left out, the environment variable E(REDIS_SENTINEL_TLS).
+          - Whether to use TLS for the Sentinels, if that differs from O(redis_ha_tls).
+          - If omitted, the environment variable E(REDIS_SENTINEL_TLS).
         type: bool
       redis_ha_validate_certs:
         description:
-          - Whether a server's certificate must be signed by a trusted CA and name the host that is connected to.
-          - If left out, the environment variable E(REDIS_VALIDATE_CERTS), then V(true).
+          - Whether a server's certificate must be signed by a trusted CA and match the host name.
+          - If omitted, the environment variable E(REDIS_VALIDATE_CERTS), then V(true).
         type: bool
       redis_ha_ca_certs:
         description:
-          - File with the CA certificates to trust, in PEM form. Without it, those of the system are trusted.
-          - If left out or empty, the environment variable E(REDIS_CA_CERTS).
+          - File with the CA certificates to trust, in PEM format. Defaults to the system's CA certificates.
+          - If omitted or empty, the environment variable E(REDIS_CA_CERTS).
         type: path
       redis_ha_client_cert_file:
         description:
-          - File with the client certificate, in PEM form. Needs O(redis_ha_client_key_file).
-          - If left out or empty, the environment variable E(REDIS_CLIENT_CERT_FILE).
+          - File with the client certificate, in PEM format. Requires O(redis_ha_client_key_file).
+          - If omitted or empty, the environment variable E(REDIS_CLIENT_CERT_FILE).
         type: path
       redis_ha_client_key_file:
         description:
-          - File with the key of the client certificate, in PEM form. Needs O(redis_ha_client_cert_file).
-          - If left out or empty, the environment variable E(REDIS_CLIENT_KEY_FILE).
+          - File with the key of the client certificate, in PEM format. Requires O(redis_ha_client_cert_file).
+          - If omitted or empty, the environment variable E(REDIS_CLIENT_KEY_FILE).
         type: path
       redis_ha_connect_timeout:
         description:
-          - How many seconds a connection, and a reply, may take. From 0.1 to 60.
-          - If left out, V(3.0).
+          - Timeout in seconds for connecting, and for each reply. From 0.1 to 60.
+          - If omitted, V(3.0).
         type: float
       redis_ha_address_map:
         description:
-          - Where servers are reached from here, if not at the address that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
+          - Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
             announces it, to C(host:port) or C(host).
         type: dict
       redis_ha_renamed_commands:
         description:
-          - What the data nodes call commands that C(rename-command) renamed there. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
+          - Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
           - Keep it in Ansible Vault.
         type: dict
         no_log: true

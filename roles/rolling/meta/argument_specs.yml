@@ -4,48 +4,49 @@
 ---
 argument_specs:
   main:
-    short_description: Take all hosts away, one after the other, without losing a write
+    short_description: Maintain each host in turn without losing a write
     version_added: 0.1.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Serves the playbook C(redis_ha.sentinel.rolling_maintenance), which is how it is meant to be run. It decides in which order the hosts go, moves the
-        masters away from each when its turn comes, runs the maintenance there, and goes on when everything is back.
-      - Stops at the first failure. A second run goes on where it stopped.
-      - In check mode it says in which order the hosts would go.
-      - Leaves the plan in the variable C(rolling_plan), and the result in C(rolling_result).
+      - Run this role through the playbook C(redis_ha.sentinel.rolling_maintenance). It orders the hosts, and for each one moves its masters away, runs the
+        maintenance, and waits until its servers are back.
+      - Stops at the first failure. A second run resumes there.
+      - In check mode it shows the order of the hosts.
+      - Stores the plan in the variable C(rolling_plan), and the result in C(rolling_result).
     options:
       rolling_hosts:
         description:
-          - Hosts and groups of the inventory; a text separated by commas will do. Empty for every host of the inventory that carries a server.
+          - Inventory hosts and groups to maintain. Accepts a comma-separated string. Defaults to every inventory host that runs a server.
         type: list
         elements: str
       rolling_serial:
         description:
-          - How many hosts may be away together, at most. Two that carry nodes of one master never are.
+          - Maximum number of hosts in maintenance at a time. Two hosts with nodes of the same master are never maintained together.
         type: int
         default: 1
       rolling_min_replicas:
         description:
-          - How many replicas in sync each master keeps while a host is away. A host that leaves it fewer is not taken away.
+          - Minimum number of in-sync replicas that each master keeps during maintenance. A host is not taken down if fewer would remain.
         type: int
         default: 1
       rolling_maintenance_tasks:
         description:
-          - What is done on each host. V(restart) restarts O(rolling_services), V(reboot) reboots the host, V(upgrade) brings the newest O(rolling_packages) and
-            restarts; anything else is a file of tasks of your own. A relative name is looked for in the folder in which Ansible was started.
+          - The maintenance to run on each host. V(restart) restarts O(rolling_services), V(reboot) reboots the host, and V(upgrade) upgrades
+            O(rolling_packages) and restarts. Any other value is the path of your own task file. A relative path is resolved from the directory in which
+            Ansible was started.
         type: str
       rolling_before_tasks:
         description:
-          - File of tasks to run on each host before its masters leave. If it fails, the host is left as it is.
+          - Task file to run on each host before its masters leave. If it fails, the host is left as it is.
         type: path
       rolling_after_tasks:
         description:
-          - File of tasks to run on each host when everything is back.
+          - Task file to run on each host when everything is back.
         type: path
       rolling_failure_tasks:
         description:
-          - File of tasks to run on each host at which it has stopped. Finds where and why in C(rolling_result) (C(stage), C(msg), C(done), C(left)).
+          - Task file to run on each host at which the run has stopped. The details are available in C(rolling_result) (C(stage), C(msg), C(done), C(left)).
         type: path
       rolling_give_back:
         description:
@@ -54,8 +55,8 @@ argument_specs:
         default: false
       rolling_state_file:
         description:
-          - File on the controller that remembers which hosts are done and where each master was. Its folder must exist.
-          - A relative path begins in the folder in which Ansible was started.
+          - File on the controller that records which hosts are done and where each master was. Its directory must exist.
+          - A relative path is resolved from the directory in which Ansible was started.
         type: path
         default: "~/.redis_ha_rolling.json"
       rolling_services:
@@ -66,97 +67,97 @@ argument_specs:
         default: ["redis-server", "redis-sentinel"]
       rolling_packages:
         description:
-          - The packages that V(upgrade) brings up to date.
+          - The packages that V(upgrade) upgrades.
         type: list
         elements: str
         default: ["redis-server", "redis-sentinel"]
       rolling_reboot_timeout:
         description:
-          - How many seconds a host may take to come back from its reboot.
+          - Time in seconds to wait for a host to reboot.
         type: int
         default: 600
       rolling_max_parallel:
         description:
-          - How many masters leave a host at once, at most.
+          - Maximum number of masters to move off a host in parallel.
         type: int
         default: 4
       rolling_min_sentinels:
         description:
-          - How many Sentinels must answer. V(0) stands for all that are known. If left out, the variable C(redis_ha_min_sentinels).
+          - Number of Sentinels that must respond. V(0) means all known Sentinels. Defaults to C(redis_ha_min_sentinels).
         type: int
         default: 0
       rolling_max_lag_bytes:
         description:
-          - How far behind the master a replica may be, in bytes. If left out, the variable C(redis_ha_max_lag_bytes).
+          - Maximum replication lag in bytes. Defaults to C(redis_ha_max_lag_bytes).
         type: int
         default: 10485760
       rolling_timeout:
         description:
-          - How many seconds to wait for the servers of a host in all.
+          - Total time in seconds to wait for the servers of a host.
         type: float
         default: 3600.0
       rolling_stall_timeout:
         description:
-          - How many seconds to wait while nothing moves.
+          - Fail if there is no progress for this many seconds.
         type: float
         default: 300.0
       rolling_poll_interval:
         description:
-          - How many seconds lie between two polls.
+          - Polling interval in seconds.
         type: float
         default: 2.0
       rolling_postcheck:
         description:
-          - Whether every master that a host has to do with is checked before the next host goes.
+          - Whether to check every master that has a server on the host before continuing with the next host.
         type: bool
         default: true
       rolling_cordon:
         description:
           - Whether each host is cordoned (M(redis_ha.sentinel.cordon)) from before its masters leave until it is done, so that Sentinel promotes a node
             there only if no other is left. A host at which the run stops stays cordoned until a later run finishes it.
-          - A maintenance is not begun if one of its hosts is cordoned already.
+          - The maintenance does not start if one of its hosts is already cordoned.
         type: bool
         default: false
       rolling_waivers:
         description:
-          - Names of checks whose failure is accepted; a text separated by commas will do.
+          - Names of checks that may fail. Accepts a comma-separated string.
         type: list
         elements: str
       rolling_rewrite_config:
         description:
           - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
-          - If left out, the variable C(redis_ha_rewrite_config).
+          - Defaults to C(redis_ha_rewrite_config).
         type: bool
         default: true
       rolling_disconnect_clients:
         description:
           - When the connections to the old master are closed; see O(redis_ha.sentinel.failover#module:disconnect_clients).
-          - If left out, the variable C(redis_ha_disconnect_clients).
+          - Defaults to C(redis_ha_disconnect_clients).
         type: str
         choices: [auto, late]
         default: "auto"
       rolling_confirm:
         description:
-          - Whether to show the plan and ask a person before anything is changed. Fails under AWX and ansible-runner, where nobody can answer.
+          - Whether to show the plan and ask for confirmation before any change. Fails under AWX and ansible-runner, where nobody can answer.
         type: bool
         default: false
       rolling_not_after:
         description:
           - The end of the window, in the forms of O(redis_ha.sentinel.failover#module:not_after). A duration counts from the start of the role.
-          - After it the host in hand is finished, no other one is begun, and the run fails. A later run goes on there.
+          - After the deadline the current host is finished, no other is started, and the run fails. A later run resumes there.
         type: str
       rolling_history_file:
         description:
-          - File on the controller to which a line is added for each master that the run moves or fails to move. Empty for none.
+          - History file on the controller. A line is appended for each master that the run moves or fails to move. Empty for none.
         type: path
       rolling_report:
         description:
-          - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) say where.
+          - Whether to write a report. The variables of P(redis_ha.sentinel.report#role) set its location.
         type: bool
         default: true
       rolling_resume:
         description:
-          - Whether to go on with an unfinished maintenance that was last worked on more than seven days ago. Without it, such a state file is refused.
+          - Whether to resume an unfinished maintenance whose last activity was more than seven days ago. Without it, such a state file is refused.
         type: bool
         default: false
       rolling_set_stats:
@@ -168,95 +169,94 @@ argument_specs:
         description:
           - >-
             Host on which the modules run: the controller, or a host from which Sentinels and nodes can be reached.
-          - If left out, the variable C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
         type: str
         default: "localhost"
       rolling_python_interpreter:
         description:
-          - Python that runs the modules; it needs redis-py.
-          - If left out, the variable C(redis_ha_python_interpreter), then Ansible's own Python if O(rolling_delegate_to=localhost) (a C(localhost) in
-            the inventory would use the system's), else what the inventory says of that host.
+          - Python interpreter for the modules. It needs redis-py.
+          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(rolling_delegate_to=localhost), Ansible's own Python is used (a C(localhost)
+            in the inventory would use the system's). Other hosts use their inventory setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of variables that belong to something else, although they look like variables of this collection. They are not refused.
-            A text separated by commas will do.
+          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
       redis_ha_sentinels:
         description:
-          - Sentinels to begin with, each as C(host:port) or C(host); a text separated by commas will do. One is enough, the others are discovered.
-          - If left out or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
+          - Sentinels to connect to, each as C(host:port) or C(host). Accepts a comma-separated string. One is enough, the others are discovered.
+          - If omitted or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
         type: list
         elements: raw
       redis_ha_sentinel_username:
         description:
-          - User name for the Sentinels. Sentinel knows user names since Redis 6.2; leave it out for a password alone.
-          - If left out or empty, the environment variable E(REDIS_SENTINEL_USERNAME).
+          - User name for the Sentinels. Requires Redis 6.2 or later. Omit it to authenticate with a password only.
+          - If omitted or empty, the environment variable E(REDIS_SENTINEL_USERNAME).
         type: str
       redis_ha_sentinel_password:
         description:
           - Password for the Sentinels.
-          - If left out or empty, the environment variable E(REDIS_SENTINEL_PASSWORD).
+          - If omitted or empty, the environment variable E(REDIS_SENTINEL_PASSWORD).
           - Keep it in Ansible Vault.
         type: str
         no_log: true
       redis_ha_redis_username:
         description:
-          - User name for the data nodes; leave it out for a password alone.
-          - If left out or empty, the environment variable E(REDIS_USERNAME).
+          - User name for the data nodes. Omit it to authenticate with a password only.
+          - If omitted or empty, the environment variable E(REDIS_USERNAME).
         type: str
       redis_ha_redis_password:
         description:
           - Password for the data nodes.
-          - If left out or empty, the environment variable E(REDIS_PASSWORD).
+          - If omitted or empty, the environment variable E(REDIS_PASSWORD).
           - Keep it in Ansible Vault.
         type: str
         no_log: true
       redis_ha_tls:
         description:
-          - Whether to speak TLS to the data nodes, and to the Sentinels unless O(redis_ha_sentinel_tls) says otherwise.
-          - If left out, the environment variable E(REDIS_TLS), then V(false).
+          - Whether to use TLS for the data nodes, and for the Sentinels unless O(redis_ha_sentinel_tls) is set.
+          - If omitted, the environment variable E(REDIS_TLS), then V(false).
         type: bool
       redis_ha_sentinel_tls:
         description:
-          - Whether to speak TLS to the Sentinels, where that differs from O(redis_ha_tls).
-          - If left out, the environment variable E(REDIS_SENTINEL_TLS).
+          - Whether to use TLS for the Sentinels, if that differs from O(redis_ha_tls).
+          - If omitted, the environment variable E(REDIS_SENTINEL_TLS).
         type: bool
       redis_ha_validate_certs:
         description:
-          - Whether a server's certificate must be signed by a trusted CA and name the host that is connected to.
-          - If left out, the environment variable E(REDIS_VALIDATE_CERTS), then V(true).
+          - Whether a server's certificate must be signed by a trusted CA and match the host name.
+          - If omitted, the environment variable E(REDIS_VALIDATE_CERTS), then V(true).
         type: bool
       redis_ha_ca_certs:
         description:
-          - File with the CA certificates to trust, in PEM form. Without it, those of the system are trusted.
-          - If left out or empty, the environment variable E(REDIS_CA_CERTS).
+          - File with the CA certificates to trust, in PEM format. Defaults to the system's CA certificates.
+          - If omitted or empty, the environment variable E(REDIS_CA_CERTS).
         type: path
       redis_ha_client_cert_file:
         description:
-          - File with the client certificate, in PEM form. Needs O(redis_ha_client_key_file).
-          - If left out or empty, the environment variable E(REDIS_CLIENT_CERT_FILE).
+          - File with the client certificate, in PEM format. Requires O(redis_ha_client_key_file).
+          - If omitted or empty, the environment variable E(REDIS_CLIENT_CERT_FILE).
         type: path
       redis_ha_client_key_file:
         description:
-          - File with the key of the client certificate, in PEM form. Needs O(redis_ha_client_cert_file).
-          - If left out or empty, the environment variable E(REDIS_CLIENT_KEY_FILE).
+          - File with the key of the client certificate, in PEM format. Requires O(redis_ha_client_cert_file).
+          - If omitted or empty, the environment variable E(REDIS_CLIENT_KEY_FILE).
         type: path
       redis_ha_connect_timeout:
         description:
-          - How many seconds a connection, and a reply, may take. From 0.1 to 60.
-          - If left out, V(3.0).
+          - Timeout in seconds for connecting, and for each reply. From 0.1 to 60.
+          - If omitted, V(3.0).
         type: float
       redis_ha_address_map:
         description:
-          - Where servers are reached from here, if not at the address that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
+          - Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
             announces it, to C(host:port) or C(host).
         type: dict
       redis_ha_renamed_commands:
         description:
-          - What the data nodes call commands that C(rename-command) renamed there. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
+          - Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
           - Keep it in Ansible Vault.
         type: dict
         no_log: true

@@ -27,7 +27,7 @@ def test_a_torn_line_hides_no_other_and_does_not_swallow_the_next(workspace: Wor
     assert run.succeeded, run.stdout
     added = json.loads(path.read_text().splitlines()[3])
     assert (added["format"], added["outcome"], added["by"], added["job"]) == (1, "unchanged", "bob", 7)
-    header, *rows, warning = workspace.run("history.yml", given).result("Show it")["msg"]
+    header, *rows, warning = workspace.run("history.yml", given).result("Show the history")["msg"]
     assert [(row.split()[2], row[header.index("BY") :].split()[0]) for row in rows] == [
         ("unchanged", "bob"),
         ("unchanged", "ann"),

@@ -327,7 +327,7 @@ def test_moves_are_on_record_and_shown_as_a_table(deployment: Deployment, worksp
     asked = {"history_file": record, "master_name": "mymaster"}
     shown = workspace.run("redis_ha.sentinel.history", asked, project=tmp_path)
     assert shown.succeeded, shown.stdout
-    _header, newest, first = shown.result("Show it")["msg"]
+    _header, newest, first = shown.result("Show the history")["msg"]
     assert newest.split()[1:3] == ["mymaster", "refused"]
     assert first.split()[1:5] == ["mymaster", "switched", old.address, new.address]
     deployment.wait_ready()
