@@ -208,7 +208,7 @@
           vars:
             said: "{{ ansible_failed_result.msg | regex_replace('\\s+', ' ') | regex_replace('[0-9]+ checks', 'N checks') | trim }}"
             expected: >-
-              mymaster is not fit to be moved: 1 of N checks failed. FAILED sentinel_user: {{ of_sentinel }}
+              mymaster is not ready for a switchover: 1 of N checks failed. FAILED sentinel_user: {{ of_sentinel }}
               What to do: ACL SETUSER sentinel +slaveof on every node, and save it.
               Sentinel itself does not show what it was refused.
             at: "{{ dict(groups['acl'] | zip(groups['acl'] | map('extract', hostvars, 'address'))) }}"

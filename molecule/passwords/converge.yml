@@ -51,8 +51,8 @@
     wrong: wrong-Zu4kRn
     set_node: Set redis_username and redis_password to a user that this server accepts, or leave them out if it requires no login.
     set_sentinel: Set sentinel_username and sentinel_password to a user that this server accepts, or leave them out if it requires no login.
-    no_way: no strategy is left that loses nothing, and the master is not down.
-    no_way_remedy: "Fix what is named: the master is up, and SENTINEL FAILOVER alone would throw away what it acknowledges meanwhile."
+    no_way: no lossless strategy is available, and the master is not down.
+    no_way_remedy: "Fix the reported problems: the master is up, and with SENTINEL FAILOVER alone acknowledged writes would be lost."
     invalid: "{{ 'invalid username-password pair' ~ ('' if deployment == 'old' else ' or user is disabled') }}"
     not_wanted: AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?
     # A server's answer depends on its version and on whether it requires a password. So each of these combinations is tried once.

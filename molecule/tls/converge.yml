@@ -56,8 +56,8 @@
       or the one that address_map leads to (docs/connecting.md).
     check_way: Start it, or make it reachable; behind NAT or a container network set address_map.
     check_option: Correct this option; the documentation of the module has its form and range.
-    no_way: no strategy is left that loses nothing, and the master is not down.
-    no_way_remedy: "Fix what is named: the master is up, and SENTINEL FAILOVER alone would throw away what it acknowledges meanwhile."
+    no_way: no lossless strategy is available, and the master is not down.
+    no_way_remedy: "Fix the reported problems: the master is up, and with SENTINEL FAILOVER alone acknowledged writes would be lost."
     failed: "the TLS handshake failed:"
     unknown_authority: its certificate is signed by no CA that is trusted here (self-signed certificate in certificate chain)
     client_refused: it refuses the client certificate, or wants one

@@ -50,7 +50,7 @@ options:
     default: true
   target:
     description:
-      - The replica to promote, as C(host:port). If it is the master already, nothing is done.
+      - The replica to promote, as C(host:port). If it is already the master, nothing is done.
       - If the host that runs the module is too slow, Sentinel may promote another replica. No write is lost, and the run then moves the master to the target.
       - If omitted, replicas that differ from the master in a way that may affect applications are skipped. The others are ranked by O(prefer), then by lowest
         C(replica-priority), then by version (the master's, then newer, then older), then by the master's C(availability-zone) on Valkey, and last by

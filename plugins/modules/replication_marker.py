@@ -157,7 +157,7 @@ def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
             f"Sentinel {view.address}: {view.error or 'names ' + str(view.current)}" for view in snapshot.sentinels
         )
         text = f"The master could not be established: {failure}"
-        return {**NOTHING, **_failed("marker_not_written", text, "Look with topology_info.")}
+        return {**NOTHING, **_failed("marker_not_written", text, "Check with topology_info.")}
     pardoned = {snapshot.identity(address) for address in excused}
     replicas = [
         node.address

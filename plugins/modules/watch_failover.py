@@ -239,7 +239,7 @@ def master_to_watch(snapshot: Snapshot, expected: tuple[Address, ...]) -> Addres
     require_master(snapshot)
     master = snapshot.master_address
     if master is None:
-        raise RefusedError("sentinels_disagree", "the Sentinels report different masters", "Look with topology_info.")
+        raise RefusedError("sentinels_disagree", "the Sentinels report different masters", "Check with topology_info.")
     if expected and not snapshot.same(expected[0], master):
         raise RefusedError(
             "expected_master_mismatch",
@@ -287,7 +287,7 @@ def conclusion(how: str, seen: Watched, params: dict[str, Any]) -> dict[str, Any
     return _failed(
         "watch_timeout",
         f"{params['timeout']:g} s after the master fell silent, not every replica follows a new one",
-        "Look with topology_info, and into the logs of the Sentinels.",
+        "Check with topology_info, and into the logs of the Sentinels.",
     )
 
 

@@ -52,9 +52,9 @@ PLAN_LINES: dict[str, Step] = {
     "lower failover-timeout": TRIGGER,
     "send SENTINEL FAILOVER": TRIGGER,
     "the master, and tell the Sentinels": PROMOTE,
-    "become the master, and every Sentinel report it": PROMOTE,
+    "is the master and every Sentinel reports it": PROMOTE,
     "rewrite the configuration of": DISCONNECT,
-    "see every replica follow": SETTLE,
+    "wait until every replica follows": SETTLE,
     "restore the priorities": SETTLE,
 }
 """Words of a line of a plan -> the step in which a run does what that line says."""

@@ -167,7 +167,7 @@ def plan(**fields: Any) -> dict[str, Any]:
             f"make {OLD} a replica of {NEW}",
             f"send SENTINEL FAILOVER to one of {LEADER}, {SECOND}",
             f"make {NEW} the master, and tell every Sentinel",
-            f"see every replica follow {NEW}",
+            f"wait until every replica follows {NEW}",
         ],
         "fence": "pause",
         "lease_ms": 1250,
@@ -397,8 +397,8 @@ JOINED = run(
 INCOMPLETE = failed(
     "incomplete",
     "left_to_do",
-    f"the master is {NEW}; left to do: {OTHER}: it cannot be asked: {OTHER}: it does not answer in time",
-    "Fix what is named; a replica that is only slow needs nothing but time. Look with topology_info.",
+    f"the master is {NEW}; left to do: {OTHER}: it cannot be queried: {OTHER}: it does not answer in time",
+    "Fix the reported problems. If a replica is only slow, wait for it. Check with topology_info.",
     lossless=True,
     lossless_reason=f"{NEW} had applied offset 2449, the last that {OLD} reached when it stopped being a master",
     promotion="sentinel",
@@ -448,10 +448,10 @@ INCOMPLETE = failed(
         .begin(1261.0, DISCONNECT)
         .say(1268.7, EntryKind.DISCONNECTED, OLD)
         .begin(1268.7, SETTLE)
-        .say(7537.8, EntryKind.NOT_SETTLED, OTHER, "it cannot be asked: it does not answer in time")
+        .say(7537.8, EntryKind.NOT_SETTLED, OTHER, "it cannot be queried: it does not answer in time")
         .result()
     ),
-    replicas=[replica(OTHER, "unknown", following=False, detail="it cannot be asked"), replica(OLD)],
+    replicas=[replica(OTHER, "unknown", following=False, detail="it cannot be queried"), replica(OLD)],
 )
 
 UNHEARD = failed(
@@ -510,7 +510,7 @@ ROLLED_BACK_RUN = failed(
     "aborted",
     "trigger_refused",
     f"Sentinel {LEADER} refused the failover: NOGOODSLAVE No suitable replica to promote; {OLD} is the master again",
-    "Nothing was moved. Look at the Sentinels with topology_info. A Sentinel that had begun a failover begins none by itself for twice failover-timeout.",
+    "Nothing was moved. Check the Sentinels with topology_info. A Sentinel that had begun a failover begins none by itself for twice failover-timeout.",
     phase="trigger",
     timeline=(
         fenced(Script().begin(0.1, DISCOVER).begin(20.1, FENCE), 20.3)
@@ -545,7 +545,7 @@ PLANNED = run("planned", phase="plan", leader=None)
 REFUSED = failed(
     "refused",
     "target_unknown",
-    f"192.0.2.99:6379 is no replica of orders; its replicas are {NEW}, {OTHER}",
+    f"192.0.2.99:6379 is not a replica of orders; its replicas are {NEW}, {OTHER}",
     "Name a replica as Sentinel shows it (topology_info lists them).",
     phase="plan",
     strategy=None,
@@ -558,7 +558,7 @@ REFUSED = failed(
             {
                 "name": "target_unknown",
                 "status": "critical",
-                "detail": f"192.0.2.99:6379 is no replica of orders; its replicas are {NEW}, {OTHER}",
+                "detail": f"192.0.2.99:6379 is not a replica of orders; its replicas are {NEW}, {OTHER}",
                 "remedy": "Name a replica as Sentinel shows it (topology_info lists them).",
             }
         ]
@@ -571,8 +571,8 @@ UNCHANGED = run(
     strategy=None,
     new_master=address(OLD),
     leader=None,
-    plan=no_plan("nothing", notes=[f"{OLD} is the master already"]),
-    notes=[f"{OLD} is the master already"],
+    plan=no_plan("nothing", notes=[f"{OLD} is already the master"]),
+    notes=[f"{OLD} is already the master"],
 )
 
 REPAIRED = run(

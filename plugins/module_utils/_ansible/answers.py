@@ -137,7 +137,7 @@ def _brief_status(result: Result) -> dict[str, Any]:
 def _topology(result: Result, _params: Result) -> str:
     masters = result["masters"]
     places = [f"{name} on {it['master']}" if it["master"] else f"{name} not agreed on" for name, it in masters.items()]
-    return f"{_counted(len(masters), 'master')}: {_some(places)}" if masters else "The Sentinels watch no master"
+    return f"{_counted(len(masters), 'master')}: {_some(places)}" if masters else "The Sentinels monitor no master"
 
 
 def _brief_topology(result: Result) -> dict[str, Any]:

@@ -24,7 +24,7 @@ EXPIRED = "its certificate has expired"
 NOT_YET_VALID = "its certificate is not valid yet"
 
 _TLS_REMEDIES = {
-    BREAKS_RFC_5280: "Issue the certificate again with the extension that is named. A CA needs basicConstraints=critical,CA:TRUE and "
+    BREAKS_RFC_5280: "Reissue the certificate with the named extension. A CA needs basicConstraints=critical,CA:TRUE and "
     "keyUsage=critical,keyCertSign (openssl req -x509 -addext ...). If it keeps its key and subject, only the file in ca_certs has to change. "
     "Or run the module with Python 3.12 or older.",
     EXPIRED: "Renew the server's certificate, or that of its CA. If neither has expired, correct the clock of the host that runs the module.",
@@ -37,7 +37,7 @@ _UNREACHABLE_REMEDIES = {
     "tls": "Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel announces, or the one that "
     "address_map leads to (docs/connecting.md).",
     "not_permitted": "Give the collection's user the permissions of docs/permissions.md.",
-    "clients": "Raise maxclients on it (CONFIG SET maxclients, CONFIG REWRITE), or end connections that nobody needs: a run holds up to {connections} "
+    "clients": "Raise maxclients on it (CONFIG SET maxclients, CONFIG REWRITE), or close unneeded connections: a run holds up to {connections} "
     "at a time "
     "to each node.",
     "unreachable": "Start it, or make it reachable; behind NAT or a container network set address_map.",

@@ -140,7 +140,7 @@ def _without_master(snapshot: Snapshot, named: Address) -> tuple[Situation, str]
     ):
         return (
             Situation.MASTER_UNREACHABLE,
-            f"The Sentinels report {named}, a replica of {followed}, which cannot be asked from here",
+            f"The Sentinels report {named}, a replica of {followed}, which cannot be queried from here",
         )
     return Situation.NO_MASTER, f"No node takes writes: the Sentinels report {named}, which is a replica of {followed}"
 

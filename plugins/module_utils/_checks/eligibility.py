@@ -119,7 +119,7 @@ def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]
 def _assess_hidden(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> Eligibility:
     own, lag_bytes = _own_reasons(snapshot, node, max_lag_bytes)
     if not node.reachable:
-        own = [("target_down", f"it cannot be asked: {node.error}")]
+        own = [("target_down", f"it cannot be queried: {node.error}")]
     priority = node.replication.priority if node.replication is not None and node.replication.priority >= 0 else 1
     return Eligibility(
         address=node.address,
@@ -178,7 +178,7 @@ def sentinel_reasons(sentinel: Address, entry: ReplicaEntry, link_down_limit_ms:
     elif entry.last_ok_ping_ms > SENTINEL_PING_MAX_AGE_MS:
         reasons.append(("target_down", f"it has not answered Sentinel {sentinel} for {entry.last_ok_ping_ms} ms"))
     if entry.priority == 0:
-        reasons.append(("target_never_promoted", "its replica-priority is 0: it is never to be promoted"))
+        reasons.append(("target_never_promoted", "its replica-priority is 0: it is never promoted"))
     if not entry.down and entry.info_age_ms > SENTINEL_INFO_MAX_AGE_MS:
         age = "never" if entry.info_age_ms >= NEVER_MS else f"{entry.info_age_ms} ms ago"
         reasons.append(("target_stale", f"Sentinel {sentinel} had its last INFO {age}"))
@@ -194,7 +194,7 @@ def _own_reasons(snapshot: Snapshot, node: NodeView | None, max_lag_bytes: int) 
     replication = node.replication
     reasons = []
     if replication.priority == 0:
-        reasons.append(("target_never_promoted", "its replica-priority is 0: it is never to be promoted"))
+        reasons.append(("target_never_promoted", "its replica-priority is 0: it is never promoted"))
     state = node_state(snapshot, node.address, max_lag_bytes)
     master = snapshot.node(snapshot.master_address)
     # Without a working master every link is down. That says nothing about the replica.

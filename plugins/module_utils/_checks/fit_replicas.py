@@ -27,12 +27,12 @@ RECONNECT_S = 2.0
 """How long Sentinel takes to lead one replica, or as many at once as parallel-syncs allows, to the new master."""
 
 _HEALTH_REMEDIES = {
-    "target_silent": "Look at the network between it and the master, and at the master's load.",
+    "target_silent": "Check the network between it and the master, and the master's load.",
     "target_paused": "CLIENT UNPAUSE on it, or wait until the pause ends by itself: as long as it lasts the replica applies nothing.",
     "less_memory": "Set its maxmemory to the master's.",
     "no_eviction": "Give it the maxmemory-policy of the master.",
     "older_version": "Upgrade it first, or promote another one: replicas are upgraded before their master.",
-    "newer_version": "This is right during an upgrade. Upgrade the others soon: they may be unable to read a full synchronisation of a newer version.",
+    "newer_version": "This is normal during an upgrade. Upgrade the others soon: they may be unable to read a full synchronisation of a newer version.",
     "incomplete": "Its log has the errors. Fix the cause: a module or command that only the master has, or an older version. Then let it copy "
     "everything: stop it, remove its data files, start it as a replica.",
     "writable": "CONFIG SET replica-read-only yes on it, and see that nobody wrote to it.",
@@ -170,7 +170,7 @@ def _assess(context: CheckContext, eligibility: Eligibility) -> ReplicaHealth:
         reasons.append(("target_stale", f"a Sentinel had its last INFO {age}"))
     reservations: list[tuple[str, str]] = []
     if any(not entry.announced for entry in rows.values()):
-        reservations.append(("unannounced", "it says replica-announced no: applications do not see it"))
+        reservations.append(("unannounced", "it has replica-announced no: applications do not see it"))
     if node is None or not node.reachable:
         code = node.error_code if node else "unreachable"
         reasons.append((f"node_{code}", f"it {node_state(context.snapshot, eligibility.address).cause}"))
@@ -195,7 +195,7 @@ def _reservations(context: CheckContext, node: NodeView) -> list[tuple[str, str]
     master, replication = context.master, node.replication
     reservations = []
     if replication is not None and not replication.is_master and not replication.read_only:
-        reservations.append(("writable", "it says replica-read-only no: it may hold what the master does not"))
+        reservations.append(("writable", "it has replica-read-only no: it may hold what the master does not"))
     if skipped := skipped_writes(node):
         reservations.append(("incomplete", f"{skipped}: it may lack writes"))
     if master is None:

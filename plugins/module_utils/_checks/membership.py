@@ -112,7 +112,9 @@ def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
     for node in foreign:
         replication = node.replication
         if replication is None:
-            details.append(f"{node.address} cannot be asked ({node.error}), and follows a master of another deployment")
+            details.append(
+                f"{node.address} cannot be queried ({node.error}), and follows a master of another deployment"
+            )
             continue
         part = f"follows {replication.master}" if replication.master else "is a master of its own"
         details.append(f"{node.address} {part}, with another history of writes ({replication.replid[:8]}...)")

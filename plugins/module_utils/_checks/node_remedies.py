@@ -18,7 +18,7 @@ _NO_LINK = "Read its log and the master's: most often masterauth or masteruser i
 
 _REMEDIES = {
     Condition.CANNOT_SAVE: FIX_THE_DISK,
-    Condition.BEHIND: "Wait until it has caught up, or raise max_lag_bytes. If it stands still, look for a pause (CLIENT UNPAUSE) or a slow command.",
+    Condition.BEHIND: "Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, look for a pause (CLIENT UNPAUSE) or a slow command.",
     Condition.WAITING_FOR_SNAPSHOT: "Wait. If the master's save fails again and again, its log says why (memory, disk).",
     Condition.SYNCING: "Wait. If it begins again and again, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
     Condition.LOADING: "Wait until it has loaded its data.",

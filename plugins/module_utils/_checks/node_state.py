@@ -194,7 +194,7 @@ def _attached(snapshot: Snapshot, master: NodeView | None, address: Address) -> 
 
 def _silent(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState:
     if node.error_code not in ("", "unreachable") or "protected mode" in node.error:
-        return NodeState(node.address, Condition.NO_ACCESS, f"cannot be asked: {node.error}")
+        return NodeState(node.address, Condition.NO_ACCESS, f"cannot be queried: {node.error}")
     witness = heard_by(snapshot, node.address)
     if not witness:
         since_ms = silence_ms(snapshot, node.address) or 0
@@ -304,7 +304,7 @@ def _why_behind(
 ) -> str:
     """What shows, over time, that a replica does not keep up."""
     if later is not None and later.applied_offset < master.offset and later.applied_offset <= replica.applied_offset:
-        return f"stands still at offset {later.applied_offset}, the master was at {master.offset}"
+        return f"is stuck at offset {later.applied_offset}, the master was at {master.offset}"
     seen = (text for address, text in snapshot.stuck.items() if snapshot.same(address, node.address))
     return next((f"does not keep up ({text})" for text in seen), "")
 

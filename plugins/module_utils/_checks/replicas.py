@@ -102,7 +102,7 @@ def _unlisted(context: CheckContext, entries: Mapping[Address, object]) -> list[
         finding(
             WARNING,
             f"{attached.address} is attached to the master, and no Sentinel lists it",
-            "If it is new, wait ten seconds. Otherwise it says replica-announced no: Sentinel could promote it, but does not show it.",
+            "If it is new, wait ten seconds. Otherwise it has replica-announced no: Sentinel could promote it, but does not show it.",
         )
         for attached in master.replication.attached
         # A program that only reads the stream of changes attaches with port 0.

@@ -72,7 +72,7 @@ def _enough_answer(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]
             refusal(
                 "sentinels_missing",
                 f"min_sentinels is {wanted}, and only {known} Sentinels are known",
-                f"Set min_sentinels to {known} or less. If there should be more, see that they run and watch this master.",
+                f"Set min_sentinels to {known} or less. If there should be more, check that they run and monitor this master.",
             )
         ]
     if missing and all(view.error_code != "unreachable" or view.replaced for view in missing):
@@ -130,14 +130,14 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
             refusal(
                 "master_unknown",
                 f"no master named {snapshot.master_name!r} at Sentinel {joined(not_monitoring)}",
-                "Use a name that `redis_ha.sentinel.topology_info` lists, or ask the Sentinels that watch this master.",
+                "Use a name that `redis_ha.sentinel.topology_info` lists, or ask the Sentinels that monitor this master.",
             )
         ]
     return [
         refusal(
             "sentinels_disagree",
             f"Sentinel {joined(not_monitoring)} knows no master named {snapshot.master_name!r}, the others do",
-            "Configure it there (SENTINEL MONITOR), or name only Sentinels that watch this master.",
+            "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master.",
         )
     ]
 
@@ -198,7 +198,7 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
             "them: SENTINEL MONITOR with the address of the master."
         )
     return (
-        "Wait ten seconds and look again with topology_info: the hellos of a failover spread within seconds. If they still disagree, one Sentinel is "
+        "Wait ten seconds and check again with topology_info: the hellos of a failover spread within seconds. If they still disagree, one Sentinel is "
         "cut off from the others: fix its network first."
     )
 
@@ -252,7 +252,7 @@ def check_sentinel_settings(context: CheckContext) -> list[Check]:
     return [
         finding(
             WARNING,
-            "the Sentinels are set differently: " + "; ".join(differing),
+            "the Sentinels are configured differently: " + "; ".join(differing),
             f"SENTINEL SET {context.snapshot.master_name} on those that differ. Sentinels do not pass their settings on.",
         )
     ]

@@ -123,7 +123,7 @@ def check_old_master(context: CheckContext) -> list[Check]:
     if node is None or not node.reachable:
         error, code = (node.error, node.error_code) if node else ("no Sentinel lists it", "")
         check = node_check(context.snapshot, context.old_master, error, code)
-        return [replace(check, detail=f"the old master cannot be asked: {check.detail}")]
+        return [replace(check, detail=f"the old master cannot be queried: {check.detail}")]
     if node.is_master:
         return [
             finding(
@@ -171,7 +171,7 @@ def check_resynchronised(context: CheckContext) -> list[Check]:
     if master is None or before is None:
         return []
     if not before.run_id or before.run_id != master.run_id or before.full_resyncs is None:
-        return [not_known(f"{master.address} was restarted since the baseline, or could not be asked then")]
+        return [not_known(f"{master.address} was restarted since the baseline, or could not be queried then")]
     full, partial = master.sync_counters
     full -= before.full_resyncs
     partial -= before.partial_resyncs or 0

@@ -42,14 +42,14 @@ class Section(NamedTuple):
     rows: dict[str, Row]
 
 
-_LOOK = "Look at this server, and at the deployment with `topology_info`, and run again."
-_LOOK_AT_NODE = "Look at this node and run again."
+_LOOK = "Check this server, and the deployment with `topology_info`, and run again."
+_LOOK_AT_NODE = "Check this node and run again."
 _REPORT = "Report it with `msg`, and run again."
 _REPORT_IN_FULL = (
-    "This is a bug of the module, not a fault of the servers: please report it with this message. Look at the deployment with topology_info, and run"
+    "This is a bug of the module, not a fault of the servers: please report it with this message. Check the deployment with topology_info, and run"
     " again: the next run finishes or undoes what this one has begun."
 )
-_SET_BY_HAND = "Set it by hand, or run again when the node can be asked."
+_SET_BY_HAND = "Set it by hand, or run again when the node is reachable."
 _EQUALISE = "Run the command in `msg`, or add this code to `waivers`."
 _PERMIT = "Grant what `msg` names."
 _NAME_THE_HOST = "Name the host as Sentinel shows it."
@@ -211,7 +211,7 @@ SECTIONS = (
         "refused",
         {
             "expected_master_mismatch": Row("The master is not `expected_master`.", "Find out who moved it."),
-            "target_unknown": Row("`target` is no replica of this master.", "Name one as Sentinel shows it."),
+            "target_unknown": Row("`target` is not a replica of this master.", "Name one as Sentinel shows it."),
             "target_avoided": Row("`target` is on a host to leave.", "Name another."),
             "hosts_unknown": Row("No server is on any of `hosts`, or of `prefer`.", _NAME_THE_HOST),
             "avoid_unknown": Row("No server is on any host of `avoid`.", _NAME_THE_HOST),
@@ -285,7 +285,7 @@ SECTIONS = (
             "news_closed": Row(
                 "`promotion: program` was asked for, and the module cannot publish hellos.",
                 "Fix what `msg` names, or use `promotion: auto`.",
-                "Fix what is named, or leave promotion at auto: then Sentinel promotes, and the write pause is longer.",
+                "Fix the error, or leave promotion at auto: then Sentinel promotes, and the write pause is longer.",
             ),
             "no_lossless_way": Row(
                 "No lossless strategy is left. Always the last of several reasons.", "Fix the others."
@@ -301,7 +301,7 @@ SECTIONS = (
             "another_run": Row(
                 "Another run holds the lock, a connection to the master.",
                 "Wait. If its host is gone, the lock ends after `tcp-keepalive`; `remedy` ends it at once.",
-                "Wait until that run has ended, and look with topology_info before you run again. If the host of that run is gone, the master closes the"
+                "Wait until that run has ended, and check with topology_info before you run again. If the host of that run is gone, the master closes the"
                 " connection by itself after tcp-keepalive (300 s unless it is set; never if it is 0)."
                 " To close it at once, send CLIENT KILL ID {connection} to the master.",
             ),
@@ -310,7 +310,7 @@ SECTIONS = (
             "steering_not_shown": Row(
                 "No Sentinel showed the raised priorities, or a healthy target, in time.",
                 "Check the network between Sentinels and replicas.",
-                "Look at the network between the Sentinels and the replicas, and run again.",
+                "Check the network between the Sentinels and the replicas, and run again.",
             ),
             "too_far": Row(
                 "The servers answer so slowly that [the pause would end too early](protocol.md#if-the-pause-ends-too-early).",
@@ -322,12 +322,12 @@ SECTIONS = (
                 "It is past `not_after`.",
                 "Nothing was moved. Run again in the next window, or with a later `not_after`.",
             ),
-            "interrupted": Row("The run was asked to end.", "Nothing was moved. Run again when it suits."),
-            "master_changed": Row("The master changed meanwhile.", "Look with `topology_info` and run again."),
+            "interrupted": Row("The run was asked to end.", "Nothing was moved. Run again when you are ready."),
+            "master_changed": Row("The master changed meanwhile.", "Check with `topology_info` and run again."),
             "master_silent": Row(
                 "The master may have just died. A failed failover would delay Sentinel's own.",
                 "Wait: Sentinel moves a dead master itself.",
-                "Nothing was begun. Wait: Sentinel itself moves a dead master, some seconds after down-after-milliseconds. Look with topology_info.",
+                "Nothing was started. Wait: Sentinel itself moves a dead master, some seconds after down-after-milliseconds. Check with topology_info.",
             ),
             "failover_started": Row("A Sentinel began a failover.", "Run again: the run joins this failover."),
         },
@@ -339,12 +339,12 @@ SECTIONS = (
             "fence_failed": Row(
                 "Writes could not be paused.",
                 "Look at the master.",
-                "Nothing was moved. Look at this node and run again.",
+                "Nothing was moved. Check this node and run again.",
             ),
             "fence_lost": Row(
                 "The fence could not be renewed.",
                 "Run again.",
-                "Nothing was moved, and a pause ends by itself. Look at this node and run again.",
+                "Nothing was moved, and a pause ends by itself. Check this node and run again.",
             ),
             "fence_lapsed": Row(
                 "The pause [expired before the demotion](protocol.md#if-the-pause-ends-too-early), in the last of three tries.",
@@ -363,7 +363,7 @@ SECTIONS = (
                 "Nothing was lost. The fence did not hold: look for long pauses of this host, raise down-after-milliseconds, or run again at a quieter time.",
             ),
             "demotion_refused": Row(
-                "The master refused to become a replica.", "Nothing was moved; writes go on. Look at this node."
+                "The master refused to become a replica.", "Nothing was moved; writes go on. Check this node."
             ),
             "demotion_not_sent": Row(
                 "The command never reached the master.",
@@ -373,13 +373,13 @@ SECTIONS = (
             "demotion_lost": Row("The command was lost.", "Nothing was moved; writes go on. Run again."),
             "rival_failover": Row(
                 "A Sentinel began a concurrent failover, and has promoted no replica.",
-                "Look with `topology_info`, and run again.",
-                "Nothing was moved by this run. Look with topology_info where that failover led, and run again.",
+                "Check with `topology_info`, and run again.",
+                "Nothing was moved by this run. Check with topology_info where that failover led, and run again.",
             ),
             "trigger_refused": Row(
                 "No Sentinel promoted the replica.",
-                "Look at the Sentinels with `topology_info`.",
-                "Nothing was moved. Look at the Sentinels with topology_info. A Sentinel that had begun a failover begins none by itself for twice"
+                "Check the Sentinels with `topology_info`.",
+                "Nothing was moved. Check the Sentinels with topology_info. A Sentinel that had begun a failover begins none by itself for twice"
                 " failover-timeout.",
             ),
             "joined_failover_failed": Row(
@@ -394,7 +394,7 @@ SECTIONS = (
             "left_to_do": Row(
                 "The master was moved, but a Sentinel or replica has not followed, or a file was not rewritten.",
                 "Fix what `msg` names. A slow replica needs only time.",
-                "Fix what is named; a replica that is only slow needs nothing but time. Look with topology_info.",
+                "Fix the reported problems. If a replica is only slow, wait for it. Check with topology_info.",
             ),
             "repair_left": Row("As above, after the master was moved.", _SET_BY_HAND, code="repair_failed"),
             "master_elsewhere": Row(
@@ -404,8 +404,8 @@ SECTIONS = (
             ),
             "moved_on": Row(
                 "After the move, Sentinel failed over again. There may be two masters, or none.",
-                "Look with `topology_info`, and into the Sentinels' logs.",
-                "Look with topology_info whether one master is left. Find out in the logs of the Sentinels why they failed over."
+                "Check `topology_info` and the Sentinels' logs.",
+                "Check with topology_info whether one master is left. Find out in the logs of the Sentinels why they failed over."
                 " They may have seen {master} as down. Or a SENTINEL FAILOVER came late, perhaps from this run. Run again if the master should be elsewhere.",
             ),
             "rival_won": Row(
@@ -448,7 +448,7 @@ SECTIONS = (
             "fence_left": Row(
                 "Contact was lost with a node that still refuses writes ([repair by hand](troubleshooting.md#repair-by-hand)).",
                 "Run again as soon as it answers.",
-                "Run again as soon as this node can be asked: the run lifts the fence. By hand: CONFIG SET {settings}",
+                "Run again as soon as this node is reachable: the run lifts the fence. By hand: CONFIG SET {settings}",
             ),
             "writes_missing": Row(
                 "After an interrupted run, the replica lacks acknowledged writes, and an unreachable Sentinel may promote it.",
@@ -473,7 +473,7 @@ SECTIONS = (
             "promotion_timeout": Row(
                 "No Sentinel reports a new master within `timeout`.",
                 "Run again: that joins or finishes the failover.",
-                "The failover may still end well. Look with topology_info, and run again: the run joins the failover, or finishes it.",
+                "The failover may still end well. Check with topology_info, and run again: the run joins the failover, or finishes it.",
             ),
             "promotion_in_doubt": Row(
                 "A Sentinel may still promote the replica, or [failed over while the run stalled](protocol.md#if-the-run-stalls);"
@@ -489,7 +489,7 @@ SECTIONS = (
             ),
             "joined_failover_unfinished": Row(
                 "Somebody else's failover outlasted `timeout`.",
-                "That failover may still end. Look with `topology_info` and run again.",
+                "That failover may still end. Check with `topology_info` and run again.",
             ),
         },
     ),
@@ -594,11 +594,11 @@ SECTIONS = (
             "precheck_failed": Row(
                 "A [check](checks.md) failed. Nothing was moved.", "Fix it, or add it to `precheck_waivers`."
             ),
-            "not_confirmed": Row("Nobody typed `yes`. Nothing was moved.", "Run again, or leave out `confirm`."),
+            "not_confirmed": Row("Not confirmed. Nothing was moved.", "Run again, or leave out `confirm`."),
             "vetoed": Row("`failover_before_tasks` failed. Nothing was moved.", "Read their messages."),
             "module_failed": Row(
                 "The module ended without a result.",
-                "Look with `topology_info` where the master is, then run it again.",
+                "Check with `topology_info` where the master is, then run it again.",
             ),
             "postcheck_failed": Row(
                 "The master was moved, and a check failed.", "Fix it, then run `health_check` with `phase=after`."

@@ -35,7 +35,7 @@ DISCOVER = Step(
     "discover", "Query every Sentinel and every node, and subscribe to their events.", _NONE, _NOTHING_CHANGED
 )
 PLAN = Step("plan", "Check every hard requirement, and decide who is promoted and how.", _NONE, _NOTHING_CHANGED)
-LOCK = Step("lock", "Keep a second run of the module away.", _NONE, "the lock ends with the connection")
+LOCK = Step("lock", "Lock out concurrent runs of the module.", _NONE, "the lock ends with the connection")
 REPAIR = Step("repair", "Restore what an interrupted run left.", _NONE, "the next run restores the rest")
 PROBE = Step(
     "probe",
@@ -81,7 +81,7 @@ DEMOTE = Step(
 )
 TRIGGER = Step(
     "trigger",
-    "Tell one Sentinel to fail over: it draws the epoch and leads.",
+    "Tell one Sentinel to fail over: it takes a new epoch and leads.",
     "writes are refused",
     "the leading Sentinel finishes alone, within about 2 s",
 )
@@ -100,7 +100,7 @@ PROMOTE = Step(
 AGREE = Step(
     "agree",
     "Wait until every Sentinel reports the new master.",
-    "clients that ask a Sentinel are led to the new master",
+    "clients that ask a Sentinel get the new master",
     "the Sentinels finish by themselves",
 )
 FOLLOW = Step(

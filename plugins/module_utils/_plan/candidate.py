@@ -177,7 +177,7 @@ def _choose(
             ]
         )
     if not allowed:
-        raise refuse([hidden_check(eligibility, "is shown by no Sentinel, so none can be told to promote it")])
+        raise refuse([hidden_check(eligibility, "is not listed by any Sentinel, so Sentinel cannot promote it")])
     suited, notes = best_suited(snapshot, request, allowed, compared)
     if not suited:
         raise refuse(_why_nobody(snapshot, request, allowed, compared))
@@ -208,7 +208,7 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
             [
                 refusal(
                     "target_unknown",
-                    f"{target} is no replica of {snapshot.master_name}; its replicas are {', '.join(sorted(str(it.address) for it in eligibility))}",
+                    f"{target} is not a replica of {snapshot.master_name}; its replicas are {', '.join(sorted(str(it.address) for it in eligibility))}",
                     "Name a replica as Sentinel shows it (topology_info lists them).",
                 )
             ]
@@ -224,7 +224,7 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
             ]
         )
     if named.hidden:
-        raise refuse([hidden_check([named], "is shown by no Sentinel, so none can be told to promote it")])
+        raise refuse([hidden_check([named], "is not listed by any Sentinel, so Sentinel cannot promote it")])
     if not named.eligible:
         raise refuse(
             [

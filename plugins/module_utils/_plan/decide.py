@@ -140,7 +140,7 @@ def _agreed_master(snapshot: Snapshot, request: Request) -> Address:
                 refusal(
                     "master_unknown",
                     f"no Sentinel reports an address for {request.master_name}",
-                    "Look with topology_info.",
+                    "Check with topology_info.",
                 )
             ]
         )
@@ -156,7 +156,7 @@ def _plan_to_stay(
         RefusedError: The master is not the one that the caller expects, or no server is on a host to leave.
     """
     if request.target is not None and snapshot.same(request.target, old_master):
-        return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, f"{old_master} is the master already"))
+        return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, f"{old_master} is already the master"))
     if request.expected_master is not None and not snapshot.same(request.expected_master, old_master):
         raise refuse([expected_mismatch(f"the master is {old_master}", request.expected_master)])
     _require_known_hosts(snapshot, request)
@@ -194,7 +194,7 @@ def _doubts(snapshot: Snapshot, request: Request, named: Address, repairs: Seque
     if found is not None and not is_lifted:
         return [warning(f"{found.headline}. {found.remedy}".strip()), *doubts]
     if node is not None and not node.reachable:
-        return [f"the Sentinels report {named}, but it could not be asked: {node.error}"]
+        return [f"the Sentinels report {named}, but it could not be queried: {node.error}"]
     return doubts
 
 

@@ -221,10 +221,10 @@ def _steps_of_the_fence(plan: Plan, raised: list[str]) -> list[str]:
         fence = f"refuse writes on {plan.old_master} by min-replicas-to-write"
     waited = ", ".join(str(address) for address in (plan.new_master, *plan.other_candidates))
     return [
-        f"see {waited} reach the master's offset before the fence",
+        f"wait for {waited} to reach the master's offset before the fence",
         *raised,
         fence,
-        f"see {waited} apply everything that {plan.old_master} acknowledged",
+        f"wait for {waited} to apply everything that {plan.old_master} acknowledged",
         *([f"give clients {plan.release.wait_ms} ms to read their last replies"] if plan.release.wait_ms else []),
         f"make {plan.old_master} a replica of {plan.new_master}",
     ]
@@ -233,7 +233,7 @@ def _steps_of_the_fence(plan: Plan, raised: list[str]) -> list[str]:
 def _steps_of_the_promotion(plan: Plan) -> list[str]:
     if plan.promoted and plan.promotion == PromotedBy.MODULE:
         return [
-            f"tell the Sentinels that {plan.new_master} is the master, and see every one report it",
+            f"tell the Sentinels that {plan.new_master} is the master, and wait until all report it",
             *_steps_after(plan),
         ]
     if plan.epoch is not None:
@@ -245,7 +245,7 @@ def _steps_of_the_promotion(plan: Plan) -> list[str]:
     found.append(f"send SENTINEL FAILOVER{word} to one of {', '.join(map(str, plan.leaders))}")
     if plan.promotion == PromotedBy.MODULE:
         found.append(f"make {plan.new_master} the master, and tell the Sentinels")
-    found.append(f"see {plan.new_master} become the master, and every Sentinel report it")
+    found.append(f"wait until {plan.new_master} is the master and every Sentinel reports it")
     return [*found, *_steps_after(plan)]
 
 
@@ -253,4 +253,7 @@ def _steps_after(plan: Plan) -> list[str]:
     demoted = f"rewrite the configuration of {plan.old_master} and close its clients' connections"
     if not plan.rewrites:
         demoted = f"close the connections of the clients of {plan.old_master}"
-    return [*([demoted] if plan.strategy == Strategy.FENCED else []), f"see every replica follow {plan.new_master}"]
+    return [
+        *([demoted] if plan.strategy == Strategy.FENCED else []),
+        f"wait until every replica follows {plan.new_master}",
+    ]

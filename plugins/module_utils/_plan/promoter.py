@@ -72,7 +72,7 @@ def choose_promoter(
         if not closed:
             first = [leader, *(other for other in leaders if other != leader)]
             eligible = tuple(other for other in first if not _closed(snapshot, candidate, other, unsubscribed))
-            return Promoter(PromotedBy.MODULE, f"Sentinel {leader} and the others can be told", eligible)
+            return Promoter(PromotedBy.MODULE, f"the module can notify Sentinel {leader} and the others", eligible)
     return Promoter(PromotedBy.SENTINEL, closed or "no Sentinel is eligible to lead", by_sentinel)
 
 

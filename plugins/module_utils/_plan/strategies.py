@@ -114,7 +114,7 @@ def _automatic(move: Move) -> Strategy:
             *blockers,
             refusal(
                 "no_lossless_way",
-                "no strategy is left that loses nothing, and the master is not down",
+                "no lossless strategy is available, and the master is not down",
                 _instead_of_losing(move.snapshot),
             ),
         ]
@@ -356,7 +356,7 @@ def _require_acceptance(move: Move) -> None:
             [
                 refusal(
                     "master_not_down",
-                    f"the master {address} cannot be asked from here, and no Sentinel majority calls it down; a Sentinel last heard it {heard_ms} ms ago",
+                    f"the master {address} cannot be queried from here, and no Sentinel majority calls it down; a Sentinel last heard it {heard_ms} ms ago",
                     _instead_of_losing(snapshot)
                     + f" To move it sooner, give expected_master; that is accepted once no Sentinel has heard it for {DEAD_AFTER_MS // 1000} s.",
                 )
@@ -374,9 +374,9 @@ def _last_asked_first(snapshot: Snapshot, leaders: list[SentinelView]) -> tuple[
 def _instead_of_losing(snapshot: Snapshot) -> str:
     master = snapshot.node(snapshot.master_address)
     if master is not None and (master.reachable or master.error_code != "unreachable"):
-        return "Fix what is named: the master is up, and SENTINEL FAILOVER alone would throw away what it acknowledges meanwhile."
+        return "Fix the reported problems: the master is up, and with SENTINEL FAILOVER alone acknowledged writes would be lost."
     return (
-        f"If the master is up, make it reachable from here. If it is down, wait, and look with topology_info: "
+        f"If the master is up, make it reachable from here. If it is down, wait, and check with topology_info: "
         f"Sentinel notices that {snapshot.down_after_ms // 1000} s "
         "after the last answer, and then moves the master by itself within some seconds."
     )

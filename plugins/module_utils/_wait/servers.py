@@ -31,7 +31,7 @@ SHOWN = 3
 
 SILENT = "Start it, or make it reachable. What the maintenance did to it is the first thing to look at."
 TIME = "It needs nothing but time. If it stays so, read its log and the master's."
-AGREE = "The Sentinels level that out by themselves within half a minute. If they do not, look with topology_info."
+AGREE = "The Sentinels level that out by themselves within half a minute. If they do not, check with topology_info."
 
 
 @dataclass(frozen=True)

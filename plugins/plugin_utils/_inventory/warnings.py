@@ -43,4 +43,4 @@ def _unasked(kind: str, errors: Mapping[Address, str]) -> str:
     if not failed:
         return ""
     address, error = next(iter(failed.items()))
-    return f"{len(failed)} of {len(errors)} {kind} cannot be asked. {address}: {error.rstrip('.')}."
+    return f"{len(failed)} of {len(errors)} {kind} cannot be queried. {address}: {error.rstrip('.')}."

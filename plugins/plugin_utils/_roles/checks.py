@@ -28,7 +28,9 @@ def waivers_for_a_move(health: Result, waivers: Sequence[str]) -> list[str]:
 def precheck(health: Result, options: Result, before_a_move: bool = False) -> dict[str, Any]:
     """The ``lines`` to show, and the message of the ``failure``, which is empty if the pre-check has passed."""
     waivers = waivers_for_a_move(health, options["waivers"]) if before_a_move else options["waivers"]
-    verdict = _judged(health["checks"], waivers, f"{options['master_name']} is not fit to be moved", before_a_move)
+    verdict = _judged(
+        health["checks"], waivers, f"{options['master_name']} is not ready for a switchover", before_a_move
+    )
     clients = [] if verdict["failure"] else client_lines(read_clients(health.get("clients")))
     return {**verdict, "lines": [*verdict["lines"], *clients]}
 

@@ -40,7 +40,7 @@ def flow(
         "stop": must_stop(plan, stop_on_failure),
         "failure": drain_failure(plan, moved or {}, after or {}) or cause,
         "summary": drain_summary(moved or plan, stay),
-        "postscript": f"These masters were not asked for, and stay on the hosts: {', '.join(stay)}." if stay else "",
+        "postscript": f"These masters were not selected, and stay on the hosts: {', '.join(stay)}." if stay else "",
     }
 
 
@@ -86,9 +86,9 @@ def drain_failure(plan: Result, moved: Result, after: Result) -> str:
         or (row["outcome"] == "refused" and host_part(str(row["old_master"] or "")) in left_hosts)
     ]
     if left:
-        return f"These masters are still, or again, on the hosts to leave: {', '.join(left)}. Look with topology_info and run again."
+        return f"These masters are still, or again, on the hosts to leave: {', '.join(left)}. Check with topology_info and run again."
     if after and _has_failed(after) and after.get("error") != "masters_left":
-        return f"The check afterwards failed: {after.get('msg', 'no result')}"
+        return f"The post-check failed: {after.get('msg', 'no result')}"
     return ""
 
 

@@ -36,7 +36,7 @@ def way_back(seen: Result) -> dict[str, Any]:
         wanted = wanted or dict(read_record(seen.get("state")).masters)
         if not wanted:
             raise RefusalError(
-                "Say in move_back_targets where each master is to be, or in move_back_state_file which file tells it."
+                "Set move_back_targets to the node for each master, or move_back_state_file to the state file of a rolling maintenance."
             )
         for name, address in wanted.items():
             _refuse_unknown_target(name, str(address), masters)
@@ -54,7 +54,7 @@ def way_back(seen: Result) -> dict[str, Any]:
             for name, target in away.items()
         ],
         "lines": [f"{name}: {masters[name]['master']} to {target}" for name, target in sorted(away.items())]
-        or ["every master is where it is to be"],
+        or ["every master is already on its target"],
     }
 
 

@@ -21,14 +21,14 @@ def candidate_lines(planned: Mapping[str, Any], checks: Sequence[Mapping[str, st
     for check in checks:
         words = check["detail"].split(" ", 2)
         if check["name"] == "replica" and len(words) == 3 and words[1] != chosen:
-            lines.append(f"not {words[1]}: {_why_not(words[2])}")
+            lines.append(f"{words[1]} was passed over: {_why_not(words[2])}")
     return lines + [f"note: {note}" for note in planned.get("notes") or ()]
 
 
 def _why_not(said: str) -> str:
     if said.startswith("is not eligible: "):
         return said[len("is not eligible: ") :]
-    return f"it {said}; likeness to the master comes first, then replica-priority, then the master's own version, then what Sentinel itself prefers"
+    return f"it {said}; replicas are ranked by settings that match the master's, then replica-priority, the master's version, and Sentinel's own order"
 
 
 def _write_stop(planned: Mapping[str, Any]) -> str:
@@ -39,4 +39,4 @@ def _write_stop(planned: Mapping[str, Any]) -> str:
 
 
 def _nobody(planned: Mapping[str, Any]) -> str:
-    return f"nobody would be promoted: {planned.get('msg') or 'nothing would be moved'}"
+    return f"no replica would be promoted: {planned.get('msg') or 'nothing would be moved'}"

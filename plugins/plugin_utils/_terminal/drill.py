@@ -14,7 +14,7 @@ from typing import Any
 from .._common.results import Result
 
 PARTS = (
-    ("detected", "the first Sentinel takes the master for down"),
+    ("detected", "the first Sentinel marks the master as down"),
     ("agreed", "the Sentinels agree on that"),
     ("elected", "a Sentinel is elected to lead"),
     ("promoted", "a replica is promoted"),

@@ -44,7 +44,7 @@ def _loss(result: Result) -> str:
     if result.get("lossless") is None or not result.get("lossless_reason"):
         return ""
     if result["lossless"]:
-        return f"none, shown: {result['lossless_reason']}"
+        return f"none, verified: {result['lossless_reason']}"
     return f"NOT RULED OUT: {result['lossless_reason']}"
 
 

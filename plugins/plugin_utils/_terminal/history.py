@@ -23,7 +23,7 @@ MOST_WARNINGS = 10
 def history_lines(moves: Sequence[Result], damage: Sequence[str]) -> list[str]:
     """A header and a row for each move; then a warning for each line of the file that could not be read."""
     header, *rows = _without_empty_ends([HEADER, *map(_row, moves)])
-    return (table(header, rows, indent="") if rows else ["No move is on record."]) + _warnings(damage)
+    return (table(header, rows, indent="") if rows else ["No switchover was recorded."]) + _warnings(damage)
 
 
 def _without_empty_ends(rows: list[tuple[str, ...]]) -> list[tuple[str, ...]]:

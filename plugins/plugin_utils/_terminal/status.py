@@ -22,7 +22,7 @@ HEADER = ("NAME", "MASTER", "IN SYNC", "LAG BYTES", "SENTINELS", "WOULD PROMOTE"
 def status_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
     """The table, and the details below it."""
     if not masters:
-        return ["The Sentinels watch no master."]
+        return ["The Sentinels monitor no master."]
     lines = table(HEADER, [_row(name, row) for name, row in masters.items()], indent="")
     if cordoned := [address for row in masters.values() for address in row["cordoned"]]:
         lines += ["", f"Cordoned: {', '.join(cordoned)}"]
@@ -30,7 +30,7 @@ def status_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
         if row["details"]:
             lines += ["", *_details(name, row["details"])]
     if more := sum(bool(row["findings"]) and not row["details"] for row in masters.values()):
-        lines += ["", f"Not well, and without details here: {more} more. Name one with master_name."]
+        lines += ["", f"Unhealthy masters without details here: {more} more. Name one with master_name."]
     return lines
 
 

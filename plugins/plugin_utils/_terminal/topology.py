@@ -26,7 +26,7 @@ def topology_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
             [_node(node) for node in view["nodes"]],
         )
         lines += table(
-            ("SENTINEL", "NAMES AS MASTER", "EPOCH", "QUORUM", "REPLICAS", "SENTINELS", "STATE"),
+            ("SENTINEL", "REPORTED MASTER", "EPOCH", "QUORUM", "REPLICAS", "SENTINELS", "STATE"),
             [_sentinel(sentinel) for sentinel in view["sentinels"]],
         )
     return lines
@@ -34,7 +34,7 @@ def topology_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
 
 def _node(node: Mapping[str, Any]) -> tuple[str, ...]:
     if node["error"]:
-        return (node["address"], f"cannot be asked: {node['error']}")
+        return (node["address"], f"cannot be queried: {node['error']}")
     replication = node["replication"] or {}
     link_up = replication.get("link_up")
     return (
@@ -51,7 +51,7 @@ def _node(node: Mapping[str, Any]) -> tuple[str, ...]:
 
 def _sentinel(sentinel: Mapping[str, Any]) -> tuple[str, ...]:
     if sentinel["error"]:
-        return (sentinel["address"], f"cannot be asked: {sentinel['error']}")
+        return (sentinel["address"], f"cannot be queried: {sentinel['error']}")
     state = []
     if sentinel["tilt"]:
         state.append("TILT")

@@ -143,7 +143,7 @@ def test_a_job_that_fails_for_a_dead_master_shows_it_and_hands_it_on() -> None:
         master.kill()
         run = workspace.run("status.yml", {"sentinels": small.sentinel_addresses, "fail_on": "critical"})
     assert run.status == "failed"
-    assert f"{master.address}  cannot be asked" in run.stdout
+    assert f"{master.address}  cannot be queried" in run.stdout
     assert run.artifacts["redis_ha_status"] == {
         "masters": {"mymaster": master.address},
         "healthy": [],

@@ -119,7 +119,7 @@ def test_an_address_map_says_where_servers_are_reached(
     assert found.groups["redis_masters"] == {
         f"{node.host}_{node.port}" for node in map(shared.master, ("alpha", "beta"))
     }
-    assert f"1 of 4 nodes cannot be asked. {replica.address}: Connection refused" in found.warnings
+    assert f"1 of 4 nodes cannot be queried. {replica.address}: Connection refused" in found.warnings
     assert found.variables[f"{replica.host}_{replica.port}"]["ansible_host"] == "127.0.0.99"
     assert found.variables[f"10.0.0.2_{sentinel.port}"]["ansible_host"] == sentinel.host
 
@@ -211,8 +211,8 @@ def test_who_cannot_be_asked_is_warned_of_and_does_not_hide_the_rest(
     sentinel.stop()
     try:
         found = listing(workspace, tmp_path, {"sentinels": shared.sentinel_addresses})
-        assert "1 of 3 Sentinels cannot be asked" in found.warnings
-        assert f"1 of 4 nodes cannot be asked. {replica.address}: Connection refused" in found.warnings
+        assert "1 of 3 Sentinels cannot be queried" in found.warnings
+        assert f"1 of 4 nodes cannot be queried. {replica.address}: Connection refused" in found.warnings
         assert found.groups["redis_replicas_of_alpha"] == {replica.host}
         assert found.groups["redis_master_of_alpha"] == {shared.master("alpha").host}
     finally:

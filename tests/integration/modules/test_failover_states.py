@@ -312,7 +312,7 @@ def test_a_host_that_is_far_away_leaves_the_promotion_to_sentinel(deployment: De
         refused, result = move(1000), move(5000)
     assert (refused["outcome"], refused["error"], refused["fenced_at"]) == ("refused", "too_far", None), str(refused)
     assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "sentinel"), str(result)
-    assert "this host is far away" in result["promotion_reason"]
+    assert "this host's latency is too high" in result["promotion_reason"]
     assert deployment.master().address == target
     assert not any("made a second move" in note for note in result["notes"])
 

@@ -360,7 +360,7 @@ def test_a_replica_lags(sick: Deployment) -> None:
         assert "Wait until it has caught up, or raise max_lag_bytes." in told(result, "replica")
         result = look_at(sick, "after")
         assert wrong(result) == {"replica_follows": "critical", "no_pause": "critical"}
-        assert f"{replica.address} stands still at offset" in told(result, "replica_follows")
+        assert f"{replica.address} is stuck at offset" in told(result, "replica_follows")
     finally:
         replica.command("CLIENT", "UNPAUSE")
 

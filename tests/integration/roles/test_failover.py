@@ -419,7 +419,7 @@ def test_a_failed_precheck_ends_it_and_is_reported(deployment: Deployment, works
     old = deployment.master()
     run = workspace.run("failover.yml", answers(deployment, precheck_min_fit_replicas=3, precheck_patience=0))
     assert run.status == "failed"
-    assert run.message.startswith("mymaster is not fit to be moved")
+    assert run.message.startswith("mymaster is not ready for a switchover")
     assert deployment.master() is old
     assert (summary(run)["outcome"], summary(run)["error"]) == ("refused", "precheck_failed")
     assert "fit_replicas" in report_of(run)
@@ -514,7 +514,7 @@ def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
     assert run.result("Move the master")["outcome"] == "incomplete"
     assert (summary(run)["outcome"], summary(run)["error"]) == ("switched", None)
     assert slow.command("CONFIG", "GET", "replica-priority")[1] == "100"
-    assert "The check afterwards found it done" in report_of(run)
+    assert "The post-check found it done" in report_of(run)
     deployment.wait_ready(60)
 
 

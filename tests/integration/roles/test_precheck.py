@@ -73,7 +73,7 @@ def test_everything_that_fails_is_told_at_once_and_can_be_waived_by_name(
     refused = workspace.run("precheck.yml", wanted)
     assert refused.status == "failed"
     told = " ".join(refused.message.split())
-    assert told.startswith("mymaster is not fit to be moved: 2 of ")
+    assert told.startswith("mymaster is not ready for a switchover: 2 of ")
     assert (
         f"FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are wanted; Sentinel {broken.sentinels[2].address}"
         in told

@@ -103,7 +103,7 @@ def test_a_drain_avoids_hosts_and_only_an_explicit_name_narrows_it(two_masters, 
     run = workspace.run("drain.yml", {**answers, "master_name": second}, inventory=named)
     assert run.succeeded, run.stdout
     assert (places(two_masters)[first], host_of(places(two_masters)[second])) == (before[first], wanted)
-    assert f"These masters were not asked for, and stay on the hosts: {first}." in run.stdout
+    assert f"These masters were not selected, and stay on the hosts: {first}." in run.stdout
 
 
 def asking_for_a_change(playbook, deployment, tmp_path):

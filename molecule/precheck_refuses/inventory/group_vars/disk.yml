@@ -11,7 +11,7 @@ states:
       disk-2: rm /etc/redis/filler
     check_config_writable: true
     said: >-
-      mymaster is not fit to be moved: 2 of N checks failed.
+      mymaster is not ready for a switchover: 2 of N checks failed.
       FAILED sentinel_config_writable: Sentinel {{ sentinels[1] }} cannot save its configuration: ERR Failed to save config file. Check server logs.
       What to do: Look for a full disk, and at the owner and the permissions of its file and of the folder, which it must be able to write to.
       Until it can save, it forgets at a restart which node is the master.
@@ -28,7 +28,7 @@ states:
       disk-2: "{{ sees_down | format(1) }}"
       disk-3: "{{ sees_down | format(2) }}"
     said: >-
-      mymaster is not fit to be moved: 5 of N checks failed.
+      mymaster is not ready for a switchover: 5 of N checks failed.
       FAILED quorum: {{ no_quorum | format(sentinels[2]) }}
       What to do: {{ remedies.no_quorum }}
       FAILED known_sentinels: Sentinel {{ sentinels[0] }} does not reach Sentinel {{ sentinels[2] }} (s_down), which answers here
@@ -49,7 +49,7 @@ states:
       disk-3: "{{ sees_down | format(1) }}"
     min_fit_replicas: 2
     said: >-
-      mymaster is not fit to be moved: 2 of N checks failed.
+      mymaster is not ready for a switchover: 2 of N checks failed.
       FAILED master_seen: Sentinel {{ sentinels[2] }} sees the master {{ nodes[0] }} as s_down
       What to do: {{ remedies.master_seen }}
       FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted

@@ -11,7 +11,7 @@ states:
       far-2: "{{ sees_down | format(2) }}"
     min_fit_replicas: 2
     said: >-
-      mymaster is not fit to be moved: 2 of N checks failed.
+      mymaster is not ready for a switchover: 2 of N checks failed.
       FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are wanted; Sentinel {{ sentinels[2] }}: no connection in time
       What to do: {{ remedies.sentinels_missing }}
       FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted ({{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave);
@@ -26,7 +26,7 @@ states:
       far-2: "{{ sees_down | format(2) }}"
       far-3: "{{ sees_down | format(4) }}"
     said: >-
-      mymaster is not fit to be moved: 7 of N checks failed.
+      mymaster is not ready for a switchover: 7 of N checks failed.
       FAILED master_seen: Sentinel {{ sentinels[2] }} sees the master {{ nodes[0] }} as s_down
       What to do: {{ remedies.master_seen }}
       FAILED quorum: {{ no_quorum | format(sentinels[2]) }} (it sees the master down, but others reach it)
@@ -55,8 +55,8 @@ states:
     connect_timeout: 20
     max_lag_bytes: 100000
     said: >-
-      mymaster is not fit to be moved: 1 of N checks failed.
+      mymaster is not ready for a switchover: 1 of N checks failed.
       FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is wanted
       ({{ nodes[1] }}: it is N bytes behind the master, 100000 are allowed;
       {{ nodes[2] }}: it is N bytes behind the master, 100000 are allowed)
-      What to do: Wait until it has caught up, or raise max_lag_bytes. If it stands still, look for a pause (CLIENT UNPAUSE) or a slow command.
+      What to do: Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, look for a pause (CLIENT UNPAUSE) or a slow command.

@@ -12,7 +12,7 @@ states:
     noticed:
       lost-1: "{{ sees_down | format(4) }}"
     said: >-
-      mymaster is not fit to be moved: 3 of N checks failed.
+      mymaster is not ready for a switchover: 3 of N checks failed.
       FAILED sentinels_reachable: 1 of the 3 known Sentinels answer, 3 are wanted; Sentinel {{ sentinels[1] }}: no connection in time;
       Sentinel {{ sentinels[2] }}: no connection in time
       What to do: {{ remedies.sentinels_missing }}
@@ -27,7 +27,7 @@ states:
       lost-3: "{{ dropped | format(peer=controller_address, only='-p tcp -m multiport --ports 6379') }}"
     min_fit_replicas: 2
     said: >-
-      mymaster is not fit to be moved: 1 of N checks failed.
+      mymaster is not ready for a switchover: 1 of N checks failed.
       FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted
       ({{ nodes[2] }}: it cannot be reached from here (no connection in time), but another server hears it)
       What to do: {{ remedies.heard }}

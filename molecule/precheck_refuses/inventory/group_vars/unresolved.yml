@@ -13,7 +13,7 @@ states:
     broken: {}
     address_map: {}
     said: >-
-      mymaster is not fit to be moved: 2 of N checks failed.
+      mymaster is not ready for a switchover: 2 of N checks failed.
       FAILED master_role: The master unresolved-1:6379 cannot be reached from here
       (the name cannot be resolved: Name or service not known), but another server hears it
       What to do: {{ remedies.master_unreachable }}
@@ -25,7 +25,7 @@ states:
     broken:
       unresolved-1: "{{ dropped | format(peer=controller_address, only='-p tcp -m multiport --ports 6379') }}"
     said: >-
-      mymaster is not fit to be moved: 1 of N checks failed.
+      mymaster is not ready for a switchover: 1 of N checks failed.
       FAILED master_role: The master unresolved-1:6379 cannot be reached from here
       (no connection in time), but another server hears it
       What to do: {{ remedies.master_unreachable }}
@@ -33,6 +33,6 @@ states:
     broken:
       unresolved-2: "{{ dropped | format(peer=controller_address, only='-p tcp -m multiport --ports 26379') }}"
     said: >-
-      mymaster is not fit to be moved: 1 of N checks failed.
+      mymaster is not ready for a switchover: 1 of N checks failed.
       FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are wanted; Sentinel {{ sentinels[1] }}: no connection in time
       What to do: {{ remedies.sentinels_missing }}

@@ -86,7 +86,7 @@ def poll_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
     _ask_sentinels_about_nodes(run, master, waiting)
     for address, answer in answers.items():
         if isinstance(answer, ServerError):
-            waiting.states[address] = f"it cannot be asked: {answer.message}"
+            waiting.states[address] = f"it cannot be queried: {answer.message}"
             waiting.dead.add(address)
             continue
         if answer.sync_in_progress:
@@ -126,10 +126,10 @@ def _ask_sentinels_about_nodes(run: Run, master: Address, waiting: NodeStates) -
         if any(row.link_up and not row.down and run.same_now(row.master, master) for row in rows):
             waiting.states[address] = ""
         elif rows and all("s_down" in row.flags for row in rows):
-            waiting.states[address] = "it cannot be asked from here, and the Sentinels see it down"
+            waiting.states[address] = "it cannot be queried from here, and the Sentinels see it down"
             waiting.dead.add(address)
         else:
-            waiting.states[address] = "it cannot be asked from here, and no Sentinel shows that it follows"
+            waiting.states[address] = "it cannot be queried from here, and no Sentinel shows that it follows"
 
 
 def notice_silence(run: Run, master: Address, waiting: NodeStates, poll: SentinelPoll) -> None:

@@ -53,7 +53,7 @@ def check_during_trigger(run: Run, plan: Plan, leader: Address, checks: TriggerC
     checks.poll, answers = poll_and_query(run, poll_messages(run, others), {replica: question})
     run_id = answers[replica]
     if isinstance(run_id, ServerError):
-        checks.ineligible = f"{replica} could not be asked before its promotion"
+        checks.ineligible = f"{replica} could not be queried before its promotion"
     else:
         checks.ineligible = f"{replica} has restarted" if run_id != run.run_id_of(replica) else ""
 

@@ -70,4 +70,4 @@ def lock_new_master(run: Run, master: Address) -> None:
     try:
         run.pool.lock(master).set_name(LOCK_NAME)
     except ServerError as error:
-        run.note(f"a second run is not kept away from {master} ({error.message})")
+        run.note(f"a concurrent run cannot be locked out of {master} ({error.message})")

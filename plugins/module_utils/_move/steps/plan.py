@@ -44,7 +44,7 @@ def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
     """The same plan, or one in which Sentinel promotes, because this host is too far away to do it in time."""
     if is_near(run, plan):
         return plan
-    why = f"this host is far away: it could not promote and tell the leader within {PROMOTION_BUDGET_MS:g} ms"
+    why = f"this host's latency is too high: it could not promote and tell the leader within {PROMOTION_BUDGET_MS:g} ms"
     try:
         other = decide(run.snapshot, replace(run.request, promotion=PromotedBy.SENTINEL), run.unsubscribed or ())
     except RefusedError as refused:

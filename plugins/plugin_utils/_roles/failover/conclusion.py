@@ -107,19 +107,19 @@ def _verdict(stage: str, results: TaskResults, result: Result) -> dict[str, Any]
         else {**CRASH, "changed": False, "outcome": "refused", "phase": "plan"},
         "confirm": _refused("confirm", "not_confirmed", "Run it again and type yes, or run it without confirm."),
         "before": _refused(
-            "before", _invalid(results) or "vetoed", "Look at what failover_before_tasks says, and run it again."
+            "before", _invalid(results) or "vetoed", "Check the output of failover_before_tasks, and run it again."
         ),
         "failover": {} if result.get("outcome") else CRASH,
         "postcheck": {
             "outcome": "incomplete" if result.get("outcome") == "switched" else result.get("outcome", "unknown"),
             "phase": "postcheck",
             "error": result.get("error") or "postcheck_failed",
-            "remedy": "Fix what is named, then run the check afterwards again; a replica that is only slow needs nothing but time.",
+            "remedy": "Fix the reported problems, then rerun the post-check. If a replica is only slow, wait for it.",
         },
         "after": {
             "phase": "after",
             "error": "after_tasks_failed",
-            "remedy": "The master is where it should be. Look at what failover_after_tasks says, and do by hand what they were to do.",
+            "remedy": "The master is where it should be. Check the output of failover_after_tasks, and complete those tasks by hand.",
         },
     }[stage]
 
@@ -139,9 +139,7 @@ def _in_time_after_all(result: Result, restore: Result) -> dict[str, Any]:
         row if row.get("excused") else {**row, "following": True, "detail": "follows, after some time"}
         for row in result.get("replicas", ())
     ]
-    note = (
-        f"the module ran out of time with something left to do: {result.get('msg')} The check afterwards found it done"
-    )
+    note = f"the module ran out of time with something left to do: {result.get('msg')} The post-check found it done"
     return {
         "outcome": "switched",
         "error": None,

@@ -181,10 +181,10 @@ def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], fou
     )
     where = "by its name, its ansible_host or its redis_ha_address"
     if not chosen:
-        raise RefusalError(f"No host of the inventory carries a server that the Sentinels know, {where}.")
+        raise RefusalError(f"No host of the inventory runs a server that the Sentinels know, {where}.")
     for host in chosen:
         if not any(group.touched_by([host]) for group in found):
-            raise RefusalError(f"{host} carries no server that the Sentinels know, {where}.")
+            raise RefusalError(f"{host} runs no server that the Sentinels know, {where}.")
     return chosen
 
 
@@ -201,18 +201,18 @@ def why_not(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: i
         if not group.touched_by(batch):
             continue
         if not group.master:
-            return f"{together} cannot be taken away: the Sentinels do not report one master of {group.name}."
+            return f"{together} cannot be taken down: the Sentinels do not report one master of {group.name}."
         if lost := [node.address for node in group.nodes if not node.host]:
             # Such a node may be on one of these hosts, and may be the master.
             return (
-                f"{together} cannot be taken away: the inventory has no host for {', '.join(lost)} of {group.name}. "
+                f"{together} cannot be taken down: the inventory has no host for {', '.join(lost)} of {group.name}. "
                 "Set redis_ha_address for the host that it is on, or add that host."
             )
         if len({node.host for node in group.on(batch)}) > 1:
-            return f"{together} cannot be taken away together: each of them has a node of {group.name}."
+            return f"{together} cannot be taken down together: each of them has a node of {group.name}."
         reason = _too_few_sentinels(group, batch) or _too_few_replicas(group, batch, min_replicas)
         if reason:
-            return f"{together} cannot be taken away: {reason}"
+            return f"{together} cannot be taken down: {reason}"
     return ""
 
 

@@ -48,7 +48,7 @@ def plan(seen: Result) -> dict[str, Any]:
     try:
         if not seen.get("maintenance"):
             raise RefusalError(
-                "Say in rolling_maintenance_tasks what is to be done: restart, reboot, upgrade, or a file of tasks of your own."
+                "Set rolling_maintenance_tasks to restart, reboot, upgrade, or the path of your own task file."
             )
         if missing := seen.get("missing"):
             raise RefusalError(" ".join(missing))

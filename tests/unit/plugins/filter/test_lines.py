@@ -68,7 +68,7 @@ def test_a_topology_is_two_tables_for_each_master() -> None:
     assert [row.split()[0] for row in sentinels] == [str(L0), str(L1), str(L2)]
     assert sentinels[0].endswith(" ok")
     assert sentinels[1].endswith(" TILT")
-    assert sentinels[2].endswith("cannot be asked: Connection refused")
+    assert sentinels[2].endswith("cannot be queried: Connection refused")
 
 
 def test_a_master_on_which_nobody_agrees() -> None:

@@ -51,7 +51,7 @@ CASES = [
     ),
     ineligible(
         "refuses our login",
-        "it cannot be asked: it refuses the login",
+        "it cannot be queried: it refuses the login",
         "Set redis_username and redis_password to a user that this server accepts, or leave them out if it requires no login.",
         nodes=nodes(unreachable(R, "auth", "it refuses the login")),
     ),
@@ -94,7 +94,7 @@ CASES = [
     ineligible(
         "lagging",
         "it is 20971520 bytes behind the master, 10485760 are allowed",
-        "Wait until it has caught up, or raise max_lag_bytes. If it stands still, look for a pause (CLIENT UNPAUSE) or a slow command.",
+        "Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, look for a pause (CLIENT UNPAUSE) or a slow command.",
         nodes=nodes(master_node(link={"offset": 20_972_520}), replica_node(S, link={"applied_offset": 20_972_520})),
     ),
     ineligible(
@@ -125,7 +125,7 @@ CASES = [
     ineligible(
         "not hearing from the master",
         "it has heard nothing from the master for 31 s",
-        "Look at the network between it and the master, and at the master's load.",
+        "Check the network between it and the master, and the master's load.",
         **own_reply(info={"loading": "0", "master_last_io_seconds_ago": "31"}),
     ),
     ineligible(
@@ -152,7 +152,7 @@ CASES = [
     ),
     reserved(
         "writable",
-        "it says replica-read-only no: it may hold what the master does not",
+        "it has replica-read-only no: it may hold what the master does not",
         "CONFIG SET replica-read-only yes on it, and see that nobody wrote to it.",
         **own_reply(link={"read_only": False}),
     ),
@@ -194,12 +194,12 @@ CASES = [
     reserved(
         "newer",
         "it runs valkey 9.1.2, the master redis 7.0.15",
-        "This is right during an upgrade. Upgrade the others soon: they may be unable to read a full synchronisation of a newer version.",
+        "This is normal during an upgrade. Upgrade the others soon: they may be unable to read a full synchronisation of a newer version.",
         **own_reply(product="valkey", version=(9, 1, 2), compatible_version=(7, 2, 4)),
     ),
     reserved(
         "hidden from applications",
-        "it says replica-announced no: applications do not see it",
+        "it has replica-announced no: applications do not see it",
         "CONFIG SET replica-announced yes on it, or set its replica-priority to 0.",
         **seen_by_sentinel(announced=False),
     ),

@@ -41,7 +41,7 @@ SPLIT = {"replid": "b" * 40, "replid2": "a" * 40, "second_offset": 901}
         ([replica_node(R, link={**DOWN, "master": R, "replid": "c" * 40}, info=DATA)], "follows_another", "itself"),
         ([master_node(R, link=SPLIT, info=DATA)], "second_master", "is a second master"),
         ([master_node(R, link={"replid": "c" * 40}, info=DATA)], "foreign", "another deployment"),
-        ([unreachable(R, "auth", "WRONGPASS")], "no_access", "cannot be asked: WRONGPASS"),
+        ([unreachable(R, "auth", "WRONGPASS")], "no_access", "cannot be queried: WRONGPASS"),
         ([unreachable(R)], "unreachable", "but Sentinel 10.0.0.1:26379 hears it"),
     ],
 )

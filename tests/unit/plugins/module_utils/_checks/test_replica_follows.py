@@ -101,8 +101,8 @@ CASES = [
             later={S: replication(applied_offset=1250), R: replication(offset=1400)},
         ),
         status="critical",
-        details=("10.0.0.3:6379 stands still at offset 1250, the master was at 1300",),
-        remedy="Wait until it has caught up, or raise max_lag_bytes. If it stands still, look for a pause (CLIENT UNPAUSE) or a slow command.",
+        details=("10.0.0.3:6379 is stuck at offset 1250, the master was at 1300",),
+        remedy="Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, look for a pause (CLIENT UNPAUSE) or a slow command.",
     ),
     case_after(
         id="behind, and moving",
@@ -127,7 +127,7 @@ CASES = [
         ),
         status="critical",
         details=("10.0.0.3:6379 is 50 bytes behind the master, 49 are allowed",),
-        remedy="Wait until it has caught up, or raise max_lag_bytes. If it stands still, look for a pause (CLIENT UNPAUSE) or a slow command.",
+        remedy="Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, look for a pause (CLIENT UNPAUSE) or a slow command.",
     ),
     case_after(
         id="nobody",

@@ -133,7 +133,7 @@ CASES = [
             "the Sentinels disagree: 10.0.0.1:26379 says 10.0.0.1:6379 of epoch 1; 10.0.0.2:26379 says 10.0.0.1:6379 of epoch 7; "
             "10.0.0.3:26379 says 10.0.0.1:6379 of epoch 1",
         ),
-        "Wait ten seconds and look again with topology_info: the hellos of a failover spread within seconds. If they still disagree, one Sentinel is cut off "
+        "Wait ten seconds and check again with topology_info: the hellos of a failover spread within seconds. If they still disagree, one Sentinel is cut off "
         "from the others: fix its network first.",
     ),
     Case(
@@ -142,7 +142,7 @@ CASES = [
         before(with_view(1, master=None, current=None)),
         "critical",
         ("Sentinel 10.0.0.2:26379 knows no master named 'mymaster', the others do",),
-        "Configure it there (SENTINEL MONITOR), or name only Sentinels that watch this master.",
+        "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master.",
     ),
     Case(
         "disagreement while a failover goes on",
@@ -184,7 +184,7 @@ CASES = [
         before(with_view(2, master=master_entry(down_after_ms=30000, quorum=1))),
         "warning",
         (
-            "the Sentinels are set differently: quorum is 2 at 10.0.0.1:26379, 2 at 10.0.0.2:26379, 1 at 10.0.0.3:26379; down-after-milliseconds is "
+            "the Sentinels are configured differently: quorum is 2 at 10.0.0.1:26379, 2 at 10.0.0.2:26379, 1 at 10.0.0.3:26379; down-after-milliseconds is "
             "5000 at 10.0.0.1:26379, 5000 at 10.0.0.2:26379, 30000 at 10.0.0.3:26379",
         ),
         "SENTINEL SET mymaster on those that differ. Sentinels do not pass their settings on.",

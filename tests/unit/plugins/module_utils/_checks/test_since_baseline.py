@@ -141,14 +141,14 @@ CASES = [
         name="old_master",
         context=after(nodes=nodes_after(unreachable(OM))),
         status="critical",
-        details=("the old master cannot be asked: node 10.0.0.1:6379: Connection refused",),
+        details=("the old master cannot be queried: node 10.0.0.1:6379: Connection refused",),
     ),
     case_after(
         id="forgotten",
         name="old_master",
         context=after(nodes=nodes_after()[1:]),
         status="critical",
-        details=("the old master cannot be asked: node 10.0.0.1:6379: no Sentinel lists it",),
+        details=("the old master cannot be queried: node 10.0.0.1:6379: no Sentinel lists it",),
     ),
     case_after(
         id="partial",
@@ -170,7 +170,7 @@ CASES = [
         name="resynchronised",
         context=after(nodes=nodes_after(new_master(run_id="f" * 40))),
         status="ok",
-        details=("not known: 10.0.0.2:6379 was restarted since the baseline, or could not be asked then",),
+        details=("not known: 10.0.0.2:6379 was restarted since the baseline, or could not be queried then",),
     ),
     case_after(
         id="restored",

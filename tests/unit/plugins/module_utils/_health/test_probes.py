@@ -361,7 +361,7 @@ def test_an_error_after_the_login_is_no_failed_login(pool: ProbedFleet) -> None:
     pool.login = lambda _leader, _access: NOT_PERMITTED
     pool.servers[R] = None
     found = try_logins(pool, [OM], [R, S])
-    assert found == {(OM, R): "", (OM, S): ""}, "what it may send there cannot be asked of R, and that is no failure"
+    assert found == {(OM, R): "", (OM, S): ""}, "what it may send there cannot be queried of R, and that is no failure"
 
 
 def test_settings_that_may_not_be_read_tell_nothing(pool: ProbedFleet) -> None:
@@ -421,7 +421,7 @@ def test_a_master_that_goes_back_has_no_negative_rate(pool: ProbedFleet) -> None
     assert evidence(pool, moving_soon=False).write_rate_bytes_s == 0
 
 
-@pytest.mark.parametrize("master", [unreachable(OM), replica_node(OM)], ids=["cannot be asked", "is none"])
+@pytest.mark.parametrize("master", [unreachable(OM), replica_node(OM)], ids=["cannot be queried", "is none"])
 def test_without_a_master_there_is_no_second_look(pool: ProbedFleet, master: NodeView) -> None:
     found = evidence(pool, seen_with(master), moving_soon=False)
     assert (found.later, found.write_rate_bytes_s) == ({}, None)

@@ -98,11 +98,11 @@ AFTER_ONE_FAILOVER = master_node(link={"replid": B, "replid2": A, "second_offset
         pytest.param([master({"replid": F}, EMPTY)], id="a node that was started without replicaof, and empty"),
         pytest.param([replica({"replid": F, "link_up": False, "master": ELSEWHERE}, EMPTY)], id="empty and cut off"),
         pytest.param([replica({"replid": F, "master": ELSEWHERE}, {"loading": "1"})], id="it loads its data"),
-        pytest.param([unreachable(S2)], id="it cannot be asked"),
+        pytest.param([unreachable(S2)], id="it cannot be queried"),
         pytest.param([master({"replid": F, "replid2": A})], id="a replica that somebody has promoted"),
-        pytest.param([unreachable(OM), replica({"replid": F})], id="the master cannot be asked, it follows it"),
+        pytest.param([unreachable(OM), replica({"replid": F})], id="the master cannot be queried, it follows it"),
         pytest.param(
-            [unreachable(OM), replica({"master": ELSEWHERE})], id="the master cannot be asked, it has the history"
+            [unreachable(OM), replica({"master": ELSEWHERE})], id="the master cannot be queried, it has the history"
         ),
         pytest.param(
             [unreachable(OM), unreachable(R), unreachable(S), replica({"master": ELSEWHERE})], id="nobody can be"
@@ -129,7 +129,7 @@ def test_what_is_ours(nodes: list[NodeView]) -> None:
             [AFTER_ONE_FAILOVER, replica({"replid": A, "master": ELSEWHERE})],
             id="a replica of what ours was copied from",
         ),
-        pytest.param([unreachable(OM), replica({"replid": F, "master": ELSEWHERE})], id="the master cannot be asked"),
+        pytest.param([unreachable(OM), replica({"replid": F, "master": ELSEWHERE})], id="the master cannot be queried"),
     ],
 )
 def test_what_is_foreign(nodes: list[NodeView]) -> None:
@@ -347,7 +347,7 @@ def test_a_hidden_replica_in_sync_is_waited_for_and_never_overridden(priority: i
 @pytest.mark.parametrize(
     "node",
     [unreachable(S2), replica_node(S2, link={"link_up": False}), replica_node(S2, link={"sync_in_progress": True})],
-    ids=["cannot be asked", "link down", "synchronises"],
+    ids=["cannot be queried", "link down", "synchronises"],
 )
 def test_a_hidden_replica_that_is_behind_is_a_reason_to_refuse(node: NodeView) -> None:
     with pytest.raises(RefusedError) as refused:

@@ -114,7 +114,7 @@ def test_the_leader_stalls_between_its_trigger_and_the_hello() -> None:
     ("fault", "reason"),
     [
         (Fault("stall", TRIGGER, L0, delay_s=0.15), "this host did not promote within 100 ms of the trigger"),
-        (Fault("lose_before", "INFO server", R, alone=True, times=2), f"{R} could not be asked before its promotion"),
+        (Fault("lose_before", "INFO server", R, alone=True, times=2), f"{R} could not be queried before its promotion"),
         (Fault("lose_before", NEW_MASTER_HELLO, L0), f"Sentinel {L0} did not accept the hello"),
     ],
     ids=["slow", "silent replica", "lost hello"],

@@ -394,7 +394,7 @@ def test_a_run_that_joins_does_not_wait_its_whole_timeout_for_an_old_master_that
     began_s = world.now_s
     result = run(world)
     assert (result["outcome"], result["error"]) == ("incomplete", "left_to_do")
-    assert f"{OM}: it cannot be asked from here, and the Sentinels see it down" in result["msg"]
+    assert f"{OM}: it cannot be queried from here, and the Sentinels see it down" in result["msg"]
     assert world.now_s - began_s < 10.0
 
 
@@ -844,7 +844,7 @@ def test_a_dead_master_is_moved_plainly_and_the_loss_is_not_denied() -> None:
     result = run(world)
     assert (result["strategy"], result["lossless"]) == ("plain", False)
     assert masters(world) in ([R], [S])
-    assert "could not be asked" in result["lossless_reason"]
+    assert "could not be queried" in result["lossless_reason"]
 
 
 @pytest.mark.parametrize("leftover", ["steering", "fence"])
@@ -1932,7 +1932,7 @@ def test_who_promotes_depends_on_how_far_away_the_sentinels_are(round_trip_s: fl
     assert (result["outcome"], result["promotion"], result["lossless"]) == ("switched", promotion, True)
     assert masters(world) == [R]
     assert not [note for note in result["notes"] if "made a second move" in note], "writes are paused once"
-    assert ("this host is far away" in result["promotion_reason"]) == (promotion == "sentinel")
+    assert ("this host's latency is too high" in result["promotion_reason"]) == (promotion == "sentinel")
 
 
 def test_a_caller_who_wants_the_module_to_promote_gets_that_from_far_away_too() -> None:
@@ -1975,4 +1975,4 @@ def test_a_far_away_host_that_may_not_raise_priorities_promotes_all_the_same() -
     world.faults.append(Fault("refuse", "CONFIG SET replica-priority", error="NOPERM no permission", times=99))
     result = run(world, target=R)
     assert (result["outcome"], result["lossless"], masters(world)) == ("switched", True, [R]), result
-    assert any("this host is far away" in note for note in result["notes"])
+    assert any("this host's latency is too high" in note for note in result["notes"])

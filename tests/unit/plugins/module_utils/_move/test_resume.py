@@ -57,7 +57,7 @@ def test_every_sentinel_is_told_and_none_leads_a_failover(seed: int) -> None:
     result = run(world)
     assert not world.sent(TRIGGER)
     assert result["leader"] is None
-    assert result["plan"]["steps"][0] == f"tell the Sentinels that {R} is the master, and see every one report it"
+    assert result["plan"]["steps"][0] == f"tell the Sentinels that {R} is the master, and wait until all report it"
     assert_told(world, result)
 
 

@@ -66,7 +66,9 @@ def test_a_dead_replica_is_known_and_not_in_sync() -> None:
 def test_nobody_would_be_promoted_if_the_master_could_not_log_in_there() -> None:
     result = status_result({"m": examined(snapshot(), logins={(OM, R): "WRONGPASS"})}, False, "never")
     assert result["masters"]["m"]["would_promote"] is None
-    assert any("nobody would be promoted" in line and "WRONGPASS" in line for line in status_lines(result["masters"]))
+    assert any(
+        "no replica would be promoted" in line and "WRONGPASS" in line for line in status_lines(result["masters"])
+    )
 
 
 def test_only_the_five_worst_get_details() -> None:

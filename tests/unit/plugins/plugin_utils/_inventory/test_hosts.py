@@ -195,7 +195,7 @@ def test_who_cannot_be_asked_is_there_and_warned_of_in_one_line() -> None:
         None,
         None,
     )
-    assert warnings({NAME: shown}) == [f"2 of 3 nodes cannot be asked. {R}: Connection refused."]
+    assert warnings({NAME: shown}) == [f"2 of 3 nodes cannot be queried. {R}: Connection refused."]
 
 
 def test_a_healthy_deployment_is_worth_no_warning() -> None:

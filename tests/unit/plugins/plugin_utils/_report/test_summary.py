@@ -80,7 +80,7 @@ HEADLINES = {
     ),
     "refused": (
         "attention",
-        "orders was not moved; nothing was tried: 192.0.2.99:6379 is no replica of orders; "
+        "orders was not moved; nothing was tried: 192.0.2.99:6379 is not a replica of orders; "
         f"its replicas are {NEW}, {OTHER}.",
     ),
     "unchanged": ("neutral", f"There was nothing to do: orders was not moved, its master is {OLD}."),
@@ -206,7 +206,7 @@ def test_where_nothing_was_run_the_checks_before_say_why() -> None:
 
 
 def test_what_the_role_failover_makes_of_checks_that_fail_before() -> None:
-    told = "orders is not fit to be moved: 1 of 6 checks failed. quorum: Fix quorum."
+    told = "orders is not ready for a switchover: 1 of 6 checks failed. quorum: Fix quorum."
     stopped = {**REFUSED, "error": "precheck_failed", "msg": told, "seen": {}, "remedy": "Fix what has failed."}
     said = summary(stopped, checks("quorum"), failure=told)
     assert said.headline == "orders was not moved; nothing was tried: the checks before found 1 problem."

@@ -141,18 +141,18 @@ RUN_AGAIN = "Run it again: the run finishes what was begun, and moves the rest."
             PLANNED,
             MOVED,
             PLANNED,
-            "These masters are still, or again, on the hosts to leave: a. Look with topology_info and run again.",
+            "These masters are still, or again, on the hosts to leave: a. Check with topology_info and run again.",
         ),
         # Sentinel has moved it back, and no replica is left that could take over.
         (
             PLANNED,
             MOVED,
             result(master("a", "refused"), error="masters_left"),
-            "These masters are still, or again, on the hosts to leave: a. Look with topology_info and run again.",
+            "These masters are still, or again, on the hosts to leave: a. Check with topology_info and run again.",
         ),
         # A master on another host that cannot be moved now is in nobody's way.
         (PLANNED, MOVED, result(master("a", "refused", old_master=f"{B}:6379"), error="masters_left"), ""),
-        (PLANNED, MOVED, BROKEN, "The check afterwards failed: Nobody is there."),
+        (PLANNED, MOVED, BROKEN, "The post-check failed: Nobody is there."),
     ],
 )
 def test_it_fails_where_a_master_is_left(

@@ -221,7 +221,7 @@ def test_in_the_report_each_part_stands_beside_that_of_the_planned_move() -> Non
     assert (page.tone, page.word) == ("good", "Proven")
     assert page.headline == f"Sentinel moved orders by itself from {OLD} to {NEW}. The write pause was 6.40 s."
     found = parts(page)
-    assert found["the first Sentinel takes the master for down"] == ("5.10 s", "none is needed")
+    assert found["the first Sentinel marks the master as down"] == ("5.10 s", "none is needed")
     assert found["a replica is promoted"][0] == "5.40 s"
     assert found["a replica is promoted"][1].endswith(" ms")
     assert found["every Sentinel reports it"] == ("6.40 s", duration(SWITCHED["write_gap_ms"]))

@@ -399,7 +399,7 @@ def test_replicas_that_came_late_have_come() -> None:
     assert (result["outcome"], result["error"], result["failure"]) == ("switched", None, {})
     assert [row["following"] for row in result["replicas"]] == [True, False], "what was down before is not waited for"
     assert result["repaired"] == ["put back"]
-    assert result["notes"][-1].endswith("The check afterwards found it done")
+    assert result["notes"][-1].endswith("The post-check found it done")
     assert found["excused"] == ["[fd00::4]:6379"]
 
 

@@ -72,8 +72,8 @@ def test_the_newest_move_comes_first_and_what_is_not_known_is_a_dash() -> None:
 
 
 def test_no_move_is_said() -> None:
-    assert table("") == ["No move is on record."]
-    assert table(json.dumps(MOVE), "carts") == ["No move is on record."]
+    assert table("") == ["No switchover was recorded."]
+    assert table(json.dumps(MOVE), "carts") == ["No switchover was recorded."]
 
 
 LINE = json.dumps(MOVE)

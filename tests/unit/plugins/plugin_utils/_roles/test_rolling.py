@@ -127,19 +127,19 @@ def test_two_hosts_with_sentinels_go_together_only_where_enough_are_left() -> No
 
 
 REFUSED: dict[str, tuple[dict[str, Any], str]] = {
-    "no maintenance": (asked(MIXED, maintenance=""), "Say in rolling_maintenance_tasks"),
+    "no maintenance": (asked(MIXED, maintenance=""), "Set rolling_maintenance_tasks"),
     "a host that nobody has": (asked(MIXED, wanted=["redis-9"]), "no host and no group redis-9"),
     "an inventory without servers": (
         asked({"shop": master(6379, (11, 12, 13), (11, 12, 13))}),
-        "No host of the inventory carries a server",
+        "No host of the inventory runs a server",
     ),
     "a host without a server": (
         asked({"shop": master(6379, (1, 2, 3))}, wanted=["redis-1", "redis-5"]),
-        "redis-5 carries no server",
+        "redis-5 runs no server",
     ),
     "the quorum would be lost": (
         asked({"shop": master(6379, (1, 2, 3), (1, 2, 3), 3)}),
-        "redis-1 cannot be taken away: 2 of 3 Sentinels of shop would be left, and 3 are needed",
+        "redis-1 cannot be taken down: 2 of 3 Sentinels of shop would be left, and 3 are needed",
     ),
     "a Sentinel is down already": (
         asked(
@@ -154,15 +154,15 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
     ),
     "a node on no host of the inventory, which may be the host that goes": (
         asked({"shop": master(6379, (11, 2, 3))}),
-        "cannot be taken away: the inventory has no host for 192.0.2.11:6379 of shop. Set redis_ha_address",
+        "cannot be taken down: the inventory has no host for 192.0.2.11:6379 of shop. Set redis_ha_address",
     ),
     "every replica would be away": (
         asked({"shop": master(6379, (1, 2))}),
-        "redis-1 cannot be taken away: 0 replicas of shop in sync would be left, and 1 is wanted (rolling_min_replicas)",
+        "redis-1 cannot be taken down: 0 replicas of shop in sync would be left, and 1 is wanted (rolling_min_replicas)",
     ),
     "the other replica is not in sync": (
         asked({"shop": master(6379, (1, 2, 3), replication={"link_up": False})}),
-        "redis-1 cannot be taken away: 0 replicas of shop in sync",
+        "redis-1 cannot be taken down: 0 replicas of shop in sync",
     ),
     "the Sentinels disagree": (
         asked({"shop": {**MIXED["shop"], "master": None}}),
@@ -356,7 +356,7 @@ def test_hosts_that_are_in_one_batch_by_mistake_are_not_taken_away_together() ->
     found = flow(at(["redis-2", "redis-3"], min_replicas=0))
     assert (
         found["step"]["refusal"]
-        == "redis-2 and redis-3 cannot be taken away together: each of them has a node of shop."
+        == "redis-2 and redis-3 cannot be taken down together: each of them has a node of shop."
     )
 
 
@@ -566,13 +566,13 @@ def test_a_host_that_one_master_leaves_may_be_the_place_of_another() -> None:
 def test_nothing_is_moved_where_every_master_is_in_its_place() -> None:
     found = way_back({"targets": {"shop": "192.0.2.1:6379"}, "masters": MIXED})
     assert (found["refusal"], found["drains"]) == ("", [])
-    assert found["lines"] == ["every master is where it is to be"]
+    assert found["lines"] == ["every master is already on its target"]
 
 
 @pytest.mark.parametrize(
     ("wanted", "reason"),
     [
-        ({}, "Say in move_back_targets"),
+        ({}, "Set move_back_targets"),
         ({"blog": "192.0.2.1:6379"}, "No Sentinel knows a master blog"),
         ({"shop": "192.0.2.5:6379"}, "shop has no node 192.0.2.5:6379"),
     ],
