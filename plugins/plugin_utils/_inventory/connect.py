@@ -50,7 +50,7 @@ def opened_fleet(values: Mapping[str, Any]) -> Iterator[ConnectionPool]:
         raise AnsibleError(mask(error.sentence, is_prose=True)) from None
     except ServerError as error:
         raise AnsibleError(
-            mask(f"{error}. Look at this server and at the options that lead to it.", is_prose=True)
+            mask(f"{error}. Check this server and the connection options.", is_prose=True)
         ) from None
 
 

@@ -61,7 +61,7 @@ def test_a_topology_is_two_tables_for_each_master() -> None:
     assert [row.split()[:4] for row in rows] == [
         [str(OM), "master", "-", "-"],
         [str(R), "replica", str(OM), "connected"],
-        [str(S), "cannot", "be", "asked:"],
+        [str(S), "cannot", "be", "queried:"],
     ]
     assert header.index("ROLE") == rows[0].index("master") == rows[2].index("cannot")
     _header, *sentinels = lines[5:]
