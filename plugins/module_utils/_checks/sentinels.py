@@ -351,7 +351,7 @@ def _dead_peers(snapshot: Snapshot) -> list[Check]:
 
 @CheckSpec(
     "sentinel_ids",
-    "No two Sentinels have one run id, as happens if a `sentinel.conf` is copied.",
+    "Sentinels have unique run ids. Copying `sentinel.conf` duplicates one.",
     before=110,
     after=110,
     codes=("sentinel_ids",),
@@ -371,7 +371,6 @@ def check_sentinel_ids(snapshot: Snapshot) -> list[Check]:
                 for run_id, addresses in found.items()
             ),
             "A sentinel.conf was copied. On all but one of these Sentinels: stop it, remove the line `sentinel myid` from its file, and start it. "
-            "It then makes up "
-            "its own id, and the others meet it within seconds.",
+            "It then generates a new id, and the others discover it within seconds.",
         )
     ]

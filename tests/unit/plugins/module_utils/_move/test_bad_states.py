@@ -125,7 +125,7 @@ def test_why_it_was_left_to_sentinel_is_told(fault: Fault, reason: str) -> None:
     result = run(world)
     assert result["promotion_reason"] == f"it was left to Sentinel: {reason}"
     # Tests on real servers recognise these words. If this machine was too slow, they move the master once more.
-    assert bool(HOST_TOO_SLOW.match(result["promotion_reason"])) == ("asked" not in reason)
+    assert bool(HOST_TOO_SLOW.match(result["promotion_reason"])) == ("queried" not in reason)
     assert_moved(world, result, "sentinel")
 
 
