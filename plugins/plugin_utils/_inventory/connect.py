@@ -49,9 +49,7 @@ def opened_fleet(values: Mapping[str, Any]) -> Iterator[ConnectionPool]:
     except FailoverError as error:
         raise AnsibleError(mask(error.sentence, is_prose=True)) from None
     except ServerError as error:
-        raise AnsibleError(
-            mask(f"{error}. Check this server and the connection options.", is_prose=True)
-        ) from None
+        raise AnsibleError(mask(f"{error}. Check this server and the connection options.", is_prose=True)) from None
 
 
 def _require_library() -> None:
