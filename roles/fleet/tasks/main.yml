@@ -20,11 +20,10 @@
     __fleet_job: "{{ '-job' ~ awx_job_id if awx_workflow_job_id is defined else '' }}"
   run_once: true
 
-- name: Reset the results # noqa: var-naming[no-role-prefix]
+- name: Reset the results
   ansible.builtin.set_fact:
     fleet_result: {}
     __fleet_failure: {}
-    __window_end: {}
 
 - name: Process this deployment
   block:
