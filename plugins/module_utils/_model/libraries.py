@@ -50,7 +50,7 @@ class Library:
 
 _ERRORS = "errors until its connections are closed"
 _ONE_ERROR = "about one error for each connection in use"
-_RETRIES = "no error: the library retries"
+_RETRIES = "usually no error for single commands: the library retries"
 UNKNOWN = Library("depends on the library: see docs/clients.md")
 LIBRARIES = {
     "ioredis": Library(_ERRORS, Closed.WITH_DEMOTION, may_wait=True),

@@ -106,7 +106,7 @@ def _effect(rows: Sequence[ClientRow], release: Release) -> str:
     others = [row for row in rows if not row.is_blocked and not row.is_subscriber]
     is_closed_early = release.closes_resenders and library.closed != Closed.LAST
     in_use = any(row.idle_s <= ACTIVE_S for row in others)
-    sees = "no error outside transactions: the library resends" if is_closed_early else library.sees
+    sees = "usually no error outside transactions: the library resends" if is_closed_early else library.sees
     blocked = "blocking reads are closed" if release.closes_blocked else "blocking reads fail with UNBLOCKED"
     effects = (
         (sees if in_use else f"idle; if it writes during the move: {library.sees}", others),
