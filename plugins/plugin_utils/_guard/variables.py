@@ -21,6 +21,7 @@ from .resolver import OptionError, is_secret
 
 _OMITTED = "__omit_place_holder__"
 """How the value of ``omit`` begins, up to ansible-core 2.18."""
+_CIRCULAR = "it refers to itself, perhaps by the other name of the option"
 
 
 def evaluate(templar: Any, raw: Any) -> Any:
@@ -128,8 +129,9 @@ class Variables:
 def _why_not(name: str, raw: Any, error: AnsibleError) -> str:
     """Why a variable has no value. Ansible's message may quote the template, so of a secret only the undefined name is taken from it."""
     text = " ".join(str(error).split())
-    if "recursive loop" in text.lower() or "maximum recursion" in text:
-        return f"{name} is set, but cannot be evaluated: it refers to itself, perhaps by the other name of the option"
+    # The error of one lookup may be wrapped in that of the next.
+    if any(sign in text.lower() for sign in ("recursive loop", "maximum recursion", _CIRCULAR)):
+        return f"{name} is set, but cannot be evaluated: {_CIRCULAR}"
     if isinstance(error, AnsibleUndefinedVariable) and " is undefined" in text:
         missing = text.partition(" is undefined")[0].rpartition(" ")[2]
         return f"{name} is set, but {missing} in it is undefined: define it, load its vault, or leave {name} out"

@@ -293,3 +293,11 @@ def test_a_playbook_says_how_to_give_a_sentinel(nobody, workspace, tmp_path):
     assert "no Sentinel was given" in output
     assert "Start it" not in output
     assert "-e sentinels=" in output
+
+
+@pytest.mark.exhaustive
+def test_a_deployment_whose_variable_is_undefined_stops_no_other_of_the_fleet(site, workspace):
+    hosts = "[deployments]\ngood master_name=shop\nbad master_name='{{ gone }}'\n"
+    run = workspace.run("fleet.yml", {"sentinels": site.sentinel_addresses}, inventory=hosts)
+    assert "master_name is set, but 'gone' in it is undefined" in run.message
+    assert "Failed: bad." in " ".join(run.stdout.split())
