@@ -8,6 +8,7 @@ The play has the variables of the playbook `failover`. Its tasks are the first o
 
 from __future__ import annotations
 
+import base64
 import functools
 import itertools
 import json
@@ -85,7 +86,8 @@ def run(workspace, folder, playbook, hosts, options=""):
     }
     tasks = [
         {"redis_ha.sentinel.guard": {"role": "failover", "playbook": "failover"}, "register": "guard"},
-        {"name": "Seen", "ansible.builtin.debug": {"msg": seen}},
+        # From ansible-core 2.22 on, the output hides every value of a vault.
+        {"name": "Seen", "ansible.builtin.debug": {"msg": "{{ seen | to_json | b64encode }}"}, "vars": {"seen": seen}},
     ]
     kept = {**real["vars"], "__redis_ha_on_the_controller": False}
     probe = {"hosts": "{{ probed }}", "gather_facts": False, "vars": kept, "tasks": tasks}
@@ -106,7 +108,7 @@ def run(workspace, folder, playbook, hosts, options=""):
         environment={f"GIVEN_{name}": value for name, value in WRITTEN.items()},
         options=f"--vault-password-file {folder}/password {options}",
     )
-    return done, [result["msg"] for result in done.results("Seen")]
+    return done, [json.loads(base64.b64decode(result["msg"])) for result in done.results("Seen")]
 
 
 def imported(probed, more="{}"):
