@@ -18,7 +18,7 @@ __cordon_window:
   postscript: "{{ cordon_result.notes | default([]) | map('regex_replace', '^(.*?)[.]?$', 'Note: \\\\1.') | join(' ') }}"
   changed: "{{ cordon_result.changed | default(false) and not __cordon_guard.check_mode }}"
   has_plan: "{{ __cordon_servers | length > 0 }}"
-  artifact:
-    changed: "{{ cordon_result.changed | default(false) }}"
-    error: "{{ __cordon_failure.error | default(none) }}"
-    nodes: "{{ cordon_result.nodes | default([]) }}"
+  # Up to ansible-core 2.18, null survives only inside an expression.
+  artifact: >-
+    {{ {'changed': cordon_result.changed | default(false), 'error': __cordon_failure.error | default(none),
+        'nodes': cordon_result.nodes | default([])} }}

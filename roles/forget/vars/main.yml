@@ -18,7 +18,7 @@ __forget_window:
   postscript: "{{ forget_result.notes | default([]) | map('regex_replace', '^(.*?)[.]?$', 'Note: \\\\1.') | join(' ') }}"
   changed: "{{ forget_result.changed | default(false) and not __forget_guard.check_mode }}"
   has_plan: "{{ __forget_servers | length > 0 }}"
-  artifact:
-    changed: "{{ forget_result.changed | default(false) }}"
-    error: "{{ __forget_failure.error | default(none) }}"
-    forgotten: "{{ forget_result.forgotten | default([]) }}"
+  # Up to ansible-core 2.18, null survives only inside an expression.
+  artifact: >-
+    {{ {'changed': forget_result.changed | default(false), 'error': __forget_failure.error | default(none),
+        'forgotten': forget_result.forgotten | default([])} }}
