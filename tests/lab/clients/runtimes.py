@@ -134,7 +134,7 @@ def _ruby(suite: str, packages: str, folder: Path) -> Runtime:
 def _php(folder: Path) -> Runtime:
     versions = _debian("bookworm", "php-cli php-redis php-predis", folder)
     settings = [f"extension={next(folder.glob(f'usr/lib/php/*/{name}.so'))}" for name in ("igbinary", "redis")]
-    settings.append(f"include_path={folder}/usr/share/php")
+    settings += [f"include_path={folder}/usr/share/php", "display_errors=stderr"]
     php = (*_program(folder, "usr/bin/php[0-9]*"), "-n", *(f"-d{setting}" for setting in settings))
     return Runtime((*php, str(SOURCES / "php" / "application.php")), versions, concurrent=False)
 

@@ -63,7 +63,7 @@ for ($number = (int) $first; ; $number++) {
     try {
         $client ??= $driver($sentinels, $name);
         $said = once($client, $call, $key, $number, (int) $writes);
-    } catch (Exception $error) {
+    } catch (Throwable $error) {
         [$said, $failed] = ["error\t" . get_class($error) . ': ' . preg_replace('/\s+/', ' ', $error->getMessage()), true];
         // phpredis does not follow Sentinel: the application has to ask again.
         $client = $driver === 'phpredis' ? null : $client;
