@@ -9,17 +9,14 @@
   register: __failover_guard
   run_once: "{{ failover_run_once | redis_ha.sentinel.switch }}"
 
-- name: Reset the results # noqa: var-naming[no-role-prefix]
+- name: Open the window
+  ansible.builtin.import_role:
+    name: redis_ha.sentinel.window
+
+- name: Reset the results
   ansible.builtin.set_fact:
-    precheck_result: {}
-    postcheck_result: {}
-    postcheck_wait: {}
-    postcheck_marker_result: {changed: false, skipped: true}
-    report_files: {}
-    report_headline: ""
     failover_plan: {}
     failover_result: {}
-    __window_answer: {}
     __failover_snapshot_before: {}
     __failover_move: {}
     __failover_first: {}
@@ -92,8 +89,8 @@
 
     - name: Save the location of the report
       ansible.builtin.import_role:
-        name: redis_ha.sentinel.window
-        tasks_from: report_files
+        name: redis_ha.sentinel.report
+        tasks_from: location
 
     - name: Run the last hook, and fail if the run has failed
       ansible.builtin.include_tasks: end.yml

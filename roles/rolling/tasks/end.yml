@@ -11,9 +11,9 @@
     __redis_ha_began_s: "{{ __rolling_guard.began_s | default(0) }}"
   register: __rolling_guard
 
-- name: Reset the results # noqa: var-naming[no-role-prefix]
+- name: Reset the results
   ansible.builtin.set_fact:
-    move_back_result: {}
+    __rolling_intent: {}
     __rolling_finished: {}
     __rolling_failure: {}
 

@@ -23,6 +23,7 @@
       redis_ha.sentinel.record_moves:
         window: "{{ __rolling_run }}"
         state: "{{ __rolling_give_back.begun }}"
+      register: __rolling_intent
 
     - name: Move the masters back
       ansible.builtin.include_role:
@@ -48,4 +49,4 @@
       redis_ha.sentinel.record_moves:
         window: "{{ __rolling_run }}"
         state: "{{ __rolling_give_back.ended }}"
-      when: move_back_result | length > 0
+      when: __rolling_intent.changed | default(false)

@@ -64,7 +64,7 @@ __rolling_seen_at_the_end:
   now: "{{ __rolling_now }}"
   masters: "{{ __rolling_topology.masters }}"
   finished: "{{ __rolling_finished }}"
-  moved: "{{ move_back_result }}"
+  moved: "{{ move_back_result | default({}) }}"
 __rolling_give_back: "{{ __rolling_seen_at_the_end | redis_ha.sentinel.rolling_give_back }}"
 __rolling_ended: "{{ __rolling_state | redis_ha.sentinel.rolling_end(__rolling_now, __rolling_failure | length > 0) }}"
 

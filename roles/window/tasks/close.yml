@@ -9,7 +9,9 @@
   register: __window_end
 
 - name: Save the location of the report
-  ansible.builtin.import_tasks: report_files.yml
+  ansible.builtin.import_role:
+    name: redis_ha.sentinel.report
+    tasks_from: location
 
 - name: Fail if the run has failed
   ansible.builtin.fail:

@@ -8,6 +8,7 @@
     precheck_result: {}
     postcheck_result: {}
     postcheck_wait: {}
+    postcheck_marker_result: {changed: false, skipped: true}
     report_files: {}
     report_headline: ""
     __window_answer: {}
