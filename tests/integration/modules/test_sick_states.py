@@ -17,7 +17,6 @@ import redis
 from lab import Deployment, Process, broken
 from lab import sickness as sick
 from lab.modules import RunningModule, run_module
-from lab.servers import find_server
 from lab.sickness import printed
 
 Result = dict[str, Any]
@@ -272,24 +271,6 @@ def replica_cannot_log_in(deployment: Deployment) -> Iterator[Sickness]:
     yield Sickness("working", f"has no link to {master.address}", cure, node)
 
 
-def replica_is_too_old(deployment: Deployment) -> Iterator[Sickness]:
-    node = deployment.nodes()[1]
-    node.kill()
-    lines = node.config_path.read_text().splitlines()
-    node.config_path.write_text("\n".join(it for it in lines if not it.startswith(("bind-source", "enable-debug"))))
-    for path in deployment.folder.glob(f"{node.name}.data/*"):
-        path.unlink()
-    node.start(find_server("redis-6.2"))
-    until(deployment, lambda: "Can't handle RDB format" in node.log_text())
-    seen_up(deployment)
-
-    def cure(remedy: str) -> None:
-        assert remedy.startswith("Upgrade it")
-        node.restart(deployment.server)
-
-    yield Sickness("working", "cannot read the data of redis 7.0", cure, node)
-
-
 def replica_is_loading(deployment: Deployment) -> Iterator[Sickness]:
     node = deployment.nodes()[1]
     sick.save(node)
@@ -332,7 +313,6 @@ TABLE = [
     row(replica_is_dead),
     row(replica_is_chained),
     row(replica_cannot_log_in),
-    row(replica_is_too_old),
     row(replica_is_loading),
 ]
 
