@@ -95,6 +95,9 @@ def failed_result(record: Record, timeline: list[dict[str, Any]], error: Failove
 def _with_causes(record: Record, error: FailoverError) -> FailoverError:
     """The error with what the run knows better than its usual remedy: that no write succeeds, or that files cannot be written."""
     message, remedy, seen = error.message, error.remedy, dict(error.seen)
+    if record.loss and error.outcome == Outcome.ABORTED and record.loss not in message:
+        # The remedies of these errors say that nothing was moved.
+        message = f"{message}; {record.loss}"
     is_general = error.code in ("left_to_do", "joined_failover_unfinished")
     if record.unwritable:
         seen["unwritable"] = sorted(map(str, record.unwritable))

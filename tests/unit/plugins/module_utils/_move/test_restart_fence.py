@@ -50,6 +50,7 @@ def test_without_the_permission_there_is_no_fence_and_the_lost_writes_are_report
     result = run(world)
     assert (result["outcome"], masters(world)) == ("aborted", [OM])
     assert (world.lost() > 0, result["lossless"]) == (True, False)
+    assert result["lossless_reason"] in result["msg"]
     assert any(note.startswith(f"{R} has restarted") and "no permission" in note for note in result["notes"])
     assert fence_of(world.nodes[R].settings) == ("1", "7")
     assert "min-replicas-to-write" not in result["msg"], "nothing is left to restore"
