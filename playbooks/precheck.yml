@@ -43,17 +43,7 @@
       always:
         - name: Export the result and the current master
           ansible.builtin.set_stats:
-            data:
-              redis_ha_precheck:
-                master_name: "{{ __precheck_options.master_name }}"
-                healthy: "{{ __precheck_failed | length == 0 }}"
-                master: "{{ precheck_result.snapshot.master }}"
-                failed: "{{ __precheck_failed | map(attribute='name') | unique }}"
-                waived: >-
-                  {{ precheck_result.checks | selectattr('status', 'equalto', 'critical') | selectattr('name', 'in', __precheck_waivers)
-                     | map(attribute='name') | unique }}
-                warnings: "{{ precheck_result.checks | selectattr('status', 'equalto', 'warning') | map(attribute='name') | unique }}"
-              expected_master: "{{ precheck_result.snapshot.master or '' }}"
+            data: "{{ (precheck_result | redis_ha.sentinel.precheck_verdict(__precheck_options)).artifacts }}"
             aggregate: false
           run_once: true
           when: precheck_result.checks is defined

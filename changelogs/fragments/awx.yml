@@ -6,9 +6,7 @@ minor_changes:
   - AWX - a dry run binds the next job of its workflow to the planned masters, replicas and deadline.
   - AWX - ``awx/setup.yml`` updates workflows in place, and takes credentials for a private repository and registry.
 breaking_changes:
-  - >-
-    AWX - rerun ``awx/setup.yml`` after an upgrade. The first node of ``Sentinel maintenance window`` is a dry run of ``Sentinel failover``, so it
-    exports ``redis_ha_failover`` instead of ``redis_ha_precheck`` and ``expected_master``.
+  - AWX - rerun ``awx/setup.yml`` after an upgrade, so that the first node of ``Sentinel maintenance window`` plans the move.
   - AWX - a launch updates the project only with ``awx_setup_update_on_launch``. ``awx/setup.yml`` leaves credentials of other types attached.
   - fleet - in a workflow of AWX, the names of the reports have the job id.
 add object.playbook:

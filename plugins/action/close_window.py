@@ -26,6 +26,7 @@ from ..plugin_utils._report.files import ENDINGS, distinct, file_name
 from ..plugin_utils._report.main import report
 from ..plugin_utils._report.moves import moves_report
 from ..plugin_utils._roles import history, pending
+from ..plugin_utils._roles.checks import precheck_artifacts
 from ..plugin_utils._roles.failback import origins, resume
 from ..plugin_utils._roles.move import BEGUN, Move, shared_notes
 from ..plugin_utils._roles.window import Verdict, concerned, history_of, judge, labelled, read_window, verdict_lines
@@ -222,6 +223,13 @@ class ActionModule(WindowAction):
         planned = (PlannedMove(it.name, it.old_master, it.destination or it.old_master) for it in moves)
         return artifacts(self.guard, planned, has_failed=bool(verdict.window.failure))
 
+    @property
+    def _stands_for_the_precheck(self) -> bool:
+        """Whether this may be the first node of the switchover workflow. Users' later nodes read the pre-check's artifacts from it."""
+        is_dry_run = self.author.role == "failover" and self.guard.get("check_mode") and not self.author.deployment
+        has_checked = self.guard.get("precheck") and "checks" in (self.said.get("before") or {})
+        return bool(is_dry_run and has_checked and self.of_awx("workflow_job_id"))
+
     def _stats(
         self, plan: Mapping[str, Any], artifact: Mapping[str, Any] | None, pages: Mapping[str, str]
     ) -> dict[str, Any]:
@@ -230,6 +238,9 @@ class ActionModule(WindowAction):
         if self.options.get("set_stats", True):
             data.update({f"redis_ha_{self.author.role}": artifact} if artifact else {})
             data.update(artifact_of(pages) if pages else {})
+        if plan and self._stands_for_the_precheck:
+            options = {"waivers": self.guard["precheck"]["waivers"], "master_name": self.options["master_name"]}
+            data.update(precheck_artifacts(self.said["before"], options))
         # With aggregate, Ansible would join the results of two runs into one text.
         stats = {"data": data, "per_host": bool(self.author.deployment), "aggregate": False}
         return {"ansible_stats": stats} if data else {}

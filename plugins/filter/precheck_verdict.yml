@@ -37,5 +37,5 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: The C(lines) to show, and the message of the C(failure), which is empty if there is none.
+    description: The C(lines) to show, the C(artifacts) to export, and the message of the C(failure), which is empty if there is none.
     type: dict

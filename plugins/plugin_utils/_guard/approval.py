@@ -58,11 +58,13 @@ def bind(resolver: Resolver, role: str, options: Mapping[str, Any], check_mode: 
     deployment = str(variables.all.get("inventory_hostname")) if _IN_A_FLEET in variables.all else ""
     prefix = f"{PLAN_PREFIX}{'fleet_' * bool(deployment)}{role}_"
     subject = (deployment, resolver.find("redis_ha_sentinels").value, *map(options.get, _SUBJECT))
-    approval = {"artifact": prefix + _digest(subject), "request": f"sha256:{_digest(map(options.get, _REQUEST))}"}
+    approval = {"artifact": prefix + _digest(subject), "request": _request(options)}
     plan = None if check_mode else _approved(resolver, approval["artifact"], prefix, deployment)
     if plan is None:
         return {"options": dict(options), "approval": approval}
-    if plan.request != approval["request"]:
+    # The dry run of a workflow has exported the master that it found as expected_master.
+    is_exported = any(move.master == options.get("expected_master") for move in plan.moves)
+    if plan.request not in (approval["request"], is_exported and _request({**options, "expected_master": ""})):
         raise OptionError(f"the options have changed since the approved plan was made: {_LAUNCH_AGAIN}")
     # A deadline that the inventory has gained since then still counts.
     bound = {**options, "not_after": min(filter(None, (plan.not_after, options["not_after"])), default="")}
@@ -96,6 +98,10 @@ def _read(name: str, artifact: Any) -> Plan | None:
         return Plan(str(artifact["request"]), not_after, moves)
     except (KeyError, TypeError):
         raise OptionError(f"{name} is not the plan of a dry run: leave it out") from None
+
+
+def _request(options: Mapping[str, Any]) -> str:
+    return f"sha256:{_digest(map(options.get, _REQUEST))}"
 
 
 def _digest(values: Iterable[object]) -> str:

@@ -32,7 +32,26 @@ def precheck(health: Result, options: Result, before_a_move: bool = False) -> di
         health["checks"], waivers, f"{options['master_name']} is not ready for a switchover", before_a_move
     )
     clients = [] if verdict["failure"] else client_lines(read_clients(health.get("clients")))
-    return {**verdict, "lines": [*verdict["lines"], *clients]}
+    return {**verdict, "lines": [*verdict["lines"], *clients], "artifacts": precheck_artifacts(health, options)}
+
+
+def precheck_artifacts(health: Result, options: Result) -> dict[str, Any]:
+    """What the pre-check exports to the next job of a workflow."""
+
+    def names(status: str) -> list[str]:
+        return list(dict.fromkeys(check["name"] for check in health["checks"] if check["status"] == status))
+
+    master = (health.get("snapshot") or {}).get("master")
+    failed = [name for name in names("critical") if name not in options["waivers"]]
+    found = {
+        "master_name": options["master_name"],
+        "healthy": not failed,
+        "master": master,
+        "failed": failed,
+        "waived": [name for name in names("critical") if name not in failed],
+        "warnings": names("warning"),
+    }
+    return {"redis_ha_precheck": found, "expected_master": master or ""}
 
 
 def postcheck(health: Result, options: Result, wait: Result, marker: Result, is_brief: bool = False) -> dict[str, Any]:

@@ -4,5 +4,3 @@
 ---
 # The options as the first task has read them.
 __precheck_options: "{{ __precheck_guard.options }}"
-__precheck_waivers: "{{ __precheck_options.waivers }}"
-__precheck_failed: "{{ precheck_result.checks | selectattr('status', 'equalto', 'critical') | rejectattr('name', 'in', __precheck_waivers) | list }}"

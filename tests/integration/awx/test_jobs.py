@@ -98,6 +98,7 @@ def test_the_workflow_plans_then_makes_the_move_that_was_approved(
         assert checked.succeeded, checked.stdout
         assert deployment.master() is old
         assert checked.artifacts["redis_ha_failover"]["outcome"] == "planned"
+        assert checked.artifacts["expected_master"] == checked.artifacts["redis_ha_precheck"]["master"] == old.address
         approved = dict(workflow.artifacts)
         # While the approval waits, another replica becomes the first choice.
         prefer(deployment, other)

@@ -39,6 +39,10 @@ def test_a_failover_gets_the_master_the_target_and_the_deadline_of_the_plan():
     assert guard(**ASKED, target="a:1", **used_up)["options"]["expected_master"] == ""
 
 
+def test_the_master_that_the_dry_run_has_exported_is_no_change_of_the_request():
+    assert guard(**ASKED, **planned(**ASKED), expected_master="a:1")["approval"]["target"] == "b:1"
+
+
 def test_a_drain_gets_the_targets_and_a_rolling_maintenance_the_deadline():
     asked = {"drain_hosts": "a"}
     run = guard("drain", **asked, **planned("drain", **asked))
