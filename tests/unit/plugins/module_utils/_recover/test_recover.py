@@ -55,6 +55,13 @@ def empty_second_master():
     return model
 
 
+def has_loaded_unmarked(before, killed):
+    """Before Redis 7.0 a master that loads takes no mark. Once it has loaded, a later run cannot tell that it was given up."""
+    old = killed.node(0)
+    has_loaded = before.time_s < old.loads_until_s <= killed.time_s
+    return not killed.modern and has_loaded and old.master != NODES[2]
+
+
 def once(model, word, action):
     """Do something right before the first order with this word."""
 
@@ -89,7 +96,11 @@ def test_a_killed_run_is_finished_with_the_same_master(seeds):
             assert len(killed.masters()) <= max(1, len(model.masters())) + (model.node(0).loads_until_s > model.time_s)
             if killed.node(0).settings["replica-priority"] != "100":
                 killed.sleep(10)
+            is_unmarked = has_loaded_unmarked(model, killed)
             result = killed.recover(**options)
+            if is_unmarked:
+                assert ending(result) == ("refused", "target_needed", False)
+                result = killed.recover(**options, target=C, accept_loss=True)
             assert not result.get("failed"), (whole.orders[: number + 1], result)
             assert (killed.masters(), killed.keys(), killed.reported()) == (
                 whole.masters(),
