@@ -66,7 +66,13 @@ for ($number = (int) $first; ; $number++) {
     } catch (Throwable $error) {
         [$said, $failed] = ["error\t" . get_class($error) . ': ' . preg_replace('/\s+/', ' ', $error->getMessage()), true];
         // phpredis does not follow Sentinel: the application has to ask again.
-        $client = $driver === 'phpredis' ? null : $client;
+        try {
+            $client = $driver === 'phpredis' ? null : $client;
+            // The trace of the error holds the old client, too.
+            unset($error);
+        } catch (RedisException) {
+            // A client that is dropped inside MULTI sends DISCARD, which fails on a closed connection.
+        }
     }
     if ($said !== null) {
         echo $key . ($pops && $failed ? '!' : '') . "\t$number\t$beganMs\t{$nowMs()}\t$said\n";
