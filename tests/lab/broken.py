@@ -89,7 +89,7 @@ def write(
             pipeline.setrange(key, size - 1, "x")
         pipeline.execute()
     for replica in reaching:
-        deployment.wait_for(lambda it=replica: keys <= keys_of(it), 30, f"{replica} to have the keys")  # type: ignore[misc]
+        deployment.wait_for(lambda it=replica: keys <= keys_of(it), 30, f"{replica} to have the keys")
     return keys
 
 

@@ -158,7 +158,8 @@ def test_a_dead_master_that_the_sentinels_do_not_call_down_yet_is_moved_if_the_c
         old_master.kill()
         refused = fail_over(patient)
         assert (refused["outcome"], refused["error"]) == ("refused", "node_unreachable"), str(refused)
-        assert "plain" not in refused["remedy"]
+        assert f"expected_master={old_master.address} strategy=plain" in refused["remedy"]
+        assert "accept_loss" not in refused["remedy"], "the command is refused while a Sentinel hears the master"
         patient.wait_for(
             lambda: all(int(row(it, "MASTER", "mymaster")["last-ok-ping-reply"]) > 3000 for it in patient.sentinels),
             20,

@@ -87,7 +87,7 @@ def save_as_advised(deployment: Deployment, refused: dict[str, Any]) -> None:
     for host, port, command in commands:
         node = deployment.process(f"{host}:{port}")
         node.command(command)
-        deployment.wait_for(lambda it=node: info(it)["rdb_changes_since_last_save"] == 0, 30, "the save")  # type: ignore[misc]
+        deployment.wait_for(lambda it=node: info(it)["rdb_changes_since_last_save"] == 0, 30, "the save")
 
 
 def break_and_recover(deployment: Deployment, name: str) -> Broken:

@@ -22,6 +22,16 @@ DRIVER, SERVERS, MASTER_NAME, GO_FILE, FIRST, *LANES = sys.argv[1:]
 ADDRESSES = [(host, int(port)) for host, port in (it.split(":") for it in SERVERS.split(","))]
 SETTINGS = json.loads(os.environ["LAB_SETTINGS"])
 _POP_S, _REST_S = 2, 0.05
+_BASE_ERRORS = {"redis": "RedisError", "valkey": "ValkeyError", "coredis": "RedisError", "kombu": "KombuError"}
+_USED = {"valkey": ["valkey"], "coredis": ["coredis"], "celery": ["redis", "kombu"]}.get(
+    DRIVER.partition(".")[0], ["redis"]
+)
+ERRORS = (
+    OSError,
+    ExceptionGroup,
+    *(getattr(importlib.import_module(f"{it}.exceptions"), _BASE_ERRORS[it]) for it in _USED),
+)
+"""What is counted. Any other exception ends the lane, which the benchmark reports as a hang."""
 
 
 class Lane:
@@ -111,7 +121,7 @@ def in_a_thread(client: Any, lane: Lane) -> None:
         began_s, once = time.time(), partial(call, client, lane, number)
         try:
             result = retry(once) if SETTINGS.get("retry_refused") else once()
-        except Exception as error:  # noqa: BLE001 - whatever reaches the application is counted
+        except ERRORS as error:
             result = error
         lane.record(number, began_s, result)
 
@@ -124,7 +134,7 @@ async def in_a_task(client: Any, lane: Lane) -> None:
         began_s = time.time()
         try:
             result = await (call_coredis if DRIVER == "coredis" else call)(client, lane, number)
-        except Exception as error:  # noqa: BLE001 - whatever reaches the application is counted
+        except ERRORS as error:
             result = error
         lane.record(number, began_s, result)
 
