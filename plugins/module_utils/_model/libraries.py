@@ -50,6 +50,7 @@ class Library:
 
 _ERRORS = "errors until its connections are closed"
 _ONE_ERROR = "about one error for each connection in use"
+_FEW_ERRORS = "a few errors for each connection in use"
 _RETRIES = "usually no error for single commands: the library retries"
 UNKNOWN = Library("depends on the library: see docs/clients.md")
 LIBRARIES = {
@@ -57,7 +58,7 @@ LIBRARIES = {
     "lettuce": Library(_ERRORS, Closed.IF_WAITING, may_wait=True),
     "redis-py": Library(_ONE_ERROR, may_wait=True),
     "valkey-py": Library(_ONE_ERROR, may_wait=True),
-    "jedis": Library(_ONE_ERROR, may_wait=True),
+    "jedis": Library(_FEW_ERRORS, may_wait=True),
     "go-redis": Library(_RETRIES),
     "node-redis": Library(_RETRIES),
 }

@@ -9,6 +9,7 @@ redis_ha.sentinel.
 
 from __future__ import annotations
 
+import functools
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -465,10 +466,13 @@ class ClientRow(NamedTuple):
 
 def parse_client_list(text: str) -> tuple[ClientRow, ...]:
     """Read the reply of ``CLIENT LIST``."""
-    return tuple(_client_row(dict(_CLIENT_FIELD.findall(f" {line}"))) for line in text.splitlines())
+    return tuple(map(_client_row, text.splitlines()))
 
 
-def _client_row(fields: Mapping[str, str]) -> ClientRow:
+# While writes wait, most lines are the same as in the listing before the fence.
+@functools.lru_cache(maxsize=8192)
+def _client_row(line: str) -> ClientRow:
+    fields = dict(_CLIENT_FIELD.findall(f" {line}"))
     return ClientRow(
         _number(fields, "id"),
         fields.get("name", ""),

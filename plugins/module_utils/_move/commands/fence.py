@@ -9,6 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import contextlib
+import re
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from typing import Callable
@@ -30,6 +31,7 @@ from ..values import FenceSettings
 FENCE_SETTINGS = ("min-replicas-to-write", "min-replicas-max-lag")
 CHANGES = ("rdb_changes_since_last_save", "rdb_last_save_time")
 STATE_QUESTIONS: list[tuple[object, ...]] = [("INFO", "replication"), ("INFO", "clients")]
+_BLOCKED_CLIENTS = re.compile(r"^blocked_clients:([0-9]{1,9})", re.MULTILINE)
 PING_BYTES = 14
 """What the ping of a master adds to its offset. Every write is longer."""
 LIFT_AGAIN_FOR_S = 3.0
@@ -88,8 +90,8 @@ class Fence(ABC):
         info = self._stop_writes()
         self.raised_at_s = self._clock.now_s()
         self.position = _master_position(self.address, info)
-        blocked = parse_info(info).get("blocked_clients", "")
-        self.blocked_clients = int(blocked) if blocked.isdecimal() else 0
+        blocked = _BLOCKED_CLIENTS.search(info)
+        self.blocked_clients = int(blocked[1]) if blocked else 0
 
     def demote(
         self,

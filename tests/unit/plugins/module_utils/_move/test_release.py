@@ -197,7 +197,7 @@ def test_the_result_says_who_was_connected_and_who_has_arrived() -> None:
         "connections": 2,
         "blocked": 1,
         "subscribed": 0,
-        "effect": "about one error for each connection in use; blocking reads are closed",
+        "effect": "a few errors for each connection in use; blocking reads are closed",
         "reached_new_master": True,
     }
     assert (second["subscribed"], second["reached_new_master"]) == (1, False)
