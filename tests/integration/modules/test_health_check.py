@@ -399,7 +399,7 @@ def test_a_replica_follows_nobody(sick: Deployment) -> None:
         assert "it follows 127.0.0.1:1, not the master" in told(result, "replica")
         result = look_at(sick, "after")
         assert f"{replica.address} follows 127.0.0.1:1, not the master" in told(result, "replica_follows")
-        assert "REPLICAOF the master" in told(result, "replica_follows")
+        assert f"REPLICAOF {master.host} {master.port}" in told(result, "replica_follows")
     finally:
         replica.command("REPLICAOF", master.host, str(master.port))
 

@@ -70,7 +70,7 @@ def test_one_run_moves_all_and_one_that_is_refused_stops_no_other(fleet: Fleet, 
     assert {name for name in NAMES if now[name] == old[name]} == {"wiki"}
 
     # The refusal of one master does not stop the task, and each deployment has its row.
-    told = {entry["deployment"]: entry for entry in moved.artifacts.values()}
+    told = {entry["deployment"]: entry for name, entry in moved.artifacts.items() if name != "redis_ha_report"}
     assert set(told) == set(NAMES)
     for name in NAMES:
         (row,) = told[name]["masters"]
@@ -126,7 +126,7 @@ def test_slices_are_put_together_by_the_job_after_them_and_a_batch_in_which_one_
     checked = as_typed(workspace, "-e fleet_role=precheck", f"{mail}[deployments:vars]\nfleet_report=false\n")
     assert checked.succeeded, checked.stdout
     handed_on = {**stopped.artifacts, **checked.artifacts}
-    assert len(handed_on) == 3
+    assert len(handed_on.keys() - {"redis_ha_report"}) == 3
 
     given = {**handed_on, "report_directory": str(tmp_path), "report_name": "whole"}
     whole = workspace.run("fleet_report.yml", given, inventory=first + mail)

@@ -36,7 +36,7 @@ def test_a_marker_is_seen_on_every_replica_and_expires(deployment: Deployment, w
     )
     run = workspace.run("postcheck.yml", wanted, project=PROJECT)
     assert run.succeeded, run.stdout
-    result = run.result("See a write arrive")
+    result = run.result("Verify that a test write")
     assert result["arrived"]
     assert {row["port"] for row in result["replicas"]} == {replica.port for replica in deployment.replicas()}
     assert result["key"].startswith("proof:")
@@ -60,7 +60,7 @@ def test_a_marker_that_cannot_be_written_fails_the_check(deployment: Deployment,
     assert re.search(
         rf"FAILED marker: {master.address}: .*'maxmemory'\. The master refuses the write: look at what", told
     )
-    assert run.result("See a write arrive")["master"]["port"] == master.port
+    assert run.result("Verify that a test write")["master"]["port"] == master.port
 
 
 def test_the_result_of_a_marker_shows_which_replica_lacks_the_key(deployment: Deployment) -> None:
@@ -198,7 +198,7 @@ def test_a_replica_that_needs_a_full_resync_of_500_mb_is_waited_for(
         amounts = re.findall(r"([\d,]+) of ([\d,]+) bytes \((\d+) %\)", "\n".join(mine))
         assert amounts, mine
         assert target.command("INFO", "stats")["sync_full"] >= 1
-        checks = {check["name"]: check for check in run.result("Ask again every Sentinel")["checks"]}
+        checks = {check["name"]: check for check in run.result("Run the post-check of")["checks"]}
         assert checks["resynchronised"]["status"] == "warning"
         assert re.search(r"served \d+ partial and [1-9]\d* full synchronisations", checks["resynchronised"]["detail"])
         assert all(int(total.replace(",", "")) >= 500_000_000 for _received, total, _percent in amounts)

@@ -49,7 +49,7 @@ def test_the_role_works_in_check_mode_from_an_inventory_with_a_python_that_canno
     )
     run = workspace.run("precheck.yml", {}, project=PROJECT, inventory=inventory, check=True)
     assert run.succeeded, run.stdout
-    assert run.result("Ask every Sentinel")["healthy"]
+    assert run.result("Run the pre-check of")["healthy"]
 
 
 @pytest.fixture

@@ -84,7 +84,7 @@ def test_a_drain_under_load_ends_with_its_verdict_and_its_way_back_can_be_pasted
     assert re.search(verdict, page)
     assert all(f"<b>{name}</b>" in page for name in NAMES)
     assert {(line["master_name"], line["role"], line["lossless"]) for line in history(record)} == {
-        (it, "drain", True) for it in NAMES
+        (it, role, True) for it in NAMES for role in ("drain", "move_back")
     }
 
 

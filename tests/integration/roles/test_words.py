@@ -244,6 +244,8 @@ def needed(playbook, fleet_role):
 def test_each_option_that_a_playbook_does_not_follow_is_refused(workspace, playbook, fleet_role):
     everything = catalog.role_variables() | catalog.MODULE_OPTIONS | {*catalog.short_names().values(), *DRY_RUN}
     foreign = everything - catalog.followed(playbook, fleet_role) - RESERVED_BY_ANSIBLE.keys() - set(MASTER_NAME)
+    # Released playbooks run with a site's own variable of this name.
+    foreign -= {"nodes"}
     rules = {name: rules for role in catalog.ROLES for name, rules in catalog.specs(role).items()}
     # These are the short names of other playbooks' variables.
     rules |= {short: rules[name] for name, short in catalog.short_names().items() if name in rules}
