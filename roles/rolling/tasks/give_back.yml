@@ -49,4 +49,6 @@
       redis_ha.sentinel.record_moves:
         window: "{{ __rolling_run }}"
         state: "{{ __rolling_give_back.ended }}"
-      when: __rolling_intent.changed | default(false)
+      when: __rolling_has_stored_intent
+      vars:
+        __rolling_has_stored_intent: "{{ __rolling_intent.changed | default(false) }}"

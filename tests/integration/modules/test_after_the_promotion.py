@@ -226,7 +226,8 @@ def test_a_joined_failover_keeps_mapped_addresses_to_itself_and_saves_the_roles(
         result = disturbed(deployment, {"join": go_on}, address_map=mapped)
         assert (result["outcome"], result["plan"]["action"]) == ("switched", "join"), result
         assert result["new_master"] == {"host": new.host, "port": new.port}
-        assert "127.0.1." not in str({**result, "request": None})
+        assert "127.0.1." not in str({**result, "request": None, "way_back": None})
+        assert f"target={old.address} expected_master={new.address} address_map=" in result["way_back"]
         assert_roles_are_saved(deployment)
 
 

@@ -290,7 +290,9 @@ def test_the_tasks_of_a_role_read_each_of_its_options_and_none_past_the_guard(ro
     options = set(catalog.own_specs(role))
     # A filter or the action close_window reads these, from all options of the role.
     by_plugins = {"report", "history_file", "set_stats"}
-    by_plugins |= {"failover": {"after_tasks", "failure_tasks"}, "postcheck": {"waivers"}}.get(role, set())
+    by_plugins |= {"failover": {"after_tasks", "failure_tasks"}, "precheck": {"waivers"}, "postcheck": {"waivers"}}.get(
+        role, set()
+    )
     read = set(re.findall(rf"__{role}_(?:options|of_the_run)\.(\w+)", templates))
     assert read - by_plugins == options - READ_LATE - by_plugins - {"align"}
     assert set(re.findall(rf"(?<![\w.]){role}_(\w+)", templates)) & options == options & READ_LATE
