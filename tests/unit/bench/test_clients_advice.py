@@ -11,16 +11,16 @@ from typing import Any
 
 import pytest
 import redis
-from redis.sentinel import MasterNotFoundError
+from redis.sentinel import MasterNotFoundError, Sentinel
 
 PAGE = Path(__file__).resolve().parents[3] / "docs" / "clients.md"
 
 
 def advised() -> dict[str, Any]:
-    section = PAGE.read_text().partition("## redis-py\n")[2]
+    section = PAGE.read_text().partition("## redis-py and valkey-py\n")[2]
     block = re.search(r"```python\n(.*?)```", section, re.DOTALL)
     assert block
-    names: dict[str, Any] = {"sentinels": [("127.0.0.1", 1)]}
+    names: dict[str, Any] = {}
     exec(block[1], names)
     return names
 
@@ -73,4 +73,5 @@ def test_another_error_is_told_at_once() -> None:
 
 
 def test_the_library_itself_tries_only_once() -> None:
-    assert advised()["master"].get_retry().get_retries() == 0
+    master = Sentinel([("127.0.0.1", 1)]).master_for("mymaster")
+    assert master.connection_pool.make_connection().retry.get_retries() == 0

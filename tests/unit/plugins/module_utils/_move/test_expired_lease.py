@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import render
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import is_interrupted
-from unit.builders import L0, OM, R, S
+from unit.builders import L0, L1, NAME, OM, R, S
 from unit.faults import Fault
 from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, run, world_with_quick_copies
 from unit.world import World
@@ -80,10 +80,14 @@ def test_a_few_slow_answers_are_no_distance() -> None:
 
 def test_a_lease_that_ends_while_the_transaction_is_opened_demotes_nothing() -> None:
     world = world_with_quick_copies()
+    # Without the second connection, the transaction is opened under the fence.
+    no_spare = Fault("lose_before", "MULTI", OM)
+    world.faults.append(Fault("run", f",{NAME},", L1, action=lambda: world.faults.append(no_spare)))
     stall = Fault("stall", "MULTI", OM, delay_s=PAST_THE_LEASE_S)
     world.faults.append(Fault("run", f"{PAUSE} 1250", OM, action=lambda: world.faults.append(stall)))
     result = run(world, target=R)
     assert (result["outcome"], stall.struck, len(world.demotions), world.lost()) == ("switched", 1, 1, 0)
+    assert "fence_lifted" in kinds(result)
 
 
 def test_a_renewal_that_comes_after_the_lease_does_not_hide_the_break() -> None:
