@@ -170,7 +170,7 @@ nodes:
     second_offset:
       description: The first offset that does not belong to the previous id.
       type: int
-    keys:
+    key_count:
       description: The number of its keys.
       type: int
     uptime_s:

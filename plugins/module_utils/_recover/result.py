@@ -19,7 +19,7 @@ from .choice import Choice
 from .history import key_count, replication_of
 from .members import Members, followed
 
-FACTS = ("follows", "replid", "replid2", "offset", "second_offset", "keys", "uptime_s")
+FACTS = ("follows", "replid", "replid2", "offset", "second_offset", "key_count", "uptime_s")
 
 
 def nothing_found() -> dict[str, Any]:
@@ -58,7 +58,7 @@ def line_of(row: Mapping[str, Any]) -> str:
     if row["replid"] is None:
         return f"{row['address']}  silent   {row['detail']}"
     earlier = f" (until {row['second_offset'] - 1}: {row['replid2'][:8]})" if row["replid2"] else ""
-    facts = f"id {row['replid'][:8]}{earlier}, offset {row['offset']}, {row['keys']} keys, up {row['uptime_s']} s"
+    facts = f"id {row['replid'][:8]}{earlier}, offset {row['offset']}, {row['key_count']} keys, up {row['uptime_s']} s"
     return f"{row['address']}  {row['role']:<7}  {facts}: {row['detail']}"
 
 
