@@ -182,7 +182,7 @@ nodes:
     detail:
       description: The reason for RV(nodes[].covered).
       type: str
-  sample: [{address: "192.0.2.22:6379", role: replica, offset: 51234, keys: 500, covered: true}]
+  sample: [{address: "192.0.2.22:6379", role: replica, offset: 51234, key_count: 500, covered: true}]
 discarded:
   description: The nodes whose own data are overwritten because of O(accept_loss).
   returned: always
