@@ -26,10 +26,12 @@ class Server(Protocol):
     """What a node says of its program."""
 
     @property
-    def product(self) -> str: ...
+    def product(self) -> str:
+        """``redis`` or ``valkey``."""
 
     @property
-    def version(self) -> tuple[int, int, int]: ...
+    def version(self) -> tuple[int, int, int]:
+        """Major, minor and patch version."""
 
 
 def can_copy(replica: Server, master: Server) -> bool:
