@@ -12,8 +12,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Callable
 
+from .._client.client_list import other_connections
 from .._client.clock import Clock
 from .._client.connection import Client
+from .._client.demotion import closing
 from .._client.polling import polling_loop
 from .._model.address import Address
 from .._model.errors import ServerError
@@ -27,7 +29,7 @@ from .._model.refusals import (
     parse_refusals,
     writers,
 )
-from .._model.replies import ClientRow, parse_client_list, parse_info
+from .._model.replies import ClientRow, parse_info
 
 LONGEST_S = 15.0
 """How long clients are sent away at most. keepalived needs up to ten seconds to move an address."""
@@ -142,7 +144,7 @@ class Stranded:
             self._unexplained = 0
         rows = [] if new.writes == 0 else self._refused(client, new)
         if rows:
-            client.query_many([("CLIENT", "KILL", "ID", row.id) for row in rows], ANSWER_S, keep_errors=True)
+            client.query_many(closing(rows), ANSWER_S, keep_errors=True)
             self.closed += len(rows)
             self._last = rows
         if rows or self._unexplained:
@@ -151,8 +153,7 @@ class Stranded:
         self._is_refusing = bool(self.closed) and self._polled_at_s < self._quiet_at_s
 
     def _refused(self, client: Client, new: Refusals) -> list[ClientRow]:
-        own, listing = client.query_many([("CLIENT", "ID"), ("CLIENT", "LIST")], timeout_s=ANSWER_S)
-        rows = [row for row in parse_client_list(listing) if row.id != own]
+        _own, rows = other_connections(client, ANSWER_S)
         found = writers(rows, new.commands)
         # A client that connects for each request is refused once for each connection, and needs no help.
         is_unexplained = not found and (new.writes or 0) > new.connections

@@ -27,6 +27,7 @@ from .._model.identity import holds_data
 from .._model.notes import UNWRITABLE_REMEDY, warning
 from .._model.replies import parse_info
 from .._model.snapshot import NodeView, Snapshot
+from .._move.commands.config_files import NO_FILE
 from .._move.commands.fence import fencing_commands, restoring_commands
 from .choice import Choice, RecoverRequest, choose, objection, with_master
 from .hellos import hellos, next_epoch, speaker_for
@@ -332,7 +333,7 @@ class Recovery:
             if address in settings:
                 self.job.record(f"{address} settings", "fenced or passed over", "as usual")
             error = replies[-1] if saving else None
-            if isinstance(error, ReplyError) and "without a config file" in error.message:
+            if isinstance(error, ReplyError) and NO_FILE in error.message:
                 self.job.note(f"{address} has no configuration file: after a restart it does not know its role")
             elif isinstance(error, ReplyError):
                 self.left[address] = f"{address} could not save its role ({error.message}). {UNWRITABLE_REMEDY}"

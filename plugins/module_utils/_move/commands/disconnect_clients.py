@@ -12,13 +12,14 @@ import contextlib
 from collections.abc import Sequence
 
 from ..._checks.commands import may
+from ..._client.client_list import other_connections
 from ..._client.connection import KILL_CLIENTS, Client
 from ..._client.lock import LOCK_NAME
 from ..._model.address import Address
 from ..._model.errors import ServerError
 from ..._model.libraries import may_split_transaction
 from ..._model.refusals import parse_refusals
-from ..._model.replies import ClientRow, parse_client_list
+from ..._model.replies import ClientRow
 from ..context import Run, Wait
 from ..queries.nodes import FAST_ANSWER_S
 from ..stranded import ANSWER_S, Stranded, read_refusals, time_to_wait_s
@@ -65,7 +66,7 @@ def watch_old_master(run: Run, old_master: Address) -> None:
         client = run.pool.node(old_master)
         # The run reports a node that does not answer.
         with contextlib.suppress(ServerError):
-            _expect_back(run, client, _others(client, ANSWER_S)[1])
+            _expect_back(run, client, other_connections(client, ANSWER_S)[1])
 
 
 def send_away_if_due(run: Run) -> None:
@@ -103,17 +104,11 @@ def _let_the_new_ones_go(run: Run, client: Client) -> list[ClientRow]:
     deadline_s = run.clock.now_s() + MOST_DISCONNECT_WAIT_S
     quiet_polls = 0
     for _wait in run.polling_loop(DISCONNECT_POLL_S, deadline_s=deadline_s):
-        own, rows = _others(client, FAST_ANSWER_S)
+        own, rows = other_connections(client, FAST_ANSWER_S)
         quiet_polls = 0 if any(_came_lately(row, own) for row in rows) else quiet_polls + 1
         if quiet_polls >= QUIET_POLLS and not any(map(may_split_transaction, rows)):
             break
     return rows
-
-
-def _others(client: Client, timeout_s: float) -> tuple[int, list[ClientRow]]:
-    """The id of this connection, and all other connections of the node."""
-    own, listing = client.query_many([("CLIENT", "ID"), ("CLIENT", "LIST")], timeout_s=timeout_s)
-    return own, [row for row in parse_client_list(listing) if row.id != own]
 
 
 def _came_lately(row: ClientRow, own: int) -> bool:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ..._client.client_list import other_connections
 from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.errors import ServerError
@@ -61,11 +62,11 @@ def notice_arrivals(run: Run, master: Address) -> None:
     if not run.record.clients:
         return
     try:
-        own, listing = run.pool.node(master).query_many([("CLIENT", "ID"), ("CLIENT", "LIST")], FAST_ANSWER_S)
+        _own, rows = other_connections(run.pool.node(master), FAST_ANSWER_S)
     except ServerError as error:
         run.note(f"it is not known which clients have reached {master}: {error.message}")
         return
-    hosts = {row.host for row in parse_client_list(listing) if row.is_application and row.id != own}
+    hosts = {row.host for row in rows if row.is_application}
     run.record.clients_seen(with_arrivals(run.record.clients, hosts))
 
 
