@@ -114,7 +114,7 @@ class ActionModule(WindowAction):
 
     def _report(self, verdict: Verdict, result: Mapping[str, Any]) -> tuple[dict[str, str], dict[str, str], str]:
         """The pages, their files, and why they could not be written."""
-        if not self.options.get("report", True):
+        if not self.options.get("report", True) or self.said.get("skips_report"):
             return {}, {}, ""
         pages: dict[str, str] = {}
         now = datetime.now(timezone.utc)
@@ -213,7 +213,10 @@ class ActionModule(WindowAction):
         if own is None and self._has_one_master:
             own = history.summary(verdict.window.moves[-1], files)
         ending = {"way_back": verdict.failback or None, "report_files": dict(files)}
-        return {**own, **ending} if isinstance(own, Mapping) else None
+        if not isinstance(own, Mapping):
+            return None
+        # An empty artifact stays empty: a later node of the workflow may take that for "nothing was done".
+        return {**own, **ending} if own else {}
 
     def _plan(self, verdict: Verdict) -> dict[str, Any]:
         """The artifact that binds the next job. A workflow gets it whatever ``set_stats`` says, because an approval is worth nothing without it."""
@@ -236,7 +239,7 @@ class ActionModule(WindowAction):
         """What ``set_stats`` would return. AWX passes it to the next job of a workflow."""
         data = dict(plan)
         if self.options.get("set_stats", True):
-            data.update({f"redis_ha_{self.author.role}": artifact} if artifact else {})
+            data.update({f"redis_ha_{self.author.role}": artifact} if artifact is not None else {})
             data.update(artifact_of(pages) if pages else {})
         if plan and self._stands_for_the_precheck:
             options = {"waivers": self.guard["precheck"]["waivers"], "master_name": self.options["master_name"]}

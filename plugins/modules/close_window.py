@@ -34,7 +34,7 @@ options:
         lines to show first.
       - C(topology) is a result of M(redis_ha.sentinel.topology_info) from before the moves.
       - C(state) is the state of a rolling maintenance, which C(stores_state) writes last. C(can_resume) prints the command that repeats the run,
-        without its deadline if C(is_late).
+        without its deadline if C(is_late). With C(skips_report), no report is written.
     type: dict
     required: true
   show:

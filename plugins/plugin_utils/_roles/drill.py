@@ -151,7 +151,8 @@ def window(seen: Result, result: Result) -> dict[str, Any]:
     """What the action ``close_window`` needs to know of a drill that has ended with this result."""
     ended = {"failure": result["msg"], **({} if seen.get("check_mode") else {"artifact": result})}
     if not result["changed"]:
-        return {**ended, "has_plan": True, **({} if result["msg"] else {"lines": ["Nothing was stopped."]})}
+        dry_run = {"lines": ["Nothing was stopped."], "skips_report": True}
+        return {**ended, "has_plan": True, **({} if result["msg"] else dry_run)}
     back, before = unless_skipped(seen.get("back")), seen.get("precheck") or {}
     return {
         **ended,

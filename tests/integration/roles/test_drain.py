@@ -42,7 +42,11 @@ def test_check_mode_shows_who_would_go_where_and_then_they_go(two_hosts: Deploym
     assert moved.succeeded, moved.stdout
     new = {name: two_hosts.master(name).address for name in NAMES}
     assert {address.rpartition(":")[0] for address in new.values()} == {B}
-    assert moved.artifacts["redis_ha_drain"] == {
+    artifact = dict(moved.artifacts["redis_ha_drain"])
+    assert all(address in artifact["way_back"] for address in old.values())
+    assert artifact["report_files"].keys() == {"html", "markdown"}
+    del artifact["way_back"], artifact["report_files"]
+    assert artifact == {
         "changed": True,
         "counts": {"switched": 2},
         "left": [],

@@ -48,7 +48,7 @@ def act(kind, role="drain", said=None, *, options=None, run=1, connection=CONNEC
 
 
 def drain(*rows, **more):
-    return act(CloseWindow, said={"results": [{"masters": list(rows)}], "artifact": {}}, **more)
+    return act(CloseWindow, said={"results": [{"masters": list(rows)}], "artifact": {"changed": True}}, **more)
 
 
 def history():
