@@ -51,8 +51,6 @@
     wrong: wrong-Zu4kRn
     set_node: Set redis_username and redis_password to a user that this server accepts, or leave them out if it requires no login.
     set_sentinel: Set sentinel_username and sentinel_password to a user that this server accepts, or leave them out if it requires no login.
-    no_way: no lossless strategy is available, and the master is not down.
-    no_way_remedy: "Fix the reported problems: the master is up, and with SENTINEL FAILOVER alone acknowledged writes would be lost."
     invalid: "{{ 'invalid username-password pair' ~ ('' if deployment == 'old' else ' or user is disabled') }}"
     not_wanted: AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?
     # A server's answer depends on its version and on whether it requires a password. So each of these combinations is tried once.
@@ -104,8 +102,7 @@
         servers: "{{ sentinels if item.who == 'sentinel' else nodes }}"
         each: "{{ noun ~ servers | join(said ~ '; ' ~ noun) ~ said }}"
         expected: >-
-          {{ each ~ ('' if each.endswith('?') else '.') ~ ' ' ~ set_sentinel if item.who == 'sentinel'
-             else each ~ '; ' ~ no_way ~ ' ' ~ set_node ~ ' ' ~ no_way_remedy }}
+          {{ each ~ ('' if each.endswith('?') else '.') ~ ' ' ~ (set_sentinel if item.who == 'sentinel' else set_node) }}
 
     - name: Name a user where Sentinel knows a password only
       redis_ha.sentinel.failover:

@@ -56,8 +56,6 @@
       or the one that address_map leads to (docs/connecting.md).
     check_way: Start it, or make it reachable; behind NAT or a container network set address_map.
     check_option: Correct this option; the documentation of the module has its form and range.
-    no_way: no lossless strategy is available, and the master is not down.
-    no_way_remedy: "Fix the reported problems: the master is up, and with SENTINEL FAILOVER alone acknowledged writes would be lost."
     failed: "the TLS handshake failed:"
     unknown_authority: its certificate is signed by no CA that is trusted here (self-signed certificate in certificate chain)
     client_refused: it refuses the client certificate, or wants one
@@ -65,6 +63,10 @@
       expired: its certificate has expired
       future: its certificate is not valid yet
       wrong-name: its certificate is for another host (IP address mismatch, certificate is not valid for '{{ hostvars[shown.host].address }}')
+    remedies:
+      expired: Renew the server's certificate, or that of its CA. If neither has expired, correct the clock of the host that runs the module.
+      future: Correct the clock of the host that runs the module, or wait until the certificate is valid.
+      wrong-name: "{{ check_tls }}"
     closed: it closes the connection without an answer (Connection reset by peer); if it speaks TLS only, set tls
   tasks:
     - name: Start Sentinels that do not speak TLS, one that waits for a first word and one that turns strangers away at once

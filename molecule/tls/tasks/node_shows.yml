@@ -22,7 +22,7 @@
   register: refused
   failed_when: >-
     refused.outcome | default('') != 'refused' or refused.changed or refused.error != 'node_tls' or
-    refused.msg != 'node ' ~ shown.address ~ ': ' ~ failed ~ ' ' ~ problems[shown.certificate] ~ '; ' ~ no_way ~ ' ' ~ check_tls ~ ' ' ~ no_way_remedy
+    refused.msg != 'node ' ~ shown.address ~ ': ' ~ failed ~ ' ' ~ problems[shown.certificate] ~ '. ' ~ remedies[shown.certificate]
   vars: &controller
     ansible_connection: local
     ansible_python_interpreter: "{{ ansible_playbook_python }}"

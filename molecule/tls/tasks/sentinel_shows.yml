@@ -28,7 +28,7 @@
   register: refused
   failed_when: >-
     refused.outcome | default('') != 'refused' or refused.changed or refused.error != 'sentinel_tls' or
-    refused.msg != 'Sentinel ' ~ last_sentinel ~ ': ' ~ failed ~ ' ' ~ problems[shown.certificate] ~ '. ' ~ check_tls
+    refused.msg != 'Sentinel ' ~ last_sentinel ~ ': ' ~ failed ~ ' ' ~ problems[shown.certificate] ~ '. ' ~ remedies[shown.certificate]
   when: shown.certificate in problems
   vars:
     ansible_connection: local

@@ -76,15 +76,15 @@ def critical(checks: Iterable[Check]) -> list[Check]:
     return [check for check in checks if check.status == CRITICAL]
 
 
-def refuse(checks: Sequence[Check]) -> RefusedError:
-    """Return one error that names every failed check."""
+def refuse(checks: Sequence[Check], consequences: Sequence[Check] = ()) -> RefusedError:
+    """Return one error that names every failed check. What only follows from them is in the result, but not in the message."""
     remedies = list(dict.fromkeys(check.remedy for check in checks if check.remedy))
     return RefusedError(
         checks[0].name,
         "; ".join(dict.fromkeys(check.detail for check in checks)),
         " ".join(remedies),
         phase="check",
-        seen={"reasons": [check.as_result() for check in checks]},
+        seen={"reasons": [check.as_result() for check in (*checks, *consequences)]},
     )
 
 

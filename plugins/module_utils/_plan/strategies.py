@@ -28,6 +28,7 @@ from .._checks.replicas import check_hidden_replicas
 from .._checks.replication_login import by_certificate
 from .._checks.result import Check, critical, refusal, refuse
 from .._model.address import Address
+from .._model.errors import RefusedError
 from .._model.request import AUTO, LATE
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
@@ -109,16 +110,7 @@ def _automatic(move: Move) -> Strategy:
         return Strategy.PLAIN
     if any(view.coordinated for view in move.leaders):
         return Strategy.COORDINATED
-    raise refuse(
-        [
-            *blockers,
-            refusal(
-                "no_lossless_way",
-                "no lossless strategy is available, and the master is not down",
-                _instead_of_losing(move.snapshot),
-            ),
-        ]
-    )
+    raise _no_lossless_way(move.snapshot, blockers)
 
 
 def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check]) -> None:
@@ -371,9 +363,20 @@ def _last_asked_first(snapshot: Snapshot, leaders: list[SentinelView]) -> tuple[
     return tuple(sorted(addresses, key=lambda address: address == first))
 
 
-def _instead_of_losing(snapshot: Snapshot) -> str:
+def _no_lossless_way(snapshot: Snapshot, blockers: list[Check]) -> RefusedError:
+    """The refusal of ``auto``. If the master is up, the obstacles say all that there is to do, and the message has only them."""
+    detail = "no lossless strategy is available, and the master is not down"
+    last = refusal("no_lossless_way", detail, _instead_of_losing(snapshot))
+    return refuse(blockers, consequences=[last]) if _master_answers(snapshot) else refuse([*blockers, last])
+
+
+def _master_answers(snapshot: Snapshot) -> bool:
     master = snapshot.node(snapshot.master_address)
-    if master is not None and (master.reachable or master.error_code != "unreachable"):
+    return master is not None and (master.reachable or master.error_code != "unreachable")
+
+
+def _instead_of_losing(snapshot: Snapshot) -> str:
+    if _master_answers(snapshot):
         return "Fix the reported problems: the master is up, and with SENTINEL FAILOVER alone acknowledged writes would be lost."
     return (
         f"If the master is up, make it reachable from here. If it is down, wait, and check with topology_info: "
