@@ -17,6 +17,7 @@ from .._model.snapshot import NodeView, Snapshot
 from .context import AFTER, CheckContext
 from .eligibility import assess_replicas
 from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
+from .node_state import node_state
 from .result import WARNING, Check, ok, refusal
 from .spec import CheckSpec
 
@@ -85,9 +86,7 @@ def followers_after(snapshot: Snapshot, promoted: NodeView) -> list[NodeView]:
     return [
         other
         for other in own_nodes(snapshot)
-        if other is not promoted
-        and other.reachable
-        and (other.is_master or (other.replication is not None and other.replication.link_up))
+        if other is not promoted and (other.is_master or node_state(snapshot, other.address).is_linked)
     ]
 
 

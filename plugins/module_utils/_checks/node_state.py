@@ -72,6 +72,7 @@ class NodeState:
         condition: What it does.
         cause: The same in words that follow its address, for example ``is loading its data``.
         in_sync: Whether it follows the master directly, with its link up and little lag.
+        is_linked: Whether it receives the writes of the node that it follows, however late.
         lag_bytes: How far it is behind the master.
         received_bytes: How much of a full synchronisation it has received or loaded.
         total_bytes: How much that is in all.
@@ -82,6 +83,7 @@ class NodeState:
     condition: Condition
     cause: str
     in_sync: bool = False
+    is_linked: bool = False
     lag_bytes: int | None = None
     received_bytes: int | None = None
     total_bytes: int | None = None
@@ -260,10 +262,9 @@ def _replica(
     snapshot: Snapshot, node: NodeView, replication: Replication, max_lag_bytes: int, later: Replication | None
 ) -> NodeState:
     followed = snapshot.node(replication.master)
-    if replication.sync_in_progress or not replication.link_up:
-        state = _unlinked(snapshot, node, replication, followed)
-    else:
-        state = _linked(snapshot, node, replication, followed, max_lag_bytes, later)
+    state = link_fault(snapshot, node, replication, followed) or replace(
+        _linked(snapshot, node, replication, followed, max_lag_bytes, later), is_linked=True
+    )
     if snapshot.master_address is not None and not snapshot.same(replication.master, snapshot.master_address):
         # What it copies from the other node is progress all the same.
         whom = "itself" if snapshot.same(replication.master, node.address) else replication.master
@@ -274,6 +275,26 @@ def _replica(
     return state
 
 
+def link_fault(
+    snapshot: Snapshot, node: NodeView, replication: Replication, master: NodeView | None
+) -> NodeState | None:
+    """The state of a replica that does not receive the writes of the node that it follows; ``None`` if it does.
+
+    A move passes its latest answers of both nodes, which are newer than the snapshot.
+    """
+    if replication.sync_in_progress or not replication.link_up:
+        return _unlinked(snapshot, node, replication, master)
+    if master is None:
+        return None
+    if master.replication is not None:
+        stale = replication.why_link_is_stale(master.replication)
+    else:
+        is_dead = master.error_code == "unreachable" and not heard_by(snapshot, master.address)
+        stale = "that node does not answer" if is_dead else ""
+    cause = f"reports its link to {replication.master} as up, but {stale}"
+    return NodeState(node.address, Condition.LINK_DOWN, cause) if stale else None
+
+
 def _linked(
     snapshot: Snapshot,
     node: NodeView,
@@ -282,13 +303,9 @@ def _linked(
     max_lag_bytes: int,
     later: Replication | None,
 ) -> NodeState:
-    address, calls_it_up = node.address, f"calls its link to {replication.master} up, but"
+    address = node.address
     if master is None or master.replication is None:
-        if master is not None and master.error_code == "unreachable" and not heard_by(snapshot, master.address):
-            return NodeState(address, Condition.LINK_DOWN, f"{calls_it_up} that node is silent")
         return NodeState(address, Condition.IN_SYNC, f"follows {replication.master}", in_sync=True)
-    if stale := replication.why_link_is_stale(master.replication):
-        return NodeState(address, Condition.LINK_DOWN, f"{calls_it_up} {stale}")
     lag = lag_bytes(snapshot, replication)
     if why := _why_behind(snapshot, node, replication, master.replication, later):
         return NodeState(address, Condition.BEHIND, why, lag_bytes=lag)

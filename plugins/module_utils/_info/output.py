@@ -12,7 +12,7 @@ from __future__ import annotations
 from typing import Any
 
 from .._checks.markers import is_cordoned
-from .._checks.node_state import is_loading
+from .._checks.node_state import is_loading, node_state
 from .._checks.result import critical, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._model.address import Address
@@ -118,8 +118,8 @@ def _peer_view(entry: PeerEntry) -> dict[str, Any]:
 
 
 def node_view(snapshot: Snapshot, node: NodeView) -> dict[str, Any]:
-    """What one node says of itself."""
-    replication = node.replication
+    """What one node says of itself, and its state."""
+    replication, state = node.replication, node_state(snapshot, node.address)
     return {
         "address": str(node.address),
         **node.address.as_result(),
@@ -131,6 +131,8 @@ def node_view(snapshot: Snapshot, node: NodeView) -> dict[str, Any]:
         "foreign": is_foreign(snapshot, node.address) or (False if node.reachable else None),
         "hidden": any(node is other for other in unlisted_replicas(snapshot)) or (False if node.reachable else None),
         "cordoned": is_cordoned(snapshot, node.address),
+        "state": str(state.condition),
+        "in_sync": state.in_sync,
         "uptime_s": node.uptime_s,
         "role": node.role.role if node.role else None,
         "link": (node.role.link or None) if node.role else None,

@@ -190,7 +190,7 @@ def _progress(job: Job, request: AttachRequest) -> Progress:
 def _not_listed(snapshot: Snapshot, node: NodeView) -> list[Check]:
     if not is_member(snapshot, node):
         return [Check("replica_in_sync", CRITICAL, f"{node.address} no longer follows the master", "Run again.")]
-    ready = {view.address for view, row in snapshot.rows(node.address) if row.link_up and not row.down}
+    ready = {view.address for view, row in snapshot.rows(node.address) if row.is_linked}
     missing = [view.address for view in snapshot.monitoring_sentinels if view.address not in ready]
     # Sentinel never lists a replica with ``replica-announced no``.
     if not missing or node.info.get("replica_announced") == "0":

@@ -152,7 +152,7 @@ def _follows_a_stranger(snapshot: Snapshot, node: NodeView, ours: set[Address]) 
     """Whether a node that cannot be asked follows a master of another deployment. Every Sentinel that lists the node must say so, and see it up."""
     rows = [entry for _view, entry in snapshot.rows(node.address)]
     return bool(rows) and all(
-        not row.down and row.link_up and row.master.port and snapshot.identity(row.master) not in ours for row in rows
+        row.is_linked and row.master.port and snapshot.identity(row.master) not in ours for row in rows
     )
 
 

@@ -146,6 +146,11 @@ class ReplicaEntry:
     def down(self) -> bool:
         return bool(self.flags & {"s_down", "o_down", "disconnected"})
 
+    @property
+    def is_linked(self) -> bool:
+        """Whether the Sentinel reaches it, and last read that its link was up."""
+        return self.link_up and not self.down
+
 
 def parse_replica_entries(reply: Sequence[Sequence[Any]]) -> tuple[ReplicaEntry, ...]:
     """Read the reply of ``SENTINEL REPLICAS name`` (``SLAVES`` on 5.0), RESP2."""

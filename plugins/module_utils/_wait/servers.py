@@ -19,7 +19,6 @@ from .._checks.node_state import Condition, node_state
 from .._checks.sentinels import CALLED_DOWN
 from .._model.address import Address
 from .._model.errors import LinkError
-from .._model.replies import ReplicaEntry
 from .._model.snapshot import SentinelView, Snapshot
 from .deadline import Deadline, Verdict, in_vain
 from .replicas import unsettled_master
@@ -140,17 +139,13 @@ def _of_sentinel(snapshot: Snapshot, expected: Expected, address: Address) -> tu
 
 def _unseen_by(snapshot: Snapshot, view: SentinelView, expected: Expected) -> list[Address]:
     """The expected servers that a Sentinel does not list, or does not see up."""
-    up = [entry.address for entry in view.replicas if _is_up(entry)]
+    up = [entry.address for entry in view.replicas if entry.is_linked]
     others = [entry.address for entry in view.peers if not entry.down]
     replicas = [address for address in expected.nodes if not snapshot.same(address, snapshot.master_address)]
     sentinels = [address for address in expected.sentinels if not snapshot.same(address, view.address)]
     return [address for address in replicas if not _among(snapshot, address, up)] + [
         address for address in sentinels if not _among(snapshot, address, others)
     ]
-
-
-def _is_up(entry: ReplicaEntry) -> bool:
-    return not entry.down and entry.link_up
 
 
 def _among(snapshot: Snapshot, address: Address, others: Iterable[Address]) -> bool:

@@ -17,6 +17,7 @@ import redis
 from lab import Deployment, Process, broken
 from lab import sickness as sick
 from lab.modules import RunningModule, run_module
+from lab.servers import find_server
 from lab.sickness import printed
 
 Result = dict[str, Any]
@@ -271,6 +272,27 @@ def replica_cannot_log_in(deployment: Deployment) -> Iterator[Sickness]:
     yield Sickness("working", f"has no link to {master.address}", cure, node)
 
 
+def replica_is_too_old(deployment: Deployment) -> Iterator[Sickness]:
+    node = deployment.nodes()[1]
+    node.kill()
+    config = node.config_path.read_text()
+    lines = config.splitlines()
+    node.config_path.write_text("\n".join(it for it in lines if not it.startswith(("bind-source", "enable-debug"))))
+    for path in deployment.folder.glob(f"{node.name}.data/*"):
+        path.unlink()
+    node.start(find_server("redis-6.2"))
+    until(deployment, lambda: "Can't handle RDB format" in node.log_text())
+    seen_up(deployment)
+
+    def cure(remedy: str) -> None:
+        assert remedy.startswith("Upgrade it")
+        node.stop()
+        node.config_path.write_text(config)
+        node.start(deployment.server)
+
+    yield Sickness("working", "cannot read the data of redis 7.0", cure, node)
+
+
 def replica_is_loading(deployment: Deployment) -> Iterator[Sickness]:
     node = deployment.nodes()[1]
     sick.save(node)
@@ -313,6 +335,7 @@ TABLE = [
     row(replica_is_dead),
     row(replica_is_chained),
     row(replica_cannot_log_in),
+    row(replica_is_too_old),
     row(replica_is_loading),
 ]
 
@@ -348,6 +371,8 @@ def of_a_replica(asked: Result, node: Process) -> dict[str, tuple[str, str]]:
     named = {**asked, "master_name": "mymaster"}
     status = run_module("status_info", **asked)["masters"]["mymaster"]
     assert status["state"]["name"] == "working"
+    rows = run_module("topology_info", **named)["masters"]["mymaster"]["nodes"]
+    assert [it["address"] for it in rows if it["state"] not in ("master", "in_sync")] == [node.address]
     moved = run_module("failover", **named, target=node.address)
     assert moved["outcome"] == "refused"
     found = {

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any
 
+from ..._checks.node_state import link_fault
 from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.errors import LinkError, ServerError
@@ -21,6 +22,7 @@ from ..._model.replies import (
     parse_replication,
     parse_role,
 )
+from ..._model.snapshot import NodeView
 from ..._plan.plan import Plan
 from ..context import Run, each
 
@@ -111,16 +113,14 @@ def why_behind(answer: Replication | ServerError, wanted: Position) -> str:
     return f"applied {answer.applied_offset} of {wanted}, link {'up' if answer.link_up else 'down'}"
 
 
-def why_not_following(run: Run, answer: Replication, master: Address) -> str:
-    """Why a node does not follow the new master. Empty if it does."""
+def why_not_following(run: Run, node: Address, answer: Replication, master: Address, new: Replication | None) -> str:
+    """Why a node does not follow the new master. Empty if it does. ``new`` is the answer of the new master, if there is one."""
     if answer.is_master:
         return "it still says that it is a master"
     if not run.same_now(answer.master, master):
         return f"it follows {answer.master}"
-    if answer.sync_in_progress:
-        left = f", {answer.sync_left_bytes} bytes left" if answer.sync_left_bytes >= 0 else ""
-        return f"it is in the middle of a full synchronisation{left}"
-    return "" if answer.link_up else "its link to the new master is down"
+    fault = link_fault(run.snapshot, NodeView(node, replication=answer), answer, NodeView(master, replication=new))
+    return f"it {fault.cause}" if fault else ""
 
 
 def roles_of_all(run: Run, master: Address, others: Sequence[Address] = ()) -> dict[Address, str | None]:

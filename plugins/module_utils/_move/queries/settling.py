@@ -81,6 +81,7 @@ def poll_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
     waiting.masters = {address for address, it in answers.items() if isinstance(it, Replication) and it.is_master}
     new = answers.pop(master, None)
     _notice_new_master(run, master, waiting, new)
+    of_master = new if isinstance(new, Replication) else None
     waiting.dead.clear()
     waiting.behind.clear()
     _ask_sentinels_about_nodes(run, master, waiting)
@@ -91,8 +92,7 @@ def poll_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
             continue
         if answer.sync_in_progress:
             waiting.syncing.add(address)
-        stale = answer.why_link_is_stale(new) if isinstance(new, Replication) else ""
-        waiting.states[address] = why_not_following(run, answer, master) or stale
+        waiting.states[address] = why_not_following(run, address, answer, master, of_master)
         if answer.is_master:
             _deny_if_given_back(run, address)
         elif not run.same_now(answer.master, master):
@@ -123,7 +123,7 @@ def _ask_sentinels_about_nodes(run: Run, master: Address, waiting: NodeStates) -
     table = [row for rows in replicas_shown(run, run.sentinels).values() for row in rows]
     for address in waiting.unasked:
         rows = [row for row in table if run.same_now(address, row.address)]
-        if any(row.link_up and not row.down and run.same_now(row.master, master) for row in rows):
+        if any(row.is_linked and run.same_now(row.master, master) for row in rows):
             waiting.states[address] = ""
         elif rows and all("s_down" in row.flags for row in rows):
             waiting.states[address] = "it cannot be queried from here, and the Sentinels see it down"
@@ -168,7 +168,7 @@ def _why_it_stays(run: Run, entry: MasterEntry, master: Address, epoch: int) -> 
 
 def is_out_of_reach(run: Run, address: Address) -> bool:
     """Whether a replica was attached and heard by others when the run began, and only this host could not reach it."""
-    is_linked = any(row.link_up and not row.down for _view, row in run.snapshot.rows(address))
+    is_linked = any(row.is_linked for _view, row in run.snapshot.rows(address))
     return is_linked and node_state(run.snapshot, address).condition == Condition.UNREACHABLE
 
 

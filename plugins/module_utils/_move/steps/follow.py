@@ -103,8 +103,9 @@ def _wait_linked(run: Run, address: Address, master: Address, deadline_s: float)
             answer = replication(run, address, timeout_s=1.0)
         except ServerError:
             return
-        if answer.link_up or not run.same_now(answer.master, master) or role(run, master) == "replica":
+        missing = why_not_following(run, address, answer, master, None)
+        if not missing or not run.same_now(answer.master, master) or role(run, master) == "replica":
             return
         ask_again_if_refusing(run, master)
         send_away_if_due(run)
-        wait.pending = each({address: why_not_following(run, answer, master)})
+        wait.pending = each({address: missing})

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ....module_utils._checks.node_state import Condition
 from ..._common.host_match import host_of, hosts_of
 from ..._common.results import Result
 from ..._common.text import listed
@@ -110,10 +111,8 @@ def _group(name: str, view: Result, hosts: Mapping[str, Iterable[str]]) -> Maste
 
 def _node(row: Result, master: str, hosts: Mapping[str, Iterable[str]]) -> Node:
     replication = row.get("replication") or {}
-    is_reachable = not row["error"] and not row.get("loading")
-    is_eligible = bool(
-        is_reachable and (row["address"] == master or (row["role"] == "replica" and replication.get("link_up")))
-    )
+    # Lag passes: the move and the wait judge it, by the user's max_lag_bytes.
+    is_eligible = row["in_sync"] or row["state"] in (Condition.MASTER, Condition.CANNOT_SAVE, Condition.BEHIND)
     priority = 100 if replication.get("priority") is None else int(replication["priority"])
     return Node(row["address"], host_of(row["address"], hosts), is_eligible, priority, bool(row.get("cordoned")))
 

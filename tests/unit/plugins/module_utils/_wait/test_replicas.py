@@ -134,7 +134,7 @@ STATES: list[tuple[str, NodeView, NodeView | None, str, tuple[int | None, int | 
         "link_down",
         replica_node(R, link={"replid": "e" * 40}),
         None,
-        f"calls its link to {OM} up, but it has not connected to the master since the promotion",
+        f"reports its link to {OM} as up, but it has not connected to the master since the promotion",
         (None, None, None),
     ),
     (

@@ -26,11 +26,13 @@ LATER = "2026-10-05T03:00:00Z"
 
 
 def node(number: int, port: int, role: str, **more: Any) -> dict[str, Any]:
-    replication = {"link_up": None if role == "master" else True, "priority": 100, **more.pop("replication", {})}
+    replication = {"priority": 100, **more.pop("replication", {})}
+    state = more.pop("state", "master" if role == "master" else "in_sync")
     return {
         "address": f"192.0.2.{number}:{port}",
         "error": None,
-        "loading": False,
+        "state": state,
+        "in_sync": state == "in_sync",
         "foreign": False,
         "role": role,
         "replication": replication,
@@ -161,7 +163,11 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
         "redis-1 cannot be taken down: 0 replicas of shop in sync would be left, and 1 is wanted (rolling_min_replicas)",
     ),
     "the other replica is not in sync": (
-        asked({"shop": master(6379, (1, 2, 3), replication={"link_up": False})}),
+        asked({"shop": master(6379, (1, 2, 3), state="link_down")}),
+        "redis-1 cannot be taken down: 0 replicas of shop in sync",
+    ),
+    "the other replica is chained, and would lose its link": (
+        asked({"shop": master(6379, (1, 2, 3), state="follows_another")}),
         "redis-1 cannot be taken down: 0 replicas of shop in sync",
     ),
     "the Sentinels disagree": (
@@ -261,7 +267,7 @@ def test_its_own_cordon_on_the_only_replica_does_not_keep_a_maintenance_from_res
     assert "shop: fit_replicas" in resumed(masters, unfit("shop"), cordon=False)["refusal"]
     assert "shop: quorum" in resumed(masters, unfit("shop", "quorum"))["refusal"]
     assert "cart: fit_replicas" in resumed(masters, unfit("cart"))["refusal"]
-    masters["shop"] = master(6379, (1, 2), cordoned=True, replication={"link_up": False})
+    masters["shop"] = master(6379, (1, 2), cordoned=True, state="link_down")
     assert "shop: fit_replicas" in resumed(masters, unfit("shop"))["refusal"]
 
 
@@ -345,7 +351,7 @@ def test_a_sentinel_that_may_be_down_is_not_waited_for(min_sentinels: int, batch
 
 
 def test_a_replica_that_was_out_of_sync_before_is_not_waited_for_unless_its_host_is_maintained() -> None:
-    look = {"masters": {"shop": master(6379, (1, 2, 3, 4), error="refused")}}
+    look = {"masters": {"shop": master(6379, (1, 2, 3, 4), state="dead")}}
     for host, waited_for in (("redis-3", [1, 2, 3]), ("redis-4", [1, 2, 3, 4])):
         step = flow(at([host], look=look))["step"]
         assert step["expected"]["shop"]["nodes"] == [f"192.0.2.{number}:6379" for number in waited_for]
@@ -371,7 +377,7 @@ def test_a_target_is_one_that_sentinel_would_take_as_gladly() -> None:
     assert targets(read_groups({"shop": later}, HOSTS), ["redis-1"], ["redis-3"]) == {}
     never = master(6379, (1, 2, 3), replication={"priority": 0})
     assert targets(read_groups({"shop": never}, HOSTS), ["redis-1"], ["redis-3"]) == {}
-    apart = master(6379, (1, 2, 3), replication={"link_up": False})
+    apart = master(6379, (1, 2, 3), state="link_down")
     assert targets(read_groups({"shop": apart}, HOSTS), ["redis-1"], ["redis-3"]) == {}
 
 
@@ -506,7 +512,7 @@ def test_the_next_run_finishes_the_moves_that_have_no_result() -> None:
 
 def test_a_host_whose_servers_are_stopped_is_named_and_comes_first() -> None:
     sentinels = [sentinel(1, 2, 2, error="refused"), sentinel(2, 2, 2), sentinel(3, 2, 2)]
-    masters = {"shop": {**master(6379, (2, 3, 1), error="refused"), "sentinels": sentinels}}
+    masters = {"shop": {**master(6379, (2, 3, 1), state="dead"), "sentinels": sentinels}}
     begun = plan(asked({"shop": master(6379, (1, 2, 3))}, sentinels="192.0.2.1"))["state"]
     stored = {**begun, "in_hand": ["redis-1"], "is_drained": True}
     found = plan(asked(masters, state=stored, health=[unfit("shop", "sentinels_reachable")]))
