@@ -35,7 +35,7 @@
     cordon_history_file: "{{ lookup('redis_ha.sentinel.variable', 'cordon_history_file') }}" # -e history_file
     # END generated
   tasks:
-    - name: Change the cordon
+    - name: Cordon or uncordon the nodes
       ansible.builtin.import_role:
         name: redis_ha.sentinel.cordon
         rolespec_validate: false # The first task checks the variables, and accepts a blank answer.

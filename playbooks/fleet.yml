@@ -61,7 +61,7 @@
     - name: Fail if the inventory has no deployments
       ansible.builtin.fail:
         msg: >-
-          Nothing was asked of any server: no host of the inventory matches {{ fleet_hosts | default('deployments', true) | redis_ha.sentinel.printable }}.
+          No server was contacted: no host of the inventory matches {{ fleet_hosts | default('deployments', true) | redis_ha.sentinel.printable }}.
           Name the inventory with -i, see that it parses (the warnings above say if not), and put each deployment into the group deployments,
           or name another group in fleet_hosts.
       when: not query('ansible.builtin.inventory_hostnames', fleet_hosts | default('deployments', true))

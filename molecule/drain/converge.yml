@@ -179,6 +179,6 @@
 
     - name: Nobody had to read everything again
       ansible.builtin.assert:
-        that: recording.resynchronisations.full == 0
+        that: recording.resynchronizations.full == 0
         fail_msg: "{{ recording | to_json }}"
         quiet: true

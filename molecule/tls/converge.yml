@@ -55,10 +55,10 @@
       Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel announces,
       or the one that address_map leads to (docs/connecting.md).
     check_way: Start it, or make it reachable; behind NAT or a container network set address_map.
-    check_option: Correct this option; the documentation of the module has its form and range.
+    check_option: Correct this option; ansible-doc shows its format and range.
     failed: "the TLS handshake failed:"
-    unknown_authority: its certificate is signed by no CA that is trusted here (self-signed certificate in certificate chain)
-    client_refused: it refuses the client certificate, or wants one
+    unknown_authority: its certificate is not signed by a trusted CA (self-signed certificate in certificate chain)
+    client_refused: it rejects the client certificate, or requires one
     problems:
       expired: its certificate has expired
       future: its certificate is not valid yet
@@ -67,7 +67,7 @@
       expired: Renew the server's certificate, or that of its CA. If neither has expired, correct the clock of the host that runs the module.
       future: Correct the clock of the host that runs the module, or wait until the certificate is valid.
       wrong-name: "{{ check_tls }}"
-    closed: it closes the connection without an answer (Connection reset by peer); if it speaks TLS only, set tls
+    closed: it closes the connection without an answer (Connection reset by peer); if it accepts only TLS, set tls
   tasks:
     - name: Start Sentinels that do not speak TLS, one that waits for a first word and one that turns strangers away at once
       ansible.builtin.raw: |
@@ -135,13 +135,13 @@
           sentinels: ["{{ hostvars['tls-1'].address }}:{{ patient_port }}"]
           access: "{{ access | combine({'connect_timeout': 1}) }}"
           error: sentinel_unreachable
-          each: no connection in time
+          each: the connection timed out
           remedy: "{{ check_way }}"
         - name: TLS where nobody speaks it, and the server has the first word
           sentinels: ["{{ hostvars['tls-1'].address }}:{{ hasty_port }}"]
           access: "{{ access }}"
           error: sentinel_tls
-          each: "{{ failed }} it does not speak TLS"
+          each: "{{ failed }} it does not use TLS"
           remedy: "{{ check_tls }}"
         - name: Without TLS
           access: {}
@@ -152,7 +152,7 @@
           access: "{{ access | combine({'client_key_file': certificates ~ '/client-locked.key'}) }}"
           error: option_invalid
           msg: >-
-            client_cert_file={{ certificates }}/client.crt and client_key_file={{ certificates }}/client-locked.key are no certificate and key
+            client_cert_file={{ certificates }}/client.crt and client_key_file={{ certificates }}/client-locked.key are not a certificate and key
             in PEM form without a passphrase
           remedy: "{{ check_option }}"
 

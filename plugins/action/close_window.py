@@ -197,7 +197,7 @@ class ActionModule(WindowAction):
         withheld = self.invocation.withheld if verdict.failback or again else []
         facts = [
             ("note", note),
-            ("way back", verdict.failback),
+            ("failback", verdict.failback),
             ("resume", again),
             ("note", again and deadlines and "Add not_after for the next window."),
             (

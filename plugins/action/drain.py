@@ -22,4 +22,4 @@ class ActionModule(LiveAction):
 
     def ended(self, result: dict[str, Any]) -> str:
         """The message of the result, which sums up all moves."""
-        return str(result.get("msg") or "and how is not known")
+        return str(result.get("msg") or "with an unknown outcome")

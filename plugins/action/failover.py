@@ -26,4 +26,4 @@ class ActionModule(LiveAction):
     def ended(self, result: dict[str, Any]) -> str:
         """The outcome, with the new master or with what went wrong."""
         said = result.get("msg") or f"the master is {address(result.get('new_master'))}"
-        return f"{result.get('outcome', 'and how is not known')}: {said}"
+        return f"{result.get('outcome', 'with an unknown outcome')}: {said}"

@@ -46,7 +46,7 @@ DOCUMENTATION:
       default: {}
 
 EXAMPLES: |
-  - name: Fail if a master is left
+  - name: Fail if a master is still on the hosts
     ansible.builtin.fail:
       msg: "{{ (planned | redis_ha.sentinel.drain_course(moved)).failure }}"
     when: (planned | redis_ha.sentinel.drain_course(moved)).failure | length > 0

@@ -45,7 +45,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Close the window
+- name: Close the maintenance window
   redis_ha.sentinel.close_window:
     window:
       role: drain

@@ -260,7 +260,7 @@ remedy:
   description: How to fix the error. Null on success.
   returned: always
   type: str
-  sample: Do for each master under masters what its remedy says, and run again.
+  sample: Follow the remedy of each master in the result, and run again.
 """
 
 import functools
@@ -308,7 +308,7 @@ def drain_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindServe
     check_ranges(params)
     hosts = read("hosts", read_hosts, params["hosts"])
     if not hosts:
-        raise invalid("hosts is empty: name the hosts to leave")
+        raise invalid("hosts is empty: name the hosts to drain")
     each = move_request(params, now_s)
     wanted = names(params["master_names"])
     read("master_names", require_entries, params["master_names"], wanted)

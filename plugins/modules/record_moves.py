@@ -42,7 +42,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Record the intent
+- name: Record the planned moves
   redis_ha.sentinel.record_moves:
     window:
       role: drain

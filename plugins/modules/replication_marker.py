@@ -156,7 +156,7 @@ def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         failure = "; ".join(
             f"Sentinel {view.address}: {view.error or 'names ' + str(view.current)}" for view in snapshot.sentinels
         )
-        text = f"The master could not be established: {failure}"
+        text = f"The master could not be determined: {failure}"
         return {**NOTHING, **_failed("marker_not_written", text, "Check with topology_info.")}
     pardoned = {snapshot.identity(address) for address in excused}
     replicas = [
@@ -173,7 +173,7 @@ def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         pool.node(master).execute_once("SET", key, token, "EX", params["ttl"], "NX")
     except ServerError as error:
         sent = isinstance(error, LinkError) and error.sent
-        remedy = "The master refuses the write: look at what it says, and at the permissions of the collection's user."
+        remedy = "The master refuses the write: check its error, and the permissions of the collection's user."
         return {**found, "changed": sent, **_failed("marker_not_written", str(error), remedy)}
     rows = _arrivals(pool, replicas, key, token, params["timeout"])
     result = {**found, "changed": True, "key": key, "replicas": rows, "error": None, "remedy": None}
@@ -182,7 +182,7 @@ def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         text = f"The key {key} did not arrive within {params['timeout']:g} s on {', '.join(missing)}"
         return {
             **result,
-            **_failed("marker_not_arrived", text, "Look at the links of these replicas with wait_for_replicas."),
+            **_failed("marker_not_arrived", text, "Check the links of these replicas with wait_for_replicas."),
         }
     return {**result, "arrived": True}
 

@@ -244,7 +244,7 @@ def master_to_watch(snapshot: Snapshot, expected: tuple[Address, ...]) -> Addres
         raise RefusedError(
             "expected_master_mismatch",
             f"the master is {master}, not {expected[0]} as expected",
-            "Somebody moved the master: look at the deployment again before you go on.",
+            "Find out what moved the master before you continue.",
         )
     return master
 
@@ -275,19 +275,19 @@ def conclusion(how: str, seen: Watched, params: dict[str, Any]) -> dict[str, Any
     if how == WatchState.NOT_STOPPED:
         return _failed(
             "master_not_stopped",
-            f"the master {seen.old_master} has not fallen silent within {params['stop_timeout']:g} s",
-            "Look whether the command that stops it does so.",
+            f"the master {seen.old_master} did not stop within {params['stop_timeout']:g} s",
+            "Check the stop command.",
         )
     if how == WatchState.CAME_BACK:
         return _failed(
             "master_came_back",
             f"the master {seen.old_master} answers again, and no Sentinel has moved it",
-            "It must be away for longer than down-after-milliseconds; look who starts it again (systemd: Restart).",
+            "It must be down for longer than down-after-milliseconds; check what restarts it (systemd: Restart).",
         )
     return _failed(
         "watch_timeout",
-        f"{params['timeout']:g} s after the master fell silent, not every replica follows a new one",
-        "Check with topology_info, and into the logs of the Sentinels.",
+        f"{params['timeout']:g} s after the master stopped responding, not every replica follows a new one",
+        "Check topology_info and the logs of the Sentinels.",
     )
 
 

@@ -50,7 +50,7 @@ class Move:
         failure: Why the move did not end as `switched`, or could not be measured. Empty if all is well.
         pause_s: The pause of the writer who waited longest: the time between two of its writes that the new master has.
         errors: How many writes failed, of all writers.
-        full_syncs: How many full synchronisations the move has caused.
+        full_syncs: How many full synchronizations the move has caused.
         took_s: How long the module's process took.
         peak_mb: Its peak memory.
     """
@@ -169,7 +169,7 @@ def _move(turn: Turn, staged: Stage, collections: Path) -> Move:
             recorder.cleanup(master)
     except (LabError, redis.RedisError, subprocess.TimeoutExpired, OSError) as error:
         return Move(turn, staged.server_version, f"not measured: {error}")
-    assert recording.resynchronisations is not None
+    assert recording.resynchronizations is not None
     return Move(
         turn,
         staged.server_version,
@@ -178,7 +178,7 @@ def _move(turn: Turn, staged: Stage, collections: Path) -> Move:
         acknowledged=recording.writes_acknowledged,
         lost=recording.writes_lost,
         errors=recording.refused + recording.not_sent + recording.unknown,
-        full_syncs=recording.resynchronisations.full,
+        full_syncs=recording.resynchronizations.full,
         took_s=result.get("took_s"),
         peak_mb=result.get("peak_mb"),
         result=result,

@@ -117,7 +117,7 @@ def test_a_state_file_from_an_editor_is_read(text: str) -> None:
 @pytest.mark.parametrize(
     ("text", "cause"),
     [
-        (STOPPED[:50], "it is no JSON .*line 1"),
+        (STOPPED[:50], "it is not valid JSON .*line 1"),
         (STOPPED.encode("utf-16-le").decode(), "UTF-16"),
         (STOPPED.replace('"done"', '"Done"'), "it has no key done"),
         (json.dumps({**json.loads(STOPPED), "done": HOSTS[0]}), "done is not a list of hosts"),

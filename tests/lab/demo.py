@@ -41,8 +41,8 @@ _COLUMN_WIDTH = 29
 # What the demonstration says for an entry of the timeline, by the kind of the entry. `None` leaves the entry out, because a person learns nothing
 # from it. The braces stand for the servers that the entry names, in their order. An entry of any other kind is shown as it is.
 _STEPS = {
-    "discover": "asks every Sentinel and every node; all is well",
-    "probe": "sees that the replicas keep up while writes go on",
+    "discover": "queries every Sentinel and every node",
+    "probe": "checks that the replicas keep up while writes continue",
 }
 _PROGRAM = {
     "priority_raised": "raises the replica-priority of {0}, so that Sentinel will not choose it",
@@ -65,16 +65,16 @@ _SENTINEL = {
     "+failover-state-select-slave": None,
     "+selected-slave": "chooses {0}",
     "+failover-state-send-slaveof-noone": None,
-    "+failover-state-wait-promotion": "orders {0} to be a master",
+    "+failover-state-wait-promotion": "promotes {0}",
     "-role-change": None,
     "+role-change": None,
     "+promoted-slave": "sees that {0} is a master",
     "+failover-state-reconf-slaves": None,
-    "+slave-reconf-sent": "sends {0} to its new master",
+    "+slave-reconf-sent": "points {0} to the new master",
     "+slave-reconf-inprog": None,
     "+slave-reconf-done": "sees that {0} follows",
     "+config-update-from": None,
-    "+switch-master": "names {1}, no longer {0}",
+    "+switch-master": "reports {1} instead of {0}",
     "+slave": None,
     "+failover-end": None,
 }
@@ -268,7 +268,7 @@ class Demonstration:
         arguments = {"sentinels": self._deployment.sentinel_addresses, "master_name": MASTER}
         say("\n".join(f"   {line}" for line in _command_lines(arguments)))
         with self._load() as recorder:
-            say("   It asks everybody, checks, and moves the master ...")
+            say("   It queries the servers, runs its checks, and moves the master ...")
             began_s = time.monotonic()
             result = run_ad_hoc("failover", arguments)
             took_s = time.monotonic() - began_s
@@ -305,9 +305,9 @@ class Demonstration:
             "refused or not sent (surely not written)", left.refused + left.not_sent, right.refused + right.not_sent
         )
         self._row("outcome unknown to the application", left.unknown, right.unknown, judged=True)
-        syncs = left.resynchronisations, right.resynchronisations
-        self._row("full resynchronisations", *(sync.full if sync else "?" for sync in syncs), judged=True)
-        self._row("partial resynchronisations", *(sync.partial if sync else "?" for sync in syncs))
+        syncs = left.resynchronizations, right.resynchronizations
+        self._row("full resynchronizations", *(sync.full if sync else "?" for sync in syncs), judged=True)
+        self._row("partial resynchronizations", *(sync.partial if sync else "?" for sync in syncs))
         self._row("the command came back after", f"{plain.took_s:.1f} s", f"{fenced.took_s:.1f} s")
         say()
 
@@ -324,7 +324,10 @@ class Demonstration:
         assert fenced.result is not None
         timeline = fenced.result.get("timeline", [])
         fence_ms = next((entry["at_ms"] for entry in timeline if entry["kind"] == "fence_raised"), None)
-        say(say.bold("What our run did") + ("" if fence_ms is None else ", in milliseconds from the fence"))
+        say(
+            say.bold("What our run did")
+            + ("" if fence_ms is None else ", in milliseconds from the start of the write pause")
+        )
         say()
         lines = [(entry["at_ms"] - (fence_ms or 0), *self._story(entry)) for entry in timeline]
         stopped_ms = fenced.stopped_ms

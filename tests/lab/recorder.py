@@ -90,7 +90,7 @@ class Access:
 
 @dataclass(frozen=True)
 class SyncCounters:
-    """The resynchronisations that replicas have asked a node for, as the node has counted them since its start."""
+    """The resynchronizations that replicas have asked a node for, as the node has counted them since its start."""
 
     run_id: str
     full: int
@@ -99,8 +99,8 @@ class SyncCounters:
 
 
 @dataclass(frozen=True)
-class Resynchronisations:
-    """Resynchronisations during a recording, summed over the nodes that served them.
+class Resynchronizations:
+    """Resynchronizations during a recording, summed over the nodes that served them.
 
     A node that restarted has lost its earlier counts, and is named in `restarted`. A node that did not answer at
     the beginning or at the end is named in `unread`.
@@ -144,7 +144,7 @@ class Recording:
     unknown_but_present: int
     denied_but_present: int
     writer_cpu_s: float
-    resynchronisations: Resynchronisations | None
+    resynchronizations: Resynchronizations | None
 
 
 class Recorder:
@@ -187,7 +187,7 @@ class Recorder:
         self._summary: dict[str, Any] | None = None
         self._durable_ns: list[int] = []
         self._durable_ns_of: dict[int, array[int]] = {}
-        self._resynchronisations_before: dict[str, SyncCounters] = {}
+        self._resynchronizations_before: dict[str, SyncCounters] = {}
         self._configuration: Configuration = {
             "client": client,
             "sentinels": [parse_address(address) for address in sentinels],
@@ -223,7 +223,7 @@ class Recorder:
         self.close()
 
     def start(self) -> None:
-        """Count the resynchronisations so far, and begin to write."""
+        """Count the resynchronizations so far, and begin to write."""
         if self._process is not None:
             raise RecorderError("a recorder records once; make another one")
         argv, environment = writer_program(self._client)
@@ -295,7 +295,7 @@ class Recorder:
         self._summary = json.loads(output)
 
     def finish(self, new_master: str, nodes: Sequence[str] | None = None) -> Recording:
-        """End the writing, read back from the new master, and count the resynchronisations since the start.
+        """End the writing, read back from the new master, and count the resynchronizations since the start.
 
         `nodes` are the nodes whose counts are read now. By default they are those that were given to the recorder.
         """
@@ -320,7 +320,7 @@ class Recorder:
         duration_s = (ended_ns - began_ns) / 1e9
         gap_ns, gap_began_ns = longest_gap(self._durable_ns, began_ns, ended_ns)
         gaps_of_writers_ns = [longest_gap(moments, began_ns, ended_ns)[0] for moments in tally.durable_ns_of.values()]
-        before, after = self._resynchronisations_before, self.sync_counters(nodes)
+        before, after = self._resynchronizations_before, self.sync_counters(nodes)
         self.recording = Recording(
             client=self._client,
             began_s=began_ns / 1e9,
@@ -341,7 +341,7 @@ class Recorder:
             unknown_but_present=tally.present[UNKNOWN],
             denied_but_present=tally.present[REFUSED] + tally.present[NOT_SENT],
             writer_cpu_s=self._summary["cpu_s"],
-            resynchronisations=resynchronisations(before, after, self._nodes) if before or after else None,
+            resynchronizations=resynchronizations(before, after, self._nodes) if before or after else None,
         )
         return self.recording
 
@@ -410,7 +410,7 @@ class Recorder:
 
     def _start(self, argv: list[str], environment: dict[str, str]) -> None:
         (self._directory / "counters").write_bytes(bytes(COUNTERS_BYTES * self._configuration["writers"]))
-        self._resynchronisations_before = self.sync_counters()
+        self._resynchronizations_before = self.sync_counters()
         with (self._directory / "errors").open("wb") as errors:
             # With a session of its own the other process does not get a Ctrl-C. This process does, and then ends the other one.
             self._process = subprocess.Popen(
@@ -506,14 +506,14 @@ def moment_of(result: Mapping[str, Any], kind: str) -> float | None:
     return time.monotonic() - time.time() + started_at + at_ms / 1000
 
 
-def resynchronisations(
+def resynchronizations(
     before: Mapping[str, SyncCounters], after: Mapping[str, SyncCounters], nodes: Iterable[str]
-) -> Resynchronisations:
+) -> Resynchronizations:
     """Return what the nodes counted between two readings. A node that is new or has restarted began at 0."""
     known = {counters.run_id: counters for counters in before.values()}
     nothing = SyncCounters("", 0, 0, 0)
     pairs = [(known.get(now.run_id, nothing), now) for now in after.values()]
-    return Resynchronisations(
+    return Resynchronizations(
         full=sum(now.full - then.full for then, now in pairs),
         partial=sum(now.partial - then.partial for then, now in pairs),
         partial_refused=sum(now.partial_refused - then.partial_refused for then, now in pairs),

@@ -215,11 +215,11 @@ class Model(Clock):
                 continue
             if node.alive and master.alive and (master.master is None or master.linked):
                 if not node.linked:
-                    self._synchronise(node, master)
+                    self._synchronize(node, master)
                 node.changes += len(master.keys - node.keys)
                 node.keys, node.offset = set(master.keys), master.offset
 
-    def _synchronise(self, node: Node, master: Node) -> None:
+    def _synchronize(self, node: Node, master: Node) -> None:
         master.served += 1
         node.linked = node.backlog = True
         if master.backlog and node.replid == master.replid2 and node.offset < master.second_offset:

@@ -163,7 +163,7 @@ def plan(**fields: Any) -> dict[str, Any]:
         "notes": [],
         "steps": [
             f"raise replica-priority on {OTHER} from 100 to 1000000100",
-            f"pause writes on {OLD}, 1250 ms at a time",
+            f"pause writes on {OLD} (the pause expires after 1250 ms unless it is renewed)",
             f"make {OLD} a replica of {NEW}",
             f"send SENTINEL FAILOVER to one of {LEADER}, {SECOND}",
             f"make {NEW} the master, and tell every Sentinel",
@@ -397,7 +397,7 @@ JOINED = run(
 INCOMPLETE = failed(
     "incomplete",
     "left_to_do",
-    f"the master is {NEW}; left to do: {OTHER}: it cannot be queried: {OTHER}: it does not answer in time",
+    f"the master is {NEW}; left to do: {OTHER}: it cannot be queried: {OTHER}: the reply timed out",
     "Fix the reported problems. If a replica is only slow, wait for it. Check with topology_info.",
     lossless=True,
     lossless_reason=f"{NEW} had applied offset 2449, the last that {OLD} reached when it stopped being a master",
@@ -448,7 +448,7 @@ INCOMPLETE = failed(
         .begin(1261.0, DISCONNECT)
         .say(1268.7, EntryKind.DISCONNECTED, OLD)
         .begin(1268.7, SETTLE)
-        .say(7537.8, EntryKind.NOT_SETTLED, OTHER, "it cannot be queried: it does not answer in time")
+        .say(7537.8, EntryKind.NOT_SETTLED, OTHER, "it cannot be queried: the reply timed out")
         .result()
     ),
     replicas=[replica(OTHER, "unknown", following=False, detail="it cannot be queried"), replica(OLD)],
@@ -480,8 +480,8 @@ UNHEARD = failed(
 ABORTED = failed(
     "aborted",
     "catch_up_timeout",
-    f"not caught up within 1000 ms: {OTHER}: it does not answer in time",
-    "Nothing was moved; write pause 1005 ms. Look at what slows this replica, or raise catch_up_timeout.",
+    f"not caught up within 1000 ms: {OTHER}: the reply timed out",
+    "Nothing was moved; write pause 1005 ms. Find out what slows this replica, or raise catch_up_timeout.",
     phase="catch_up",
     leader=None,
     plan=plan(steering={}),
@@ -525,7 +525,7 @@ IN_DOUBT = failed(
     "unknown",
     "demotion_in_doubt",
     f"the connection to {OLD} was lost during its demotion (Connection reset by peer); it is not known whether {OLD} is still a master",
-    "If the old master is still a master, writes go on. If not, run again: the run finishes the move. Otherwise Sentinel promotes a replica by itself"
+    "If the old master is still a master, writes continue. If not, run again: the run finishes the move. Otherwise Sentinel promotes a replica by itself"
     " within 35 s. No write is lost either way.",
     phase="demote",
     leader=None,

@@ -118,7 +118,7 @@ MOVED = {"replid": "b" * 40, "replid2": "a" * 40, "second_offset": 1201, "offset
 
 
 def new_master(**changes: Any) -> NodeView:
-    """R, promoted at offset 1200; it has served two partial synchronisations since the baseline."""
+    """R, promoted at offset 1200; it has served two partial synchronizations since the baseline."""
     link = {**MOVED, "master": None, **changes.pop("link", {})}
     info = {"loading": "0", "sync_full": "0", "sync_partial_ok": "2", **changes.pop("info", {})}
     return master_node(R, link=link, info=info, **changes)

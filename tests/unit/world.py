@@ -75,9 +75,9 @@ class Node:
     """Commands of Sentinels that a pause holds up."""
     wants_copy_since_s: float = math.inf
     backlog_from: float = 0.0
-    """The offset of its last full synchronisation."""
+    """The offset of its last full synchronization."""
     copied_replid: str = ""
-    """The replid of its last full synchronisation. It does not remember the one before that."""
+    """The replid of its last full synchronization. It does not remember the one before that."""
     was_told_to_follow: bool = False
     sync_full: int = 0
     sync_partial: int = 0
@@ -144,7 +144,7 @@ class World:
         self.bytes_per_s = bytes_per_s
         self.latency_s = 0.0002
         self.copy_of_replica_s = 5.0
-        """How long a full synchronisation takes that a replica serves. This is the default of repl-diskless-sync-delay."""
+        """How long a full synchronization takes that a replica serves. This is the default of repl-diskless-sync-delay."""
         self._behind_s: float | None = None
         self._events: list[tuple[float, int, Callable[[], None]]] = []
         self._sequence = itertools.count()
@@ -284,14 +284,14 @@ class World:
         # A replica passes on what it gets. So the other replicas get the replid of a new master through the demoted one.
         serves = master.is_master or master.linked
         if serves and not node.linked and not node.stuck:
-            self._synchronise(node, master)
+            self._synchronize(node, master)
         if node.linked and not node.stuck and (serves or master.feeds):
             offset = min(master.offset, master.offset_at(self.now_s - node.delay_s))
             if offset > node.offset:
                 node.data = _up_to(master.data, offset)
 
-    def _synchronise(self, node: Node, master: Node) -> None:
-        # A master can continue its own replid and the one before it. Any other replid needs a full synchronisation.
+    def _synchronize(self, node: Node, master: Node) -> None:
+        # A master can continue its own replid and the one before it. Any other replid needs a full synchronization.
         held = dict(master.data[-2:]).get(node.replid, -1.0)
         if node.offset <= held:
             master.sync_partial += 1

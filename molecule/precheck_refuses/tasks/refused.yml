@@ -53,8 +53,8 @@
           {{ ansible_failed_result.msg | regex_replace('\s+', ' ') | trim
              | regex_replace('[0-9]+ (bytes|ms|checks)', 'N \1') | regex_replace('disconnected, ?', '')
              | regex_replace('(has no link to [^ ,)]+)( for [0-9]+ s|, and is connecting [(][a-z]+[)])', '\1')
-             | regex_replace(', and no Sentinel has heard it for [0-9]+ s', '')
-             | regex_replace('but (Sentinel|node|replica) [^ ]+ hears it', 'but another server hears it')
+             | regex_replace(', and no Sentinel has reached it for [0-9]+ s', '')
+             | regex_replace('but (Sentinel|node|replica) [^ ]+ reaches it', 'but another server reaches it')
              | regex_replace('Temporary failure in name resolution', 'Name or service not known') }}
 
 - name: Look what the servers are now

@@ -25,7 +25,7 @@
       - recording.denied_but_present == 0
       # lab.load waits for ten writes of each writer at the beginning, and for ten more at the end.
       - recording.writes_acknowledged >= 20 * load_writers | default(4) | int
-      - recording.resynchronisations.unread == []
+      - recording.resynchronizations.unread == []
       - not recording.timed_out
       - recording.longest_gap_s < recording.times_slower * load_longest_gap_s | default(60)
     fail_msg: "{{ recording | to_json }}"
@@ -35,13 +35,13 @@
   ansible.builtin.assert:
     that:
       - unproven | rejectattr('lossless_reason', 'search', of_a_second_master) == []
-      - recording.resynchronisations.full <= announced | length + 2 * with_two_histories | length
+      - recording.resynchronizations.full <= announced | length + 2 * with_two_histories | length
     fail_msg: "{{ {'unproven': unproven, 'recording': recording} | to_json }}"
     quiet: true
   vars:
     # On a busy host the leading Sentinel may have promoted another replica, too. The run makes that one a replica again, and says so.
     unproven: "{{ load_moves | rejectattr('lossless') }}"
-    announced: "{{ load_moves | map(attribute='notes') | flatten | select('search', 'may resynchronise in full') }}"
+    announced: "{{ load_moves | map(attribute='notes') | flatten | select('search', 'may resynchronize in full') }}"
     # If Sentinel makes it a replica, the result has no such note. Its history is thrown away, on the node that had followed it, too.
     with_two_histories: "{{ unproven | selectattr('lossless_reason', 'search', 'was made a master too') }}"
   when: load_moves is defined

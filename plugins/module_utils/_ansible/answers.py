@@ -53,7 +53,7 @@ def _only(result: Result, *keys: str) -> dict[str, Any]:
 
 
 def _at(node: Result | None) -> str:
-    return str(Address(node["host"], node["port"])) if node else "a node that is not known"
+    return str(Address(node["host"], node["port"])) if node else "an unknown node"
 
 
 def _counted(number: int, noun: str) -> str:
@@ -76,7 +76,7 @@ def _moved(result: Result, params: Result) -> str:
     loss = {True: "; no write was lost", False: f"; writes may be lost: {result['lossless_reason']}", None: ""}
     if result["outcome"] == "switched":
         return f"{name} was moved from {old} to {new}{_pause(result)}{loss[result['lossless']]}"
-    repaired = "; what an earlier run had left was restored" if result["repaired"] else ""
+    repaired = "; the settings left by an earlier run were restored" if result["repaired"] else ""
     first = "".join(f"{text.partition('. ')[0]}. " for text in warnings_of(result)[:1])
     return f"{first}{name} stays on {_at(result['new_master'] or result['old_master'])}{repaired}{loss[result['lossless']]}"
 
@@ -166,12 +166,12 @@ def _replicas(result: Result, params: Result) -> str:
         if first := next((it for it in result["unsettled"] if it["name"] == "master_settled"), None):
             return f"{first['detail']}. {name} has not settled"
         return f"{name} has not settled: {_some([check['detail'] for check in result['unsettled']])}"
-    return f"{name} has settled: every replica that is not excused is in sync, and the Sentinels agree"
+    return f"{name} has settled: every required replica is in sync, and the Sentinels agree"
 
 
 def _servers(result: Result, _params: Result) -> str:
     if result["settled"]:
-        return "Every server is there, in sync, and seen by every Sentinel"
+        return "Every server is up, in sync, and seen by every Sentinel"
     first = next((f"{it['detail']}. " for it in result["missing"] if it["master_name"] and not it["server"]), "")
     return f"{first}Not every server is back: {_counted(len(result['missing']), 'finding')} under missing"
 

@@ -88,7 +88,7 @@ def run_module(
         )
     if redis_py_version() < MINIMUM_REDIS_PY:
         module.fail_json(
-            msg=f"redis-py {'.'.join(map(str, redis_py_version()))} is too old, {wanted} is the oldest that will do.",
+            msg=f"redis-py {'.'.join(map(str, redis_py_version()))} is too old, {wanted} or later is required.",
             **{
                 **base,
                 "error": "library_too_old",
@@ -119,7 +119,7 @@ def run_module(
             "failed": True,
             "msg": str(error),
             "error": "sentinel_" + getattr(error, "code", "not_permitted"),
-            "remedy": "Look at this server and at the options that lead to it.",
+            "remedy": "Check this server and the connection options.",
         }
     result = mask_of(module.params)(answer.of(result, module.params))
     for warning in warnings_of(result):

@@ -28,7 +28,7 @@ def invalid(message: str) -> RefusedError:
     return RefusedError(
         "option_invalid",
         message,
-        "Correct this option; the documentation of the module has its form and range.",
+        "Correct this option; ansible-doc shows its format and range.",
         "options",
     )
 
@@ -49,7 +49,7 @@ def blank_guards(params: Mapping[str, Any]) -> list[str]:
     """A warning for each guard that was given, but is blank."""
     given = {name: params[name] for name in GUARDS if params.get(name) not in (None, [])}
     return [
-        f"{name} is blank, so it limits nothing. If it comes from a variable, see that the variable is set."
+        f"{name} is blank. If it comes from a variable, check that the variable is set."
         for name, value in given.items()
         if (len(value) == 1 and is_blank(value[0]) if is_sequence(value) else is_blank(value))
     ]

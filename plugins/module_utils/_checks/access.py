@@ -11,9 +11,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from .._model.address import Address
+from .._model.condition import Condition
 from .._model.snapshot import Snapshot
 from .context import CheckContext
-from .node_state import Condition, heard_by, node_state
+from .node_state import heard_by, node_state
 from .result import CRITICAL, WARNING, Check, counted, finding, ok
 from .spec import CheckSpec
 
@@ -44,8 +45,8 @@ _UNREACHABLE_REMEDIES = {
 }
 
 PROTECTED_MODE = (
-    "It is in protected mode, and so serves only its own host. Give it a password (requirepass), and set {password}. Or, if its network is closed "
-    "to strangers, set protected-mode no on it. Or run the module on that host."
+    "It is in protected mode, and so serves only its own host. Give it a password (requirepass), and set {password}. Or, if its network is "
+    "trusted, set protected-mode no on it. Or run the module on that host."
 )
 
 DEAD_MASTER = (

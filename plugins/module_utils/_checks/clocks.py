@@ -29,7 +29,7 @@ def check_clocks(context: CheckContext) -> list[Check]:
             WARNING,
             f"the clock of {address} is {abs(ahead_ms) / 1000:.1f} s {'ahead of' if ahead_ms > 0 else 'behind'} the master's: "
             f"if it is promoted, keys expire that much too {'early' if ahead_ms > 0 else 'late'}",
-            "Synchronise the clocks of the hosts (NTP) before the move. A Sentinel whose clock jumps does nothing for 30 s.",
+            "Synchronize the clocks of the hosts (NTP) before the move. A Sentinel whose clock jumps does nothing for 30 s.",
         )
         for address, ahead_ms in found.items()
         if ahead_ms is not None and abs(ahead_ms) >= CLOCKS_APART_MS
@@ -40,4 +40,4 @@ def check_clocks(context: CheckContext) -> list[Check]:
     if unknown or not found:
         reason = f"the time of {joined(unknown) or 'the replicas'} cannot be compared with the master's"
         return [not_known(reason)]
-    return [ok("every replica that answers has the time of the master")]
+    return [ok("every reachable replica's clock matches the master's")]

@@ -15,7 +15,7 @@ from .._model.snapshot import NodeView, Snapshot
 from .result import Check, refusal
 
 RENAMED_REMEDY = (
-    "These commands are renamed or disabled on it (rename-command). If they are renamed, set their new names in renamed_commands, and see that "
+    "These commands are renamed or disabled on it (rename-command). If they are renamed, set their new names in renamed_commands, and check that "
     "each Sentinel knows them, too "
     "(sentinel rename-command). If they are disabled, enable them again: without them nobody can change the role of this node."
 )
@@ -83,7 +83,7 @@ def out_of_memory(node: NodeView, part: str) -> Check:
     return refusal(
         "node_out_of_memory",
         f"{node.address} ({part}) is above its maxmemory and evicts nothing, so it refuses the transactions of a move",
-        f"Delete keys, or give it room: CONFIG SET maxmemory {enough}. The replica to promote needs as much.",
+        f"Delete keys, or raise the limit: CONFIG SET maxmemory {enough}. The replica to promote needs as much.",
     )
 
 

@@ -34,7 +34,7 @@ def check_sentinel_config_writable(context: CheckContext) -> list[Check]:
             finding(
                 CRITICAL,
                 f"Sentinel {address} cannot save its configuration: {text}",
-                "Look for a full disk, and at the owner and the permissions of its file and of the folder, which it must be able to write to. "
+                "Check that its disk is not full, and that it may write its configuration file and directory. "
                 "Until it can save, it forgets at a restart which node is the master.",
             )
             for address, text in failed.items()
@@ -58,12 +58,12 @@ def check_sentinel_config_writable(context: CheckContext) -> list[Check]:
 def check_config_files(context: CheckContext) -> list[Check]:
     without = [node.address for node in context.nodes if "config_file" in node.info and not node.info["config_file"]]
     if not without:
-        return [ok("every node that answers was started with a configuration file")]
+        return [ok("every reachable node was started with a configuration file")]
     return [
         finding(
             WARNING,
             f"{joined(without)} was started without a configuration file: its role cannot be saved",
-            "Start it with a file that it can write to. Otherwise it comes back from each restart in its first role, and Sentinel needs about 20 s to correct "
+            "Start it with a file that it can write to. Otherwise it returns to its original role at each restart, and Sentinel needs about 20 s to correct "
             "that.",
         )
     ]
@@ -91,7 +91,7 @@ def check_node_config_writable(context: CheckContext) -> list[Check]:
         finding(
             CRITICAL,
             f"{address} cannot save its configuration: {text}",
-            "Look for a full disk, and at the owner and the permissions of its file and of the folder, which it must be able to write to. "
+            "Check that its disk is not full, and that it may write its configuration file and directory. "
             "Until it can save, "
             "a restart gives it back the role that it had before the move.",
         )

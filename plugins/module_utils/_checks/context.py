@@ -44,7 +44,7 @@ class ProbeResults:
         write_rate_bytes_s: How fast the master's offset grew between the first and the last sample.
         clocks_ahead_ms: For each replica: by how much its clock is at least ahead of the master's. It is negative for a clock that is behind.
         coordination_refused: For each node and user of the Sentinels: the commands of a coordinated failover that it may not send.
-        full_sync_refused: For each node: the users of replicas that could not get a full synchronisation from it.
+        full_sync_refused: For each node: the users of replicas that could not get a full synchronization from it.
     """
 
     held: Mapping[Address, str | None] = field(default_factory=dict)

@@ -11,11 +11,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from .._model.address import Address
+from .._model.condition import Condition
 from .._model.identity import foreign_nodes, own_nodes
 from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
 from .._model.text_enum import TextEnum
 from .markers import FENCE_MIN_REPLICAS
-from .node_state import Condition, is_loading, node_state, why_cannot_save
+from .node_state import is_loading, node_state, why_cannot_save
 from .result import joined
 from .stuck_leader import stuck_leader_in
 
@@ -159,5 +160,9 @@ def why_writes_fail(master: NodeView | None) -> str:
     wanted, good = master.number("min-replicas-to-write") or 0, master.replication.good_replicas
     if good is not None and good < wanted:
         too_few = f"{good} of the {wanted} replicas that min-replicas-to-write demands are in sync"
-        return "a run has left its fence, or is at work" if wanted >= FENCE_MIN_REPLICAS else too_few
+        return (
+            "a switchover is in progress, or was interrupted and left min-replicas-to-write raised"
+            if wanted >= FENCE_MIN_REPLICAS
+            else too_few
+        )
     return why_cannot_save(master)

@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from .._model.condition import Condition
 from .._model.errors import FailoverError, RefusedError
 from .._model.identity import holds_data, own_nodes
 from .._model.request import Request
@@ -22,7 +23,7 @@ from .eligibility import assess_replicas
 from .master import has_restarted_as_replica
 from .next_commands import failover_command, recover_command
 from .node_remedies import FIX_THE_DISK, has_own_writes, node_remedy
-from .node_state import Condition, NodeState, node_state, why_cannot_save
+from .node_state import NodeState, node_state, why_cannot_save
 from .result import CRITICAL, OK, Check
 from .stuck_leader import stuck_leader_in
 
@@ -135,7 +136,7 @@ def _if_two_masters(snapshot: Snapshot, state: DeploymentState) -> str:
     if named is None or not named.is_master:
         epochs = {view.master.config_epoch for view in snapshot.monitoring_sentinels if view.master}
         is_split = len(state.reported) > 1 and len(epochs) == 1
-        return f"Sentinels of one epoch never agree by themselves. {choose}" if is_split else choose
+        return f"Sentinels that disagree within one epoch never converge. {choose}" if is_split else choose
     written = [it for it in others if it is not None and has_own_writes(snapshot, it)]
     worst = (written or [it for it in others if it is not None])[0]
     remedy = node_remedy(snapshot, NodeState(worst.address, Condition.SECOND_MASTER, ""))
@@ -166,7 +167,7 @@ def _if_sentinels_are_wrong(snapshot: Snapshot, state: DeploymentState) -> str:
     dead = (
         f"Do not start {named.address} yet: it would be a second master. " if named.condition == Condition.DEAD else ""
     )
-    return f"{dead}To lead the Sentinels to {state.masters[0]}, run: {recover_command(snapshot)}"
+    return f"{dead}To point the Sentinels to {state.masters[0]}, run: {recover_command(snapshot)}"
 
 
 def _is_half_moved(snapshot: Snapshot) -> bool:

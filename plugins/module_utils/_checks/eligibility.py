@@ -11,13 +11,14 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from .._model.address import Address
+from .._model.condition import Condition
 from .._model.error_table import ERRORS
 from .._model.identity import foreign_nodes, unlisted_replicas
 from .._model.replies import NEVER_MS, MasterEntry, ReplicaEntry
 from .._model.snapshot import NodeView, Snapshot
 from .markers import is_cordoned, without_override
 from .node_remedies import node_remedy
-from .node_state import WITHOUT_LINK, Condition, is_loading, node_state, why_cannot_save
+from .node_state import WITHOUT_LINK, is_loading, node_state, why_cannot_save
 
 SENTINEL_INFO_MAX_AGE_MS = 30_000
 """Sentinel promotes no replica whose last INFO is older than this: three periods of 10 s (``sentinelSelectSlave``)."""
@@ -143,7 +144,7 @@ def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Eligibi
     for code, text in (reason for of_one in reasons for reason in of_one):
         by_sentinel.setdefault(code, text)
     if all(_is_stale_while_down(view.master, entry) for view, entry in entries):
-        text = f"while the Sentinels see the master down they want an INFO of the last {SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS} ms, and get one every 10 s"
+        text = f"while the master is down, the Sentinels need an INFO reply from the last {SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS} ms, and get one every 10 s"
         by_sentinel.setdefault("target_stale", text)
     own, lag_bytes = _own_reasons(snapshot, node, max_lag_bytes)
     if any(code == "target_link_down" for code, _text in own):
@@ -180,8 +181,7 @@ def sentinel_reasons(sentinel: Address, entry: ReplicaEntry, link_down_limit_ms:
     if entry.priority == 0:
         reasons.append(("target_never_promoted", "its replica-priority is 0: it is never promoted"))
     if not entry.down and entry.info_age_ms > SENTINEL_INFO_MAX_AGE_MS:
-        age = "never" if entry.info_age_ms >= NEVER_MS else f"{entry.info_age_ms} ms ago"
-        reasons.append(("target_stale", f"Sentinel {sentinel} had its last INFO {age}"))
+        reasons.append(("target_stale", f"Sentinel {sentinel} {last_info(entry.info_age_ms)}"))
     if entry.link_down_ms > link_down_limit_ms:
         reasons.append(("target_link_down", f"its link to the master has been down for {entry.link_down_ms} ms"))
     return reasons
@@ -248,3 +248,8 @@ def skipped_writes(node: NodeView | None) -> str:
     """
     number = node.info.get("unexpected_error_replies", "0") if node is not None else "0"
     return "" if number == "0" else f"it could not run commands of its master ({number} so far), and skipped them"
+
+
+def last_info(age_ms: int) -> str:
+    """When a Sentinel read a replica's INFO, in words that follow the Sentinel."""
+    return "has never read its INFO" if age_ms >= NEVER_MS else f"last read its INFO {age_ms} ms ago"

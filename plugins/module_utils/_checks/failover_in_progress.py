@@ -24,20 +24,18 @@ from .stuck_leader import stuck_leader_in
 def check_no_failover(context: CheckContext) -> list[Check]:
     if context.phase == BEFORE:
         return _led_by_a_sentinel(
-            context, WARNING, "redis_ha.sentinel.failover joins it and waits for its end; or wait until it is over."
+            context, WARNING, "redis_ha.sentinel.failover joins it and waits for it. Or wait until it has finished."
         )
     hanging = [
         finding(
             CRITICAL,
-            f"{node.address} is in a FAILOVER of its own: {node.replication.failover_state}",
+            f"{node.address} is running the command FAILOVER: {node.replication.failover_state}",
             "Wait for it to end, or end it with FAILOVER ABORT on that node.",
         )
         for node in context.nodes
         if node.replication is not None and node.replication.failover_state != "no-failover"
     ]
-    remedy = (
-        "Wait for its end: it lasts until every replica was told to follow the new master, at most failover-timeout."
-    )
+    remedy = "Wait until it has finished: it lasts until every replica was told to follow the new master, at most failover-timeout."
     checks = [*_led_by_a_sentinel(context, CRITICAL, remedy), *hanging]
     return critical(checks) or checks
 

@@ -17,7 +17,7 @@ from .._model.replies import NEVER_MS
 from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
 from .access import node_check
 from .context import CheckContext, once_per_context
-from .eligibility import Eligibility, assess_replicas, evicts_less, reason_remedy, skipped_writes
+from .eligibility import Eligibility, assess_replicas, evicts_less, last_info, reason_remedy, skipped_writes
 from .node_state import node_state
 from .replicas import check_replicas_exist, replica_entries
 from .result import CRITICAL, WARNING, Check, Status, counted, critical, finding, joined, ok
@@ -32,12 +32,12 @@ _HEALTH_REMEDIES = {
     "less_memory": "Set its maxmemory to the master's.",
     "no_eviction": "Give it the maxmemory-policy of the master.",
     "older_version": "Upgrade it first, or promote another one: replicas are upgraded before their master.",
-    "newer_version": "This is normal during an upgrade. Upgrade the others soon: they may be unable to read a full synchronisation of a newer version.",
-    "incomplete": "Its log has the errors. Fix the cause: a module or command that only the master has, or an older version. Then let it copy "
-    "everything: stop it, remove its data files, start it as a replica.",
-    "writable": "CONFIG SET replica-read-only yes on it, and see that nobody wrote to it.",
+    "newer_version": "This is normal during an upgrade. Upgrade the others soon: they may be unable to read a full synchronization of a newer version.",
+    "incomplete": "Its log has the errors. Fix the cause: a module or command that only the master has, or an older version. Then force a full "
+    "sync: stop it, remove its data files, start it as a replica.",
+    "writable": "CONFIG SET replica-read-only yes on it, and check that no client wrote to it.",
     "unannounced": "CONFIG SET replica-announced yes on it, or set its replica-priority to 0.",
-    "full_resync": "Raise repl-backlog-size on every node; a full synchronisation loses nothing, but takes time and memory.",
+    "full_resync": "Raise repl-backlog-size on every node; a full synchronization loses nothing, but takes time and memory.",
 }
 
 _FAULTS_OF_ANY_REPLICA = ("older_version", "incomplete")
@@ -66,13 +66,13 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
     remedies = dict.fromkeys(
         _replica_remedy(context, replica.address, code) for replica in ineligible for code, _text in replica.reasons
     )
-    detail = f"{count}, {wanted} {'is' if wanted == 1 else 'are'} wanted" + (f" ({reasons})" if reasons else "")
+    detail = f"{count}, {wanted} {'is' if wanted == 1 else 'are'} required" + (f" ({reasons})" if reasons else "")
     return [finding(CRITICAL, detail, " ".join(remedies) or "Attach more replicas, or lower min_fit_replicas.")]
 
 
 @CheckSpec(
     "replica",
-    "One for each replica. Not eligible: down, a master, cordoned, link down, chained, loading, synchronising, paused, too small,"
+    "One for each replica. Not eligible: down, a master, cordoned, link down, chained, loading, synchronizing, paused, too small,"
     " unable to take writes, or beyond `max_lag_bytes`, `max_info_age` or `max_link_silence`. Eligible with a warning: writable, skipped commands,"
     " other version, less `maxmemory`, `noeviction`, hidden, backlog too small. Priority 0 is not eligible either, but no warning.",
     before=240,
@@ -166,8 +166,7 @@ def _assess(context: CheckContext, eligibility: Eligibility) -> ReplicaHealth:
     reasons = list(eligibility.reasons)
     codes = {code for code, _text in reasons}
     if age_ms > context.thresholds.max_info_age_s * 1000 and not codes & {"target_stale", "target_down"}:
-        age = "never" if age_ms >= NEVER_MS else f"{age_ms} ms ago"
-        reasons.append(("target_stale", f"a Sentinel had its last INFO {age}"))
+        reasons.append(("target_stale", f"a Sentinel {last_info(age_ms)}"))
     reservations: list[tuple[str, str]] = []
     if any(not entry.announced for entry in rows.values()):
         reservations.append(("unannounced", "it has replica-announced no: applications do not see it"))
@@ -184,7 +183,7 @@ def _probed_reasons(context: CheckContext, node: NodeView) -> list[tuple[str, st
     reasons = []
     held = context.probes.held.get(node.address)
     if held:
-        reasons.append(("target_paused", f"writes are held on it: {held}"))
+        reasons.append(("target_paused", f"writes are paused on it: {held}"))
     silence_s = int(node.info.get("master_last_io_seconds_ago", "-1"))
     if silence_s > context.thresholds.max_link_silence_s:
         reasons.append(("target_silent", f"it has heard nothing from the master for {silence_s} s"))
@@ -195,7 +194,7 @@ def _reservations(context: CheckContext, node: NodeView) -> list[tuple[str, str]
     master, replication = context.master, node.replication
     reservations = []
     if replication is not None and not replication.is_master and not replication.read_only:
-        reservations.append(("writable", "it has replica-read-only no: it may hold what the master does not"))
+        reservations.append(("writable", "it has replica-read-only no: it may have data that the master lacks"))
     if skipped := skipped_writes(node):
         reservations.append(("incomplete", f"{skipped}: it may lack writes"))
     if master is None:
@@ -228,12 +227,12 @@ def _answering(snapshot: Snapshot) -> tuple[tuple[NodeView, ...], int]:
 
 
 def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeView) -> list[tuple[str, str]]:
-    """Why other replicas may need a full synchronisation once this replica is the master."""
+    """Why other replicas may need a full synchronization once this replica is the master."""
     replication = node.replication
     if replication is None or replication.is_master or not replication.link_up:
         return []
     if not replication.backlog_active:
-        return [("full_resync", "it keeps no backlog: the others would need a full synchronisation with it")]
+        return [("full_resync", "it keeps no backlog: the others would need a full synchronization with it")]
     nodes, lowest_offset = _answering(context.snapshot)
     too_old = [
         other.address
@@ -250,7 +249,7 @@ def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeVie
         reservations.append(
             (
                 "full_resync",
-                f"its backlog begins at offset {replication.backlog_first_offset}, too late for {joined(too_old)}: that would need a full synchronisation",
+                f"its backlog begins at offset {replication.backlog_first_offset}, too late for {joined(too_old)}: that would need a full synchronization",
             )
         )
     rate = context.probes.write_rate_bytes_s

@@ -37,12 +37,12 @@ def check_no_fence(context: CheckContext) -> list[Check]:
         unread = [node.address for node in context.nodes if node.number("min-replicas-to-write") is None]
         if unread:
             return [not_known(f"CONFIG GET is not permitted on {joined(unread)}")]
-        return [ok("no node refuses writes by a fence that an interrupted run left")]
+        return [ok("no node refuses writes because of an interrupted run")]
     return [
         finding(
             _status(context),
-            f"{address} refuses writes, because an interrupted run left its fence",
-            f"{_who_restores(context, 'lifts the fence')} By hand: CONFIG SET min-replicas-max-lag {lag} and"
+            f"{address} refuses writes, because an interrupted run left min-replicas-to-write raised",
+            f"{_who_restores(context, 'restores min-replicas-to-write')} By hand: CONFIG SET min-replicas-max-lag {lag} and"
             f" CONFIG SET min-replicas-to-write {count}, then CONFIG REWRITE.",
         )
         for address, (count, lag) in fenced.items()
@@ -58,7 +58,7 @@ def check_no_fence(context: CheckContext) -> list[Check]:
 def check_no_steering(context: CheckContext) -> list[Check]:
     overridden = overridden_nodes(context.snapshot)
     if not overridden:
-        return [ok("no node has a priority that an interrupted run left")]
+        return [ok("no replica-priority was left raised by an interrupted run")]
     return [
         finding(
             _status(context),
@@ -77,8 +77,8 @@ def check_no_pause(context: CheckContext) -> list[Check]:
         return [
             finding(
                 _status(context),
-                f"a pause holds writes on {address}: {text}",
-                "Another run may be at work: wait two seconds and look again. If the pause is still there, CLIENT UNPAUSE on this node.",
+                f"writes are paused on {address}: {text}",
+                "Another run may be in progress: wait two seconds and check again. If the pause is still there, CLIENT UNPAUSE on this node.",
             )
             for address, text in paused.items()
         ]
@@ -87,4 +87,4 @@ def check_no_pause(context: CheckContext) -> list[Check]:
         return [
             not_known(f"{joined(unknown)} permits neither PFCOUNT nor CLIENT LIST, and does not show a pause by itself")
         ]
-    return [ok("no node that answers holds writes")]
+    return [ok("writes are not paused on any reachable node")]

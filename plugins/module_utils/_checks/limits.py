@@ -18,7 +18,7 @@ MOST_SENTINELS = 200
 
 
 def require_few_masters(count: int) -> None:
-    """Require that one run can look at so many masters.
+    """Require that one run supports so many masters.
 
     Raises:
         RefusedError: They are too many.
@@ -26,7 +26,7 @@ def require_few_masters(count: int) -> None:
     if count > MOST_MASTERS:
         raise RefusedError(
             "too_many_servers",
-            f"{count} masters are more than the {MOST_MASTERS} that one run can look at",
+            f"{count} masters are more than the {MOST_MASTERS} that one run supports",
             "Name the masters, or only the Sentinels that watch a part of them.",
             "check",
         )

@@ -11,13 +11,14 @@ from __future__ import annotations
 from dataclasses import replace
 
 from .._model.address import Address
+from .._model.condition import Condition
 from .._model.identity import NO_REPLID, holds_data, own_nodes
 from .._model.snapshot import NodeView, Snapshot
 from .access import CONNECTIONS_TO_A_NODE, access_check, node_check
 from .context import CheckContext
 from .deployment_state import Situation, deployment_state, who_takes_writes
 from .node_remedies import FIX_THE_DISK, node_remedy
-from .node_state import Condition, is_loading, node_state, why_cannot_save
+from .node_state import is_loading, node_state, why_cannot_save
 from .result import CRITICAL, Check, counted, finding, ok, refusal
 from .spec import CheckSpec
 
@@ -55,7 +56,7 @@ def check_master_node(snapshot: Snapshot) -> list[Check]:
         checks.append(
             refusal(
                 "server_too_old",
-                f"{address} runs {'.'.join(map(str, node.version))}, 6.0 is the oldest that can be moved without loss",
+                f"{address} runs {'.'.join(map(str, node.version))}, but a lossless move requires 6.0 or later",
                 "Upgrade it.",
             )
         )
@@ -63,7 +64,7 @@ def check_master_node(snapshot: Snapshot) -> list[Check]:
         checks.append(
             refusal(
                 "node_failover_in_progress",
-                f"{address} is in a FAILOVER of its own: {replication.failover_state}",
+                f"{address} is running the command FAILOVER: {replication.failover_state}",
                 "Wait for it to end, or end it with FAILOVER ABORT on that node.",
             )
         )
@@ -71,7 +72,7 @@ def check_master_node(snapshot: Snapshot) -> list[Check]:
         checks.append(
             refusal(
                 "replica_writable",
-                f"{address} has replica-read-only no: once demoted, it would go on accepting writes, which are then lost",
+                f"{address} has replica-read-only no: once demoted, it would still accept writes, which are then lost",
                 "CONFIG SET replica-read-only yes on it.",
             )
         )
@@ -189,7 +190,7 @@ def expected_mismatch(text: str, expected: Address | None, remedy: str = "") -> 
     return refusal(
         "expected_master_mismatch",
         f"{text}, not {expected} as expected",
-        f"Somebody moved the master: look at the deployment again before you go on. {remedy}".strip(),
+        f"Find out what moved the master before you continue. {remedy}".strip(),
     )
 
 
@@ -206,8 +207,8 @@ def check_one_master(context: CheckContext) -> list[Check]:
     if len(masters) == 1 and context.snapshot.same(masters[0], named):
         return [ok(f"{masters[0]} is the only master among {counted(len(context.nodes), 'node')}")]
     if state.situation == Situation.FAILING_OVER:
-        return [finding(CRITICAL, f"{who_takes_writes(masters)}. {state.headline}", "Wait for its end.")]
-    remedy = "Check again in ten seconds. If it stays so, run redis_ha.sentinel.failover again: it finishes an interrupted switchover."
+        return [finding(CRITICAL, f"{who_takes_writes(masters)}. {state.headline}", "Wait until it has finished.")]
+    remedy = "Check again in ten seconds. If it persists, run redis_ha.sentinel.failover again: it finishes an interrupted switchover."
     if state.situation == Situation.MASTER_UNREACHABLE and (node := context.snapshot.node(named)) and node.error:
         remedy = node_check(context.snapshot, node.address, node.error, node.error_code).remedy
     return [finding(CRITICAL, state.headline, remedy)]
@@ -226,7 +227,7 @@ def check_master_writable(context: CheckContext) -> list[Check]:
         return []
     if why := why_cannot_save(master):
         return [finding(CRITICAL, f"the master {master.address} refuses writes: {why}", FIX_THE_DISK)]
-    return [ok(f"{master.address} has no failed save that stops writes")]
+    return [ok(f"{master.address} has no failed save that blocks writes")]
 
 
 def crash_after_demotion(snapshot: Snapshot) -> str:

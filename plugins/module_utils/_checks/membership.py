@@ -37,14 +37,14 @@ def check_other_names(snapshot: Snapshot) -> list[Check]:
     if not names:
         return [
             ok(
-                f"no Sentinel is seen to watch its servers under another name than {snapshot.master_name}",
+                f"no Sentinel monitors these servers under a name other than {snapshot.master_name}",
             )
         ]
     known = sorted({other.name for other in names if other.name not in ("", snapshot.master_name)})
     if known:
         name = known[0]
         remedy = (
-            f"Lead the applications that ask for {joined(known)} to {snapshot.master_name}, then SENTINEL REMOVE {name} on each Sentinel that is named, and "
+            f"Point the applications that ask for {joined(known)} to {snapshot.master_name}, then SENTINEL REMOVE {name} on each Sentinel that is named, and "
             "run again. As long as both names are watched, every failover of one is undone by the other some 30 to 60 s later, and writes are lost."
         )
         remedy = _finish_first(snapshot) + remedy
@@ -107,7 +107,7 @@ def _describe_other_names(snapshot: Snapshot, names: Iterable[OtherName]) -> lis
 def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
     foreign = foreign_nodes(snapshot)
     if not foreign:
-        return [ok("every node that answers belongs to this deployment")]
+        return [ok("every reachable node belongs to this deployment")]
     details = []
     for node in foreign:
         replication = node.replication
@@ -116,8 +116,8 @@ def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
                 f"{node.address} cannot be queried ({node.error}), and follows a master of another deployment"
             )
             continue
-        part = f"follows {replication.master}" if replication.master else "is a master of its own"
-        details.append(f"{node.address} {part}, with another history of writes ({replication.replid[:8]}...)")
+        part = f"follows {replication.master}" if replication.master else "is an independent master"
+        details.append(f"{node.address} {part}, with a different replication history ({replication.replid[:8]}...)")
     master = snapshot.node(snapshot.master_address)
     ours = f", {master.replication.replid[:8]}..." if master is not None and master.replication is not None else ""
     return [
@@ -147,12 +147,14 @@ def check_duplicate_addresses(snapshot: Snapshot) -> list[Check]:
     found = duplicate_addresses(snapshot)
     if not found:
         return [ok("every server is known at one address")]
-    details = dict.fromkeys(f"{joined(it.addresses)} are one server, and Sentinel takes it for several" for it in found)
+    details = dict.fromkeys(
+        f"{joined(it.addresses)} are one server, but Sentinel lists it several times" for it in found
+    )
     return [
         refusal(
             "one_address",
             "; ".join(details),
-            "Let it announce one address for good (replica-announce-ip, replica-announce-port; CONFIG REWRITE). Then run redis_ha.sentinel.forget "
+            "Let it announce one fixed address (replica-announce-ip, replica-announce-port; CONFIG REWRITE). Then run redis_ha.sentinel.forget "
             f"with master_name={snapshot.master_name} and the other address in servers.",
         )
     ]

@@ -42,7 +42,9 @@ def recover_command(snapshot: Snapshot, answering: Sequence[Address] = ()) -> st
     if not listed and not any(node.reachable for node in snapshot.nodes):
         words.append("The Sentinels list no replica, so add nodes=HOST:PORT,... with every data node.")
     if minority:
-        words.append("First make sure that the other Sentinels are down: if they have a master, its writes are lost.")
+        words.append(
+            "Before that, make sure that the other Sentinels are down: if they have a master, its writes are lost."
+        )
     return " ".join(words)
 
 

@@ -8,19 +8,20 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._model.condition import Condition
 from .._model.identity import holds_data, written_apart
 from .._model.snapshot import NodeView, Snapshot
 from .access import node_check
-from .node_state import SILENT, Condition, NodeState
+from .node_state import SILENT, NodeState
 
 FIX_THE_DISK = "Fix its disk (its log has the error), and send it BGSAVE."
 _NO_LINK = "Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is blocked."
 
 _REMEDIES = {
     Condition.CANNOT_SAVE: FIX_THE_DISK,
-    Condition.BEHIND: "Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, look for a pause (CLIENT UNPAUSE) or a slow command.",
-    Condition.WAITING_FOR_SNAPSHOT: "Wait. If the master's save fails again and again, its log says why (memory, disk).",
-    Condition.SYNCING: "Wait. If it begins again and again, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
+    Condition.BEHIND: "Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, check for a pause (CLIENT UNPAUSE) or a slow command.",
+    Condition.WAITING_FOR_SNAPSHOT: "Wait. If the master's save keeps failing, its log says why (memory, disk).",
+    Condition.SYNCING: "Wait. If it keeps restarting, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
     Condition.LOADING: "Wait until it has loaded its data.",
     Condition.CONNECTING: _NO_LINK,
     Condition.LINK_DOWN: _NO_LINK,

@@ -11,10 +11,10 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from .._model.address import Address
+from .._model.condition import Condition
 from .._model.identity import is_foreign, written_apart
 from .._model.replies import AttachedReplica, Replication
 from .._model.snapshot import NodeView, Snapshot, lag_bytes, once_per_snapshot
-from .._model.text_enum import TextEnum
 from .._model.versions import can_copy
 
 DEFAULT_MAX_LAG_BYTES = 10 * 1024 * 1024
@@ -22,39 +22,6 @@ DEAD_AFTER_MS = 3_000
 """A Sentinel pings each second. After three pings without an answer it no longer counts as hearing a node."""
 REPLICATION_PING_S = 10
 """An idle master sends its replicas a ping this often (``repl-ping-replica-period``)."""
-
-
-class Condition(TextEnum):
-    """What a node does. A node has one condition: the cause, if it has several symptoms."""
-
-    MASTER = "master"
-    """The Sentinels report it, and it is a master."""
-    IN_SYNC = "in_sync"
-    CANNOT_SAVE = "cannot_save"
-    """It would be ``master`` or ``in_sync``, but its disk fails, so that it refuses writes as a master."""
-    BEHIND = "behind"
-    WAITING_FOR_SNAPSHOT = "waiting_for_snapshot"
-    SYNCING = "syncing"
-    LOADING = "loading"
-    """It answers INFO and little else, in whatever role."""
-    CONNECTING = "connecting"
-    LINK_DOWN = "link_down"
-    CANNOT_LOG_IN = "cannot_log_in"
-    CANNOT_READ_FORMAT = "cannot_read_format"
-    FOLLOWS_ANOTHER = "follows_another"
-    SECOND_MASTER = "second_master"
-    """It is a master, and the Sentinels do not all report it."""
-    DEMOTED = "demoted"
-    """The Sentinels report it, and it is a replica."""
-    NO_ACCESS = "no_access"
-    """It runs, and refuses the login, the TLS handshake or the questions of this collection."""
-    UNREACHABLE = "unreachable"
-    """It does not answer here, but a Sentinel or another node hears it."""
-    DEAD = "dead"
-    """Nobody hears it."""
-    FOREIGN = "foreign"
-    """It belongs to another deployment."""
-
 
 SILENT = frozenset({Condition.NO_ACCESS, Condition.UNREACHABLE, Condition.DEAD})
 """The conditions of a node that could not be asked."""
@@ -74,7 +41,7 @@ class NodeState:
         in_sync: Whether it follows the master directly, with its link up and little lag.
         is_linked: Whether it receives the writes of the node that it follows, however late.
         lag_bytes: How far it is behind the master.
-        received_bytes: How much of a full synchronisation it has received or loaded.
+        received_bytes: How much of a full synchronization it has received or loaded.
         total_bytes: How much that is in all.
         activity: Changes with progress that no byte count shows.
     """
@@ -108,7 +75,7 @@ def node_state(
         max_lag_bytes: How far behind the master a replica may be and still be in sync.
         later: A later sample of its replication. It shows whether a replica stands still.
     """
-    node = snapshot.node(address) or NodeView(address, error="nobody asked it", error_code="unreachable")
+    node = snapshot.node(address) or NodeView(address, error="it was not queried", error_code="unreachable")
     if is_foreign(snapshot, address):
         restarted = "has restarted from its own files, or " if node.is_master and node.was_never_followed else ""
         return NodeState(node.address, Condition.FOREIGN, f"{restarted}belongs to another deployment")
@@ -200,10 +167,10 @@ def _silent(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState
     witness = heard_by(snapshot, node.address)
     if not witness:
         since_ms = silence_ms(snapshot, node.address) or 0
-        since = f", and no Sentinel has heard it for {since_ms // 1000} s" if since_ms >= 1000 else ""
+        since = f", and no Sentinel has reached it for {since_ms // 1000} s" if since_ms >= 1000 else ""
         return NodeState(node.address, Condition.DEAD, f"does not answer ({node.error}){since}")
     state = NodeState(
-        node.address, Condition.UNREACHABLE, f"cannot be reached from here ({node.error}), but {witness} hears it"
+        node.address, Condition.UNREACHABLE, f"cannot be reached from here ({node.error}), but {witness} reaches it"
     )
     master = snapshot.node(snapshot.master_address)
     attached = _attached(snapshot, master, node.address)
@@ -343,19 +310,19 @@ def _syncing(snapshot: Snapshot, node: NodeView, replication: Replication, maste
     lines = master.replication.attached if master is not None and master.replication is not None else ()
     saving = any(it.state == "wait_bgsave" and snapshot.same(it.address, node.address) for it in lines)
     keys = _saved_keys(master) if saving and master is not None else ""
-    # In a diskless synchronisation the master sends while it saves, and shows ``wait_bgsave`` until all is sent.
+    # In a diskless synchronization the master sends while it saves, and shows ``wait_bgsave`` until all is sent.
     if saving and master is not None and replication.sync_read_bytes <= 0:
         cause = "waits until the master has saved its data" + (keys and f": {keys}")
         # If the server tells nothing of a save but its duration, the save counts as moving for as long as it lasts.
         activity = f"{keys}/{master.info.get('rdb_current_bgsave_time_sec', '')}"
         return NodeState(node.address, Condition.WAITING_FOR_SNAPSHOT, cause, activity=activity)
-    # In a diskless synchronisation nobody knows the size beforehand. The server then says 0.
+    # In a diskless synchronization nobody knows the size beforehand. The server then says 0.
     total = replication.sync_total_bytes if replication.sync_total_bytes > 0 else None
     received = replication.sync_read_bytes if total or replication.sync_read_bytes > 0 else None
     if received is None and replication.sync_left_bytes > 0:
         left = f"{replication.sync_left_bytes:,} bytes left"
-        return NodeState(node.address, Condition.SYNCING, f"is in a full synchronisation: {left}", activity=left)
-    cause = f"is in a full synchronisation: {_amount(received, total)} received" + (
+        return NodeState(node.address, Condition.SYNCING, f"is in a full synchronization: {left}", activity=left)
+    cause = f"is in a full synchronization: {_amount(received, total)} received" + (
         f", {keys}" if keys and not total else ""
     )
     return NodeState(node.address, Condition.SYNCING, cause, received_bytes=received, total_bytes=total)

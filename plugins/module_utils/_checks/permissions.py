@@ -83,7 +83,7 @@ def check_node_permissions(context: CheckContext) -> list[Check]:
                     "Give the collection's user these permissions (docs/permissions.md)." if denied else RENAMED_REMEDY,
                 )
             )
-    return checks or [ok("the collection's user may do what a failover needs on every node that answers")]
+    return checks or [ok("the user has the permissions for a failover on every reachable node")]
 
 
 @CheckSpec(

@@ -72,11 +72,11 @@ def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
     count = len(snapshot.sentinels)
     if _sees_master_down_alone(snapshot, view):
         return (
-            f"Only Sentinel {view.address} cannot log in to the master, or cannot reach it. So it does not meet the other Sentinels there. Look at its "
-            f"auth-user and auth-pass (SENTINEL SET {snapshot.master_name} auth-pass), then at its network."
+            f"Only Sentinel {view.address} cannot log in to the master, or cannot reach it. So it cannot discover the other Sentinels. Check its "
+            f"auth-user and auth-pass (SENTINEL SET {snapshot.master_name} auth-pass), then its network."
         )
     if view.master is not None and view.master.quorum > count:
-        return f"No number of votes reaches that quorum: SENTINEL SET {snapshot.master_name} quorum {count // 2 + 1} on every Sentinel, or add Sentinels."
+        return f"That quorum cannot be reached: SENTINEL SET {snapshot.master_name} quorum {count // 2 + 1} on every Sentinel, or add Sentinels."
     if {other.replaced for other in snapshot.sentinels if not other.reachable} == {True}:
         return FORGET_REPLACED
-    return "Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels could not heal a failure."
+    return "Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels cannot fail over."

@@ -32,7 +32,7 @@ def check_refused_clients(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             f"the replica {node.address} refuses {refused}",
-            f"Lead these clients to the master. If they come through a proxy that has noticed the move by now, send CLIENT KILL TYPE normal to"
+            f"Point these clients to the master. If they come through a proxy that has noticed the move by now, send CLIENT KILL TYPE normal to"
             f" {node.address}. docs/clients.md has settings for libraries and for HAProxy.",
         )
         for node in replicas

@@ -9,9 +9,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.address import Address
+from .._model.condition import Condition
 from .context import CheckContext
 from .node_remedies import node_remedy, when_repointed
-from .node_state import Condition, NodeState, node_state
+from .node_state import NodeState, node_state
 from .result import CRITICAL, Check, finding, ok
 from .spec import CheckSpec
 

@@ -11,19 +11,20 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from .._model.address import Address
+from .._model.condition import Condition
 from .._model.identity import unlisted_replicas
 from .._model.replies import ReplicaEntry
 from .._model.snapshot import Snapshot, once_per_snapshot
 from .context import CheckContext
 from .eligibility import Eligibility, assess_replicas
 from .node_remedies import node_remedy
-from .node_state import Condition, node_state
+from .node_state import node_state
 from .result import WARNING, Check, counted, finding, joined, ok, refusal
 from .spec import CheckSpec
 
 _SHOW_IT = (
     "CONFIG SET replica-announced yes and CONFIG REWRITE on the replica to promote, and wait until Sentinel lists it, at most ten seconds. A new replica is "
-    "listed within the same time. A Sentinel promotes replicas that say replica-announced no, but shows them to nobody."
+    "listed within the same time. A Sentinel promotes replicas that say replica-announced no, but does not list them."
 )
 
 
@@ -72,7 +73,7 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
                 finding(
                     WARNING,
                     f"Sentinel {joined(missing)} does not know replica {shown}, others do",
-                    "Wait ten seconds: Sentinel reads its replicas off the master's INFO. If that does not help, that replica is not attached to the master.",
+                    "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help, that replica is not attached to the master.",
                 )
             )
         state = node_state(snapshot, shown)
@@ -128,7 +129,7 @@ def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]
     if not behind:
         return [
             ok(
-                "every replica that Sentinel does not show has everything, or cannot be promoted",
+                "no unlisted replica that is behind could be promoted",
             )
         ]
     return [hidden_check(behind, "may lack writes, and Sentinel could promote it although it does not show it")]

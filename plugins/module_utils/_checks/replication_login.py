@@ -43,7 +43,7 @@ def check_replication_login(context: CheckContext) -> list[Check]:
 def _full_sync_check(address: Address, users: Sequence[str]) -> Check:
     return finding(
         WARNING,
-        f"on {address} the user {joined(users)} may not send SYNC: with dual-channel-replication-enabled, a full synchronisation with it would fail",
+        f"on {address} the user {joined(users)} may not send SYNC: with dual-channel-replication-enabled, a full synchronization with it would fail",
         f"On every node: {'; '.join(f'ACL SETUSER {user} +sync' for user in users)}, and save it.",
     )
 

@@ -80,7 +80,7 @@ def _enough_answer(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]
     return [
         refusal(
             "sentinels_missing",
-            f"{answering} of the {known} known Sentinels answer, {wanted} are wanted; "
+            f"{answering} of the {known} known Sentinels answer, {wanted} are required; "
             + "; ".join(reason.detail for reason in reasons),
             "Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let "
             f"Sentinel forget it ({FORGET}) and remove it from sentinels, or set min_sentinels to accept that fewer answer.",
@@ -193,7 +193,7 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
         if (master := _unresolved_master(snapshot)) is not None:
             return f"{master} is the master. If a Sentinel reports another one, {unresolved(master.host)}."
         return (
-            "Sentinels of one epoch never agree by themselves: they were set up with different masters, or two failovers began at once. Find out, "
+            "Sentinels that disagree within one epoch never converge: they were set up with different masters, or two failovers began at once. Find out, "
             "with topology_info, which of these nodes is the master. On each Sentinel that reports another node: SENTINEL REMOVE. Only then, on each of "
             "them: SENTINEL MONITOR with the address of the master."
         )
@@ -253,7 +253,7 @@ def check_sentinel_settings(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             "the Sentinels are configured differently: " + "; ".join(differing),
-            f"SENTINEL SET {context.snapshot.master_name} on those that differ. Sentinels do not pass their settings on.",
+            f"SENTINEL SET {context.snapshot.master_name} on those that differ. Sentinels do not share their settings.",
         )
     ]
 
@@ -289,7 +289,7 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                         refusal(
                             "sentinels_apart",
                             f"Sentinel {view.address} does not know Sentinel {other.address}",
-                            "They meet through the nodes within seconds. If they do not: fix the network between this Sentinel and the nodes, "
+                            "They find each other through the nodes in seconds. If they do not: fix the network between this Sentinel and the nodes, "
                             "and check that its user may PUBLISH and SUBSCRIBE there.",
                         )
                     )
@@ -362,7 +362,7 @@ def check_sentinel_ids(snapshot: Snapshot) -> list[Check]:
     """No two Sentinels have the same run id. They would count as one, and each would take the other for itself."""
     found = equal_ids(snapshot)
     if not found:
-        return [ok("every Sentinel has a run id of its own")]
+        return [ok("every Sentinel has a unique run id")]
     return [
         refusal(
             "sentinel_ids",

@@ -66,18 +66,20 @@ MATTERS: Mapping[str, Setting] = {
     "maxmemory-policy": Setting(_always, "other keys would be evicted, or writes refused, when memory is full"),
     "maxmemory-clients": Setting(_lower, "clients with large buffers would be disconnected sooner"),
     "client-query-buffer-limit": Setting(_lower, "clients with large requests would be disconnected"),
-    "client-output-buffer-limit": Setting(_never, "slow clients and replicas would be disconnected at other limits"),
+    "client-output-buffer-limit": Setting(
+        _never, "slow clients and replicas would be disconnected at different limits"
+    ),
     "proto-max-bulk-len": Setting(_lower, "large values would be refused"),
     "timeout": Setting(_lower, "idle clients would be disconnected sooner"),
     "notify-keyspace-events": Setting(_fewer_events, "subscribers would miss keyspace events"),
-    "busy-reply-threshold": Setting(_never, "a long script would make clients get BUSY after another time"),
-    "min-replicas-to-write": Setting(_always, "writes would need another number of replicas"),
-    "min-replicas-max-lag": Setting(_never, "replicas would count for min-replicas-to-write at another lag"),
+    "busy-reply-threshold": Setting(_never, "a long script would cause BUSY errors after a different timeout"),
+    "min-replicas-to-write": Setting(_always, "writes would need a different number of replicas"),
+    "min-replicas-max-lag": Setting(_never, "min-replicas-to-write would tolerate a different lag"),
     "replica-read-only": Setting(_switched_off, "as a replica it takes writes that no other node gets"),
     "replica-ignore-maxmemory": Setting(_switched_off, "as a replica it evicts keys that the master keeps"),
     "replica-serve-stale-data": Setting(_never, "only one of them answers reads while its link is down"),
-    "repl-backlog-size": Setting(_never, "replicas would need a full synchronisation after another time away"),
-    "repl-timeout": Setting(_never, "links to replicas would be given up after another time"),
+    "repl-backlog-size": Setting(_never, "a disconnected replica would need a full sync sooner or later than now"),
+    "repl-timeout": Setting(_never, "replication links would have a different timeout"),
     "masteruser": Setting(_never, "they log in to a master as different users"),
     "masterauth": Setting(_never, "they log in to a master with different passwords"),
     "protected-mode": Setting(_switched_on, "clients on other hosts would be refused unless there is a password"),
@@ -92,7 +94,7 @@ MATTERS: Mapping[str, Setting] = {
     "extended-redis-compatibility": Setting(_switched_off, "clients that look for the name Redis would not find it"),
     "import-mode": Setting(_always, "keys would expire and be evicted on only one of them"),
     "locale-collate": Setting(_always, "SORT ALPHA and scripts would order text differently"),
-    "hash-seed": Setting(_never, "a SCAN could not go on with its cursor"),
+    "hash-seed": Setting(_never, "SCAN cursors would become invalid"),
 }
 """Settings that applications may notice. They are compared between versions, too, unless both nodes have their defaults."""
 
@@ -121,10 +123,10 @@ _ACCESS = re.compile(r"enable-.*|acl-pubsub-default|gopher-enabled")
 
 WITHIN_A_VERSION = (
     (_TUNING, "speed or use of memory would change"),
-    (_STORAGE, "data would be saved or loaded in another way"),
-    (_REPLICATION, "replication would work in another way"),
+    (_STORAGE, "data would be saved or loaded differently"),
+    (_REPLICATION, "replication would behave differently"),
     (_ACCESS, "other commands or channels would be permitted"),
-    (re.compile(r"tls-.*-pass"), "their keys have different phrases"),
+    (re.compile(r"tls-.*-pass"), "their TLS keys have different passphrases"),
 )
 """Settings whose defaults change from version to version, each kind with its consequence. A difference is never more than a warning."""
 

@@ -48,13 +48,13 @@ def check_master_moved(context: CheckContext) -> list[Check]:
     epoch = max((view.master.config_epoch for view in context.snapshot.monitoring_sentinels if view.master), default=0)
     now, before = context.snapshot.master_address, context.baseline.master
     if before is None:
-        return [not_known("the baseline does not tell which node was the master")]
+        return [not_known("the baseline does not show which node was the master")]
     if context.old_master is None:
         return [
             finding(
                 WARNING,
                 f"{now} was the master in the baseline, too (configuration epoch {context.baseline.config_epoch}, now {epoch})",
-                "If it was to be moved: the result of redis_ha.sentinel.failover says why it was not.",
+                "If it should have moved, the result of redis_ha.sentinel.failover says why it was not.",
             )
         ]
     if epoch > context.baseline.config_epoch:
@@ -67,7 +67,7 @@ def check_master_moved(context: CheckContext) -> list[Check]:
         finding(
             CRITICAL,
             f"from {before} to {now}, but the configuration epoch is {epoch} as before ({context.baseline.config_epoch}): Sentinel did not move it",
-            "Somebody configured the Sentinels anew by hand, or one was restored from an old file. Look at all of them with topology_info.",
+            "The Sentinels were reconfigured by hand, or one was restored from an old file. Check them with topology_info.",
         )
     ]
 
@@ -91,7 +91,7 @@ def check_history_kept(context: CheckContext) -> list[Check]:
     else:
         return [
             not_known(
-                f"{master.address} remembers one earlier history, and that is not the one of {old.address}: the master was moved again since, "
+                f"{master.address} has a previous replication id that is not that of {old.address}: the master was moved again since, "
                 "or restarted",
             )
         ]
@@ -128,7 +128,7 @@ def check_old_master(context: CheckContext) -> list[Check]:
         return [
             finding(
                 CRITICAL,
-                f"the old master {node.address} still says that it is a master",
+                f"the old master {node.address} still reports the role master",
                 "Sentinel demotes it within about 20 s. If it does not: REPLICAOF the new master and CONFIG REWRITE on it. What is written to it "
                 "meanwhile is lost.",
             )
@@ -139,7 +139,7 @@ def check_old_master(context: CheckContext) -> list[Check]:
             finding(
                 CRITICAL,
                 f"the old master {node.address} cannot save its role: {saved}",
-                "Look for a full disk, and at the owner and the permissions of its file and of the folder. Until then, a restart makes it a master.",
+                "Check that its disk is not full, and that it may write its configuration file and directory. Until then, a restart makes it a master.",
             )
         ]
     if saved == "":
@@ -154,14 +154,14 @@ def check_old_master(context: CheckContext) -> list[Check]:
         ]
     return [
         ok(
-            f"{node.address} is a replica; no server tells whether its configuration file says so (check_config_writable writes it)",
+            f"{node.address} is a replica; it is not known whether its configuration file says so (check_config_writable writes it)",
         )
     ]
 
 
 @CheckSpec(
     "resynchronised",
-    "The new master has served no full synchronisation since the baseline. It counts them, but not for whom.",
+    "The new master has served no full synchronization since the baseline. It counts them, but not for whom.",
     after=260,
     statuses=(WARNING,),
 )
@@ -175,7 +175,7 @@ def check_resynchronised(context: CheckContext) -> list[Check]:
     full, partial = master.sync_counters
     full -= before.full_resyncs
     partial -= before.partial_resyncs or 0
-    text = f"since the baseline {master.address} served {partial} partial and {full} full synchronisations"
+    text = f"since the baseline {master.address} served {partial} partial and {full} full synchronizations"
     if full <= 0:
         return [ok(text)]
     return [
@@ -208,7 +208,7 @@ def check_priorities_restored(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             f"{address} has replica-priority {now}, in the baseline it had {then}",
-            f"If nobody meant to change it: CONFIG SET replica-priority {then}, then CONFIG REWRITE on it.",
+            f"If that was not intended: CONFIG SET replica-priority {then}, then CONFIG REWRITE on it.",
         )
         for address, then, now in changed
     ]

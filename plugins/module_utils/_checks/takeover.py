@@ -46,30 +46,30 @@ ASPECTS = {
     DATA: Aspect(
         compare_data,
         "Each replica has [the master's data](#the-comparison-with-the-master), and no keys of its own. A warning for scripts that only the master has.",
-        "nothing shows that a replica has other data than the master",
+        "no difference was found between the data of the replicas and the master",
     ),
     USERS: Aspect(
         compare_users,
         "Each replica has the master's users, passwords and rules. `ACL SETUSER` is not replicated.",
-        "the replicas have the users of the master",
+        "the replicas have the same ACL users as the master",
         ("users", "ACL LIST"),
     ),
     REPLICATION: Aspect(
         compare_replication,
         "The master could follow each replica: `tls-replication` fits its port, and before Redis 7.0 neither has `replica-serve-stale-data no`"
         " (on 6.0 a warning). A warning if the old master would be listed at a second address (`replica-announce-ip`, `replica-announce-port`).",
-        "the master could follow each replica",
+        "the master could replicate from each replica after a switchover",
     ),
     MODULES: Aspect(
         compare_modules,
         "Each replica has the master's modules. Critical for one in use.",
-        "the replicas have the modules of the master",
+        "the replicas have the same modules as the master",
         ("modules", "MODULE LIST"),
     ),
     SETTINGS: Aspect(
         compare_settings,
         "Each replica has the master's settings. Critical for a limit below the master's present load.",
-        "the replicas have the settings of the master",
+        "the replicas have the same settings as the master",
         ("settings", "CONFIG GET"),
     ),
 }
@@ -124,7 +124,7 @@ def how_to_override(differences: list[Difference]) -> str:
     """How to move in spite of the critical differences of one check."""
     if differences[0].weight == Weight.LOSS:
         return "Only if these data do not matter, set accept_loss to true."
-    return f"To move all the same, add {differences[0].check} to waivers."
+    return f"To move anyway, add {differences[0].check} to waivers."
 
 
 def compare(snapshot: Snapshot, address: Address) -> Comparison:

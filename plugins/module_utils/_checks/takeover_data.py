@@ -20,7 +20,7 @@ DATA = "takeover_data"
 LEAST_BYTES_OF_A_KEY = 7
 """What the shortest key adds to the replication stream."""
 
-COPY_AGAIN = "let it copy everything: stop it, remove its data files, start it as a replica"
+COPY_AGAIN = "force a full sync: stop it, remove its data files, start it as a replica"
 
 
 def compare_data(pair: Pair) -> Iterator[Difference]:
@@ -62,7 +62,7 @@ def _keys(pair: Pair) -> Iterator[Difference]:
         first = (
             f"On {pair.replica.address}: CONFIG SET {setting} yes, and CONFIG REWRITE. Then"
             if setting
-            else f"Look at the log of {pair.replica.address}. Then"
+            else f"Check the log of {pair.replica.address}. Then"
         )
         yield Difference(DATA, weight, "keys", str(master), str(replica), consequence, f"{first} {COPY_AGAIN}.")
 

@@ -48,8 +48,10 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
             "replica-serve-stale-data",
             shown(serves[0]),
             shown(serves[1]),
-            "before Redis 7.0 a node with no refuses its replicas during the move, and they may need full synchronisations",
-            " ".join(f"On {it}, for the time of the move: CONFIG SET replica-serve-stale-data yes." for it in strict),
+            "before Redis 7.0 a node with this setting at no refuses its replicas during the move, and they may need full synchronizations",
+            " ".join(
+                f"On {it}, for the duration of the move: CONFIG SET replica-serve-stale-data yes." for it in strict
+            ),
         )
 
 

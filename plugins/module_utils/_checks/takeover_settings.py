@@ -80,7 +80,7 @@ def _weighed(pair: Pair, name: str, master: str, replica: str) -> tuple[Weight |
         back = setting.harms(replica, master)
         return (
             Weight.SLIGHT,
-            f"no harm now, but the other way round {setting.consequence}" if back else setting.consequence,
+            f"harmless now, but after a failback {setting.consequence}" if back else setting.consequence,
         )
     if evidence := _evidence(pair, name):
         return Weight.CRITICAL, f"{setting.consequence}, and {evidence}"

@@ -43,15 +43,13 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
     connections = pair.of_master.clients.by_user.get(name, 0) if pair.of_master.clients else 0
     user = shown(name)
     consequence = (
-        "it might not be allowed the same"
-        if what in ("keys", "channels", "commands", "rules")
-        else "it could not log in"
+        "its permissions might differ" if what in ("keys", "channels", "commands", "rules") else "it could not log in"
     )
     if what == "passwords":
         consequence = "it could not log in with every password that the master takes"
     weight = Weight.HARMFUL
     if not less:
-        weight, consequence = Weight.SLIGHT, "it would be allowed more than now"
+        weight, consequence = Weight.SLIGHT, "it would have more permissions than now"
     elif connections:
         weight, consequence = Weight.CRITICAL, f"{consequence}, and it is connected to the master"
     remedy = (

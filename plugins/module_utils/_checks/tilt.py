@@ -39,7 +39,7 @@ def check_no_tilt(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             f"Sentinel {joined(again)} has been in TILT since the baseline",
-            "Look for an overloaded or suspended host: a Sentinel in TILT does nothing for 30 s.",
+            "Check for an overloaded or suspended host: a Sentinel in TILT does nothing for 30 s.",
         )
     ]
 
@@ -53,6 +53,6 @@ def check_tilt(snapshot: Snapshot) -> list[Check]:
         refusal(
             "tilt",
             f"Sentinel {joined(tilted)} is in TILT: its clock jumped, or its process stalled for two seconds",
-            "Wait 30 s: it leaves TILT by itself. If TILT comes back, look for an overloaded or suspended host.",
+            "Wait 30 s: it leaves TILT by itself. If TILT comes back, check for an overloaded or suspended host.",
         )
     ]

@@ -43,7 +43,7 @@ def check_modules(context: CheckContext) -> list[Check]:
         return [
             finding(
                 WARNING,
-                f"loaded modules that may write by themselves: {text}",
+                f"loaded modules that may write in the background: {text}",
                 "Make sure that it writes only when a client asks it to. Most versions of the server abort if a module writes from a timer or a thread "
                 "while writes are paused.",
             )
@@ -52,7 +52,7 @@ def check_modules(context: CheckContext) -> list[Check]:
         return [ok("the master has run VADD, so a move refuses writes and does not pause them")]
     if unknown:
         return [not_known(f"MODULE LIST is not permitted on {joined(unknown)}")]
-    return [ok("no module that may write by itself is loaded")]
+    return [ok("no loaded module writes in the background")]
 
 
 def _writes_by_itself(context: CheckContext, node: NodeView, module: str) -> bool:

@@ -273,7 +273,7 @@ class Client:
         self._answered = self._access.password is not None or self._name is not None
         if deadline_s is not None and self._now_s() > deadline_s:
             # The connection stays open for the next command.
-            raise LinkError(str(self.address), "no connection in time", sent=False)
+            raise LinkError(str(self.address), "the connection timed out", sent=False)
         return connection
 
     def _exchange(self, commands: list[tuple[object, ...]], deadline_s: float | None, once: bool = True) -> list[Reply]:

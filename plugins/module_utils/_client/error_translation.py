@@ -88,7 +88,7 @@ def link_error(address: Address, access: Access, error: BaseException, sent: boo
     if not answered and _is_closed(causes):
         if handshake:
             return TlsError(name, f"the TLS handshake failed: {refusal(error)}", sent)
-        text = f"it closes the connection without an answer ({text}); if it speaks TLS only, set tls"
+        text = f"it closes the connection without an answer ({text}); if it accepts only TLS, set tls"
     return (ClosedError if sent else LinkError)(name, text, sent)
 
 
@@ -123,7 +123,9 @@ def _stray_blanks(access: Access) -> str:
     for what, text in (("password", access.password), ("user name", access.username)):
         if text and text != text.strip():
             blank = "a line break" if text != text.strip("\r\n") else "a blank"
-            return f" (the {what} that was given begins or ends with {blank}; take it out, for example with the filter trim)"
+            return (
+                f" (the {what} that was given begins or ends with {blank}; remove it, for example with the filter trim)"
+            )
     return ""
 
 
@@ -136,7 +138,7 @@ def _handshake_error(name: str, causes: Iterable[BaseException]) -> LinkError | 
 
 def _network_error(name: str, causes: Iterable[BaseException], sent: bool) -> LinkError | None:
     if any(isinstance(cause, (redis_errors.TimeoutError, socket.timeout)) for cause in causes):
-        return LinkError(name, "it does not answer in time" if sent else "no connection in time", sent)
+        return LinkError(name, "the reply timed out" if sent else "the connection timed out", sent)
     for cause in causes:
         if isinstance(cause, socket.gaierror):
             return LinkError(name, f"the name cannot be resolved: {cause.strerror}", sent=False)

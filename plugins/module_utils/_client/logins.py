@@ -129,7 +129,7 @@ def coordination_refused(
 def full_sync_refused(
     pool: ConnectionPool, snapshot: Snapshot, leaders: Iterable[Address]
 ) -> dict[Address, tuple[str, ...]]:
-    """For each of these nodes: the users of replicas that may not send SYNC. Valkey's second channel needs it for a full synchronisation."""
+    """For each of these nodes: the users of replicas that may not send SYNC. Valkey's second channel needs it for a full synchronization."""
     dual = [node for node in own_nodes(snapshot) if node.setting("dual-channel-replication-enabled") == "yes"]
     users = sorted({node.setting("masteruser") or "default" for node in dual})
     answers = pool.gather(

@@ -157,7 +157,7 @@ class ConnectionPool:
                     if is_message(message, "message", 3) and is_enough(message[2]):
                         return
         except (redis_errors.RedisError, OSError) as error:
-            raise LinkError(str(address), f"it cannot be listened to: {error}") from error
+            raise LinkError(str(address), f"subscribing to it failed: {error}") from error
         finally:
             connection.disconnect()
 

@@ -72,7 +72,7 @@ class EntriesFile:
             finally:
                 os.close(file)
         except OSError as error:
-            self.failure = f"the steps could not be shown while they were taken: {error}"
+            self.failure = f"live progress could not be shown: {error}"
 
     def _write_all(self, file: int) -> None:
         lines = []

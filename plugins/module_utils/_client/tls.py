@@ -24,7 +24,7 @@ _ONLY_IF_STRICT = range(78, 95)
 _INVALID_CA = 79
 
 _NO_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE", "HTTP_REQUEST", "UNKNOWN_PROTOCOL")
-_CLIENT_REFUSED = "it refuses the client certificate, or wants one"
+_CLIENT_REFUSED = "it rejects the client certificate, or requires one"
 
 
 @dataclass(frozen=True)
@@ -47,7 +47,7 @@ def refusal(error: BaseException) -> str:
     if isinstance(error, ssl.SSLCertVerificationError):
         return _distrust(error.verify_code, error.verify_message)
     if any(reason.startswith(known) for known in _NO_TLS):
-        return "it does not speak TLS"
+        return "it does not use TLS"
     if "ALERT" in reason and ("CERT" in reason or "UNKNOWN_CA" in reason):
         return f"{_CLIENT_REFUSED} ({reason.partition('ALERT_')[2].lower().replace('_', ' ')})"
     if not isinstance(error, ssl.SSLError) or isinstance(error, (ssl.SSLEOFError, ssl.SSLZeroReturnError)):
@@ -69,7 +69,7 @@ def _distrust(code: int, text: str) -> str:
     if code in _WRONG_HOST:
         return f"its certificate is for another host ({text.rstrip('.')})"
     if code in _UNKNOWN_CA:
-        return f"its certificate is signed by no CA that is trusted here ({text})"
+        return f"its certificate is not signed by a trusted CA ({text})"
     if code in _ONLY_IF_STRICT and code != _INVALID_CA:
         return f"{BREAKS_RFC_5280} ({text})"
     return f"its certificate cannot be verified ({text})"
@@ -95,7 +95,7 @@ def unusable_file(ca_certs: str | None, client_cert_file: str | None, client_key
         if getattr(error, "reason", None) == "KEY_VALUES_MISMATCH":
             return f"client_key_file={client_key_file} is not the key of client_cert_file={client_cert_file}"
         return (
-            f"client_cert_file={client_cert_file} and client_key_file={client_key_file} are no certificate and key "
+            f"client_cert_file={client_cert_file} and client_key_file={client_key_file} are not a certificate and key "
             "in PEM form without a passphrase"
         )
     return ""

@@ -98,7 +98,7 @@ def _snapshots_when_reconnected(pool: ConnectionPool, request: DrainRequest, clo
 
 
 def ask_everybody(pool: ConnectionPool, request: DrainRequest) -> dict[str, Snapshot]:
-    """Take a snapshot of each master. If one of its servers is on a host to leave, the snapshot has all that a move needs."""
+    """Take a snapshot of each master. If one of its servers is on a host to avoid, the snapshot has all that a move needs."""
     names = request.master_names or watched_masters(pool)
     hosts = [host for named in request.named_hosts.values() for host in named]
     snapshots = take_snapshots(pool, names, settings=False, probe=True, hosts=hosts, targets=request.targets)

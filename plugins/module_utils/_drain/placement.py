@@ -142,11 +142,11 @@ def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> Drai
     """Plan what is to be done for each master.
 
     Args:
-        snapshots: The snapshot of each master, by its name. Where a server is on a host to leave, it includes settings and probes.
+        snapshots: The snapshot of each master, by its name. Where a server is on a host to avoid, it includes settings and probes.
         request: What the caller asks for.
 
     Raises:
-        RefusedError: No server of these masters is on a host to leave, or a target is given for a master that is not among them.
+        RefusedError: No server of these masters is on a host to avoid, or a target is given for a master that is not among them.
     """
     unknown = tuple(
         host
@@ -190,7 +190,7 @@ def _row(snapshot: Snapshot, request: Request) -> Row:
     """What a single move would do for this master."""
     if not servers_on(snapshot, request.avoid):
         master = snapshot.master_address
-        note = f"no server of {request.master_name} is on a host to leave"
+        note = f"no server of {request.master_name} is on a host to avoid"
         if master is not None:
             return Row(request.master_name, request, Plan(Action.NOTHING, master, notes=(note,)))
     try:

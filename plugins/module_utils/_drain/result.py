@@ -124,7 +124,7 @@ def _failure(msg: str, failed: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
         "failed": True,
         "msg": f"{msg} {first}{more}",
         "error": "masters_left",
-        "remedy": "Do for each master under masters what its remedy says, and run again: only what is left is moved.",
+        "remedy": "Follow the remedy of each master in the result, and run again: only what is left is moved.",
     }
 
 
@@ -186,7 +186,7 @@ def _without_a_move(row: Row, plan: Plan | None, check_mode: bool) -> dict[str, 
         **planned,
         "outcome": NOT_BEGUN,
         "error": "not_begun",
-        "msg": "It was not begun: another master had failed and stop_on_failure is set, or the run was asked to end.",
+        "msg": "Not started: another master had failed and stop_on_failure is set, or the run was cancelled.",
         "remedy": "Run again when the cause is fixed.",
     }
 

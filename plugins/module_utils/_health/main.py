@@ -77,7 +77,7 @@ def _softened(check: Check, context: CheckContext) -> Check:
     """A critical finding as a warning, if it would not stop the module: that needs no fence, or joins the failover in progress."""
     spec = CHECKS[check.name]
     if check.status == CRITICAL and spec.only_for_fence and context.forecast.would:
-        return replace(check, status=WARNING, detail=f"{check.detail} (the move does without it)")
+        return replace(check, status=WARNING, detail=f"{check.detail} (not needed for the move)")
     if check.status == CRITICAL and spec.disturbed_by_failover and context.failover_leaders:
         return replace(check, status=WARNING, detail=f"{check.detail} (a failover is in progress)")
     return check

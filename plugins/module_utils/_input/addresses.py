@@ -75,7 +75,7 @@ def _words(value: Any) -> Iterator[str]:
         fields = {trimmed(key).lower(): trimmed(part) for key, part in value.items()}
         host, port = fields.pop("host", "") or fields.pop("ip", ""), fields.pop("port", "")
         if not host or fields:
-            raise InputError("a mapping stands for one server, and has the keys host and port alone")
+            raise InputError("a mapping describes one server, and takes only the keys host and port")
         yield f"[{host}]:{port}" if port and _is_ipv6(host) else f"{host}:{port}" if port else host
     elif is_sequence(value):
         for part in value:
@@ -87,7 +87,9 @@ def _words(value: Any) -> Iterator[str]:
 def _with_port(before: list[Entry], number: str) -> Entry:
     """The last entry, with a number that stands behind it as its port."""
     if not before or before[-1].port is not None:
-        raise InputError(f"the number {number} follows no host that lacks a port: write each server as host:port")
+        raise InputError(
+            f"the number {number} looks like a port, but belongs to no host: write each server as host:port"
+        )
     if any(entry.port is None for entry in before[:-1]):
         raise InputError(f"it is not clear which hosts have the port {number}: write each server as host:port")
     last = before[-1]
@@ -99,7 +101,7 @@ def _entry(word: str) -> Entry:
     url = _URL.fullmatch(word)
     scheme, place, path = (url["scheme"] or "", url["place"], url["path"] or "") if url else ("", word, "")
     if scheme and not _SCHEME.fullmatch(scheme.lower()):
-        raise InputError(f"{scheme}:// leads to no server of Redis or Valkey: write host:port")
+        raise InputError(f"{scheme}:// is not a URL scheme of Redis or Valkey: write host:port")
     # A number in the path is a database. Without a scheme, it may as well be the length of a network's prefix.
     named = [part for part in re.split("[/#]", path) if part and not _NUMBER.fullmatch(part)]
     master_name = named[0] if named else ""
@@ -133,7 +135,7 @@ def _is_ipv6(text: str) -> bool:
 def _refuse_paths(value: Any, found: tuple[Entry, ...]) -> None:
     """Refuse ``192.0.2.0/24`` and the like. Only a URL has a path."""
     if not any(entry.scheme for entry in found) and re.search("[/#]", " ".join(_words(structure(value)))):
-        raise InputError("it has a / or a #, but is no URL: name each host by itself, as host or host:port")
+        raise InputError("it has a / or a #, but is not a URL: name each host separately, as host or host:port")
 
 
 def sentinels(value: Any, tls: bool = False, master_name: str = "") -> tuple[Address, ...]:

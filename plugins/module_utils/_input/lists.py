@@ -68,7 +68,7 @@ def words(value: Any) -> tuple[str, ...]:
         InputError: The value is a mapping.
     """
     if isinstance(value, Mapping):
-        raise InputError("a mapping is not a list: write the entries with commas between them")
+        raise InputError("a mapping is not a list: separate the entries with commas")
     if is_sequence(value):
         return tuple(word for part in value for word in words(part))
     text = _BRACKETS.sub(lambda found: found[1] or " ", _BULLET.sub("", trimmed(value)))
@@ -92,6 +92,4 @@ def require_entries(value: Any, entries: tuple[Any, ...]) -> None:
     """
     parts = list(value) if is_sequence(value) else [value]
     if not entries and (len(parts) > 1 or any(not is_blank(part) and trimmed(part) != "[]" for part in parts)):
-        raise InputError(
-            "it has separators but no entry: write the entries with commas between them, or leave the option out"
-        )
+        raise InputError("it has separators but no entry: separate the entries with commas, or leave the option out")

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""Decides whether a server may become a replica of a master. A full synchronisation deletes all that it holds.
+"""Decides whether a server may become a replica of a master. A full synchronization deletes all that it holds.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """

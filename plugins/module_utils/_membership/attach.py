@@ -13,7 +13,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from .._checks.markers import OVERRIDE_PRIORITY, without_override
-from .._checks.node_state import Condition, node_state
+from .._checks.node_state import node_state
 from .._checks.replication_login import by_certificate
 from .._checks.result import CRITICAL, Check, joined
 from .._client.logins import try_logins
@@ -21,6 +21,7 @@ from .._client.polling import polling_loop
 from .._client.snapshots import take_snapshot
 from .._client.views import ask_node, ask_settings, text_and_code
 from .._model.address import Address
+from .._model.condition import Condition
 from .._model.errors import ServerError, failure
 from .._model.notes import warning
 from .._model.snapshot import NodeView, Snapshot

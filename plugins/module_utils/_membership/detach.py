@@ -92,7 +92,7 @@ def _take_off(job: Job, node: NodeView) -> None:
     if not job.check_mode:
         job.pool.node(address).query("CONFIG", "SET", "replica-priority", 0)
         follow_itself(job, address)
-        job.say("detach", f"{address} follows itself, with priority 0, and keeps its data")
+        job.say("detach", f"{address} is detached (a replica of its own address, with priority 0), and keeps its data")
 
 
 def _close_connections(job: Job, nodes: Sequence[NodeView]) -> None:

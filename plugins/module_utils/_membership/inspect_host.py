@@ -15,10 +15,11 @@ from typing import Any
 from .._checks.commands import PROBED_COMMANDS
 from .._checks.difference import Weight, described
 from .._checks.node_remedies import node_remedy
-from .._checks.node_state import Condition, node_state
+from .._checks.node_state import node_state
 from .._checks.result import joined, refuse
 from .._checks.takeover import compare
 from .._client.snapshots import with_settings
+from .._model.condition import Condition
 from .._model.errors import failure
 from .._model.snapshot import Snapshot
 from .attach import AttachRequest, admit

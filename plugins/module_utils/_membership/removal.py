@@ -12,8 +12,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from .._checks.min_replicas import wanted_replicas
-from .._checks.node_state import SILENT, Condition, node_state
+from .._checks.node_state import SILENT, node_state
 from .._checks.result import counted, joined, refuse
+from .._model.condition import Condition
 from .._model.errors import failure
 from .._model.identity import own_nodes
 from .._model.snapshot import NodeView, Snapshot

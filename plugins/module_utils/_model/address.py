@@ -56,5 +56,5 @@ def parse_address(text: str, default_port: int | None = None) -> Address:
         # The socket module encodes every host in this way. Its own error for a host that it cannot encode would not name the host.
         host.encode("idna")
     except UnicodeError as error:
-        raise ValueError(f"{text!r}: no host is called so ({error})") from error
+        raise ValueError(f"{text!r}: this is not a valid host name ({error})") from error
     return Address(host, port)

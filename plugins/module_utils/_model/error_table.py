@@ -94,7 +94,7 @@ SECTIONS = (
                 "Give the collection's user +sentinel|set on the Sentinels (docs/permissions.md).",
             ),
             "sentinels_missing": Row(
-                "Fewer Sentinels answer than `min_sentinels` (default: all), or one fell silent before the demotion.",
+                "Fewer Sentinels answer than `min_sentinels` (default: all), or one stopped responding before the demotion.",
                 "Start them. If one is gone for good or has a new run id, run `forget`, or set `min_sentinels`.",
                 "Start it, or make it reachable, and run again.",
             ),
@@ -187,7 +187,7 @@ SECTIONS = (
                 "Upgrade it. `strategy: plain` with `accept_loss` moves it, and loses writes.",
             ),
             "node_failover_in_progress": Row(
-                "The master is in a `FAILOVER` of its own.", "Wait for it to end, or send `FAILOVER ABORT`."
+                "The master is running the command `FAILOVER`.", "Wait for it to end, or send `FAILOVER ABORT`."
             ),
             "replica_writable": Row("The master would take writes after its demotion.", "Set `replica-read-only yes`."),
             "min_replicas": Row(
@@ -212,13 +212,13 @@ SECTIONS = (
         {
             "expected_master_mismatch": Row("The master is not `expected_master`.", "Find out who moved it."),
             "target_unknown": Row("`target` is not a replica of this master.", "Name one as Sentinel shows it."),
-            "target_avoided": Row("`target` is on a host to leave.", "Name another."),
+            "target_avoided": Row("`target` is on a host to avoid.", "Name another."),
             "hosts_unknown": Row("No server is on any of `hosts`, or of `prefer`.", _NAME_THE_HOST),
             "avoid_unknown": Row("No server is on any host of `avoid`.", _NAME_THE_HOST),
             "targets_unknown": Row(
                 "`targets` names a master outside the drain.", "Correct it, or add it to `master_names`."
             ),
-            "avoid_leaves_nobody": Row("Every replica is on a host to leave.", "Leave fewer hosts."),
+            "avoid_leaves_nobody": Row("Every replica is on a host to avoid.", "Drain fewer hosts."),
             "no_suitable_replica": Row("No replica is eligible.", "Fix what `msg` names."),
             "target_down": Row(
                 "Sentinel sees the replica down.",
@@ -234,7 +234,7 @@ SECTIONS = (
             ),
             "target_link_down": Row(
                 "Its link to the master is down.",
-                "Fix its replication: look at `masterauth`, the network and its log.",
+                "Fix its replication: check `masterauth`, the network and its log.",
             ),
             "target_is_master": Row(
                 "It is a master itself.",
@@ -245,14 +245,14 @@ SECTIONS = (
                 "Let it follow the master.",
             ),
             "target_loading": Row("It is loading.", "Wait."),
-            "target_syncing": Row("It is in a full synchronisation.", "Wait."),
+            "target_syncing": Row("It is in a full synchronization.", "Wait."),
             "target_too_small": Row(
                 "The master's data do not fit into it.", "Raise its `maxmemory` to at least the master's."
             ),
             "target_refuses_writes": Row(
                 "It would refuse writes: it cannot save, or is nearly full with `noeviction`.",
                 "Fix its disk, or its `maxmemory-policy`.",
-                "Look at its log and its disk, and let BGSAVE succeed on it. Or give it the maxmemory-policy of the master.",
+                "Check its log and its disk, and let BGSAVE succeed on it. Or give it the maxmemory-policy of the master.",
             ),
             "target_lagging": Row("It is too far behind.", "Wait, or raise `max_lag_bytes`."),
             "target_not_catching_up": Row(
@@ -322,7 +322,7 @@ SECTIONS = (
                 "It is past `not_after`.",
                 "Nothing was moved. Run again in the next window, or with a later `not_after`.",
             ),
-            "interrupted": Row("The run was asked to end.", "Nothing was moved. Run again when you are ready."),
+            "interrupted": Row("The run was cancelled.", "Nothing was moved. Run again when you are ready."),
             "master_changed": Row("The master changed meanwhile.", "Check with `topology_info` and run again."),
             "master_silent": Row(
                 "The master may have just died. A failed failover would delay Sentinel's own.",
@@ -338,43 +338,43 @@ SECTIONS = (
         {
             "fence_failed": Row(
                 "Writes could not be paused.",
-                "Look at the master.",
+                "Check the master.",
                 "Nothing was moved. Check this node and run again.",
             ),
             "fence_lost": Row(
-                "The fence could not be renewed.",
+                "The write pause could not be extended.",
                 "Run again.",
                 "Nothing was moved, and a pause ends by itself. Check this node and run again.",
             ),
             "fence_lapsed": Row(
                 "The pause [expired before the demotion](protocol.md#if-the-pause-ends-too-early), in the last of three tries.",
-                "Look for stalls of this host or a Sentinel, or do as for `too_far`.",
-                "Nothing was moved or lost. Look for pauses of this host and for a slow Sentinel, run the module nearer to the servers, or raise"
-                " down-after-milliseconds: the lease is a quarter of it.",
+                "Check for stalls of this host or a Sentinel, or do as for `too_far`.",
+                "Nothing was moved or lost. Check for stalls of this host and for a slow Sentinel, run the module nearer to the servers, or raise"
+                " down-after-milliseconds: the pause may last a quarter of it.",
             ),
             "catch_up_timeout": Row(
                 "During the write pause, the replicas did not catch up in time.",
                 "Find what slows them, or raise `catch_up_timeout`.",
-                "Nothing was moved; writes were paused for {stood_ms} ms. Look at what slows this replica, or raise catch_up_timeout.",
+                "Nothing was moved; writes were paused for {stood_ms} ms. Find out what slows this replica, or raise catch_up_timeout.",
             ),
             "late_writes": Row(
                 "A replica that Sentinel could promote lacked acknowledged writes. Nothing was lost.",
-                "Look for stalls of this host, or run at a quieter time.",
-                "Nothing was lost. The fence did not hold: look for long pauses of this host, raise down-after-milliseconds, or run again at a quieter time.",
+                "Check for stalls of this host, or run at a quieter time.",
+                "Nothing was lost. The write pause ended too early: check for stalls of this host, raise down-after-milliseconds, or rerun at a quieter time.",
             ),
             "demotion_refused": Row(
-                "The master refused to become a replica.", "Nothing was moved; writes go on. Check this node."
+                "The master refused to become a replica.", "Nothing was moved; writes continue. Check this node."
             ),
             "demotion_not_sent": Row(
                 "The command never reached the master.",
                 "Run again.",
-                "Nothing was moved; writes go on when the pause ends.",
+                "Nothing was moved; writes continue when the pause ends.",
             ),
-            "demotion_lost": Row("The command was lost.", "Nothing was moved; writes go on. Run again."),
+            "demotion_lost": Row("The command was lost.", "Nothing was moved; writes continue. Run again."),
             "rival_failover": Row(
                 "A Sentinel began a concurrent failover, and has promoted no replica.",
                 "Check with `topology_info`, and run again.",
-                "Nothing was moved by this run. Check with topology_info where that failover led, and run again.",
+                "Nothing was moved by this run. Check the result of that failover with topology_info, and run again.",
             ),
             "trigger_refused": Row(
                 "No Sentinel promoted the replica.",
@@ -416,8 +416,8 @@ SECTIONS = (
                 "The master is back in its role, but [has copied a replica that was behind](protocol.md#if-the-pause-ends-too-early), has restarted,"
                 " or does not say what it has.",
                 "Check its data: writes may be missing.",
-                "The master was not moved, and writes go on. Check its data: the last writes before the demotion may be missing, or all data if a node has"
-                " restarted. Look for long pauses of this host or of the network before you run again.",
+                "The master was not moved, and writes continue. Check its data: the last writes before the demotion may be missing, or all data if a node has"
+                " restarted. Check for stalls of this host or of the network before you run again.",
             ),
             "new_master_restarted": Row(
                 "The new master [may have lost its data](protocol.md#if-the-new-master-has-lost-its-data) in a restart."
@@ -425,20 +425,20 @@ SECTIONS = (
                 "At once, before another run: `SAVE` on the old master, and copy its dump file. Then follow `remedy`.",
                 "Act at once: after failover-timeout, three minutes by default, Sentinel makes {old_master} copy {master}."
                 " Then every write that only {old_master} has is lost. Send SAVE to {old_master}, and copy its dump file to another folder."
-                " Do not run again before that. Then look at the data of {master}."
+                " Do not run again before that. Then check the data of {master}."
                 " If they are complete, make {old_master} follow it with REPLICAOF. If not, the dump file has what is missing.",
             ),
             "new_master_restarted_and_copied": Row(
                 "The same, and the old master has copied it.",
                 "Restore missing data from a backup.",
-                "Look at the data of {master} before you go on. Its replicas copy what it has. If data are missing, restore them from a backup."
+                "Check the data of {master} before you continue. Its replicas copy what it has. If data are missing, restore them from a backup."
                 " Find out in its log why it has restarted.",
                 code="new_master_restarted",
             ),
         },
     ),
     Section(
-        "The end is not known",
+        "The outcome is unknown",
         "unknown",
         {
             "contact_lost_halfway": Row("As above, during the move.", _LOOK, code="contact_lost"),
@@ -448,7 +448,7 @@ SECTIONS = (
             "fence_left": Row(
                 "Contact was lost with a node that still refuses writes ([repair by hand](troubleshooting.md#repair-by-hand)).",
                 "Run again as soon as it answers.",
-                "Run again as soon as this node is reachable: the run lifts the fence. By hand: CONFIG SET {settings}",
+                "Run again as soon as this node is reachable: the run restores min-replicas-to-write. By hand: CONFIG SET {settings}",
             ),
             "writes_missing": Row(
                 "After an interrupted run, the replica lacks acknowledged writes, and an unreachable Sentinel may promote it.",
@@ -461,8 +461,8 @@ SECTIONS = (
                 "Contact was lost during the demotion. No write is lost unless the fence had expired."
                 " [Sentinel usually steps in](troubleshooting.md#if-nobody-runs-it-again).",
                 "Run again: that finishes the move.",
-                "If the old master is still a master, writes go on. If not, run again: the run finishes the move. Otherwise {if_left_alone}."
-                " No write is lost either way, unless the demotion came after the fence had ended, and the replica was behind.",
+                "If the old master is still a master, writes continue. If not, run again: the run finishes the move. Otherwise {if_left_alone}."
+                " No write is lost either way, unless the demotion came after the write pause had ended, and the replica was behind.",
             ),
             "roll_back_failed": Row(
                 "The old master could not be made a master again. See `lossless`.",
@@ -473,7 +473,7 @@ SECTIONS = (
             "promotion_timeout": Row(
                 "No Sentinel reports a new master within `timeout`.",
                 "Run again: that joins or finishes the failover.",
-                "The failover may still end well. Check with topology_info, and run again: the run joins the failover, or finishes it.",
+                "The failover may still succeed. Check with topology_info, and run again: the run joins the failover, or finishes it.",
             ),
             "promotion_in_doubt": Row(
                 "A Sentinel may still promote the replica, or [failed over while the run stalled](protocol.md#if-the-run-stalls);"
@@ -483,8 +483,8 @@ SECTIONS = (
             "sentinels_split": Row(
                 "Sentinels of one epoch report two masters, and will never agree.",
                 "Find the true master. Copy the other Sentinels' `sentinel.conf` for its settings, then follow `remedy`.",
-                "Sentinels of one epoch never agree by themselves. Find out, with topology_info, which of these nodes is the master{hint}. On each Sentinel"
-                " that reports another node: SENTINEL REMOVE {name}. Only then, on each of them: SENTINEL MONITOR {name} with the address of the master, and"
+                "Sentinels that disagree within one epoch never converge. Check with topology_info which of these nodes is the master{hint}. On each"
+                " Sentinel that reports another node: SENTINEL REMOVE {name}. Only then, on each of them: SENTINEL MONITOR {name} with the address of the master, and"
                 " SENTINEL SET for its settings.",
             ),
             "joined_failover_unfinished": Row(
@@ -540,7 +540,7 @@ SECTIONS = (
                 "If the master is dead and Sentinel does not move it, run `failover`. Then run again.",
             ),
             "reset_timeout": Row(
-                "A Sentinel does not learn of all living servers.", "See that it reaches them, and run again."
+                "A Sentinel does not learn of all living servers.", "Check that it reaches them, and run again."
             ),
             "membership_unfinished": Row(
                 "A server failed after the first change, or keeps coming back.", "Check that server, and run again."

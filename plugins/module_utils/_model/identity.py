@@ -186,9 +186,9 @@ def written_apart(master: Replication | None, other: Replication) -> int | None:
 
 
 def has_copied(old_master: Replication, backlog_first_offset: int = 1) -> bool:
-    """Whether a demoted master has had a full synchronisation. Then its offset no longer shows where it had ended.
+    """Whether a demoted master has had a full synchronization. Then its offset no longer shows where it had ended.
 
-    A full synchronisation makes a node forget its earlier replid, and begins its backlog anew. Otherwise the beginning moves only in a full backlog.
+    A full synchronization makes a node forget its earlier replid, and begins its backlog anew. Otherwise the beginning moves only in a full backlog.
 
     Args:
         old_master: What it says now.

@@ -16,7 +16,7 @@ _HIGHEST_PORT = 65535
 _NO_NUMBER_IN_INFO = re.compile(
     r"\n(master_port|master_last_io_seconds_ago|sync_full|sync_partial_ok|sentinel_total_tilt):(?!-?[0-9]{1,20}(?:\r?\n|$))"
 )
-_OTHER_FORM = "has a form that Redis does not send"
+_OTHER_FORM = "has an unexpected format"
 
 
 def is_port(value: object) -> bool:

@@ -127,7 +127,7 @@ class NodeView:
 
     @property
     def sync_counters(self) -> tuple[int, int]:
-        """Full and partial resynchronisations that this node has served since it started."""
+        """Full and partial resynchronizations that this node has served since it started."""
         return int(self.info.get("sync_full", 0)), int(self.info.get("sync_partial_ok", 0))
 
     @property

@@ -34,9 +34,11 @@ _NOTHING_CHANGED = "nothing has changed"
 DISCOVER = Step(
     "discover", "Query every Sentinel and every node, and subscribe to their events.", _NONE, _NOTHING_CHANGED
 )
-PLAN = Step("plan", "Check every hard requirement, and decide who is promoted and how.", _NONE, _NOTHING_CHANGED)
+PLAN = Step(
+    "plan", "Check the requirements, and choose the replica to promote and the strategy.", _NONE, _NOTHING_CHANGED
+)
 LOCK = Step("lock", "Lock out concurrent runs of the module.", _NONE, "the lock ends with the connection")
-REPAIR = Step("repair", "Restore what an interrupted run left.", _NONE, "the next run restores the rest")
+REPAIR = Step("repair", "Restore the settings left by an interrupted run.", _NONE, "the next run restores the rest")
 PROBE = Step(
     "probe",
     "Verify that every candidate reaches the master's current offset.",
@@ -45,7 +47,7 @@ PROBE = Step(
 )
 STEER = Step(
     "steer",
-    "Raise the priority number of every replica that Sentinel must not choose, and wait until the Sentinels show it.",
+    "Raise replica-priority on the other replicas so that Sentinel skips them, and wait until it shows that.",
     _NONE,
     "the next run restores it",
 )
@@ -57,7 +59,7 @@ RECHECK = Step(
 )
 RESERVE_EPOCH = Step(
     "teach",
-    "Reserve the next epoch on every Sentinel but the leader.",
+    "Announce the next failover epoch to the Sentinels that will not lead.",
     _NONE,
     "an epoch stays unused, which is harmless",
 )
@@ -81,19 +83,19 @@ DEMOTE = Step(
 )
 TRIGGER = Step(
     "trigger",
-    "Tell one Sentinel to fail over: it takes a new epoch and leads.",
+    "Send SENTINEL FAILOVER to one Sentinel, which becomes the leader.",
     "writes are refused",
     "the leading Sentinel finishes alone, within about 2 s",
 )
 ANNOUNCE = Step(
     "announce",
-    "Publish the hello that names the new master to the leading Sentinel, which ends its failover.",
+    "Announce the new master to the leading Sentinel, which ends its failover.",
     "writes are refused",
     "as in demote",
 )
 PROMOTE = Step(
     "promote",
-    "Make the new master a master, and publish the hello to all other Sentinels.",
+    "Promote the replica, and announce it to all other Sentinels.",
     "writes go to the new master",
     "a Sentinel that has heard tells the others, within about 2 s",
 )
@@ -123,7 +125,7 @@ SETTLE = Step(
 )
 JOIN = Step(
     "join",
-    "Wait for the end of a failover that somebody else began.",
+    "Wait for a failover that is already in progress.",
     "those of that failover",
     "that failover goes on",
 )

@@ -149,7 +149,7 @@ class Run:
             RefusedError: The user wants it to end.
         """
         if self.stop_requested():
-            raise failure("interrupted", "the run was asked to end")
+            raise failure("interrupted", "the run was cancelled")
 
     def same_now(self, one: Address | None, other: Address | None) -> bool:
         """Whether two addresses are one server. A name that is not in the snapshot is resolved now."""

@@ -24,7 +24,7 @@ from .strategies.preparation import prepare
 def fail_over(run: Run, check_mode: bool = False) -> dict[str, Any]:
     """Do what the request asks for, or in check mode only plan it.
 
-    If Sentinel promoted another replica than the one that was asked for, and all else is well, the master is moved on from there. This happens
+    If Sentinel promoted another replica than the one that was asked for, and all else is well, it is moved again from there. This happens
     once, by a complete second move.
 
     Args:

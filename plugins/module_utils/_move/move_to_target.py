@@ -57,7 +57,7 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
     """Move the master on to where the caller wants it. Return one result for both moves."""
     here, request = run.record.new_master, run.request
     run.timeline.add(
-        EntryKind.GOES_ON, here, f"{here} became the master, but another node was asked for: the master is moved on"
+        EntryKind.GOES_ON, here, f"{here} became the master, but another node was asked for: it is moved again"
     )
     further = replace(
         run,

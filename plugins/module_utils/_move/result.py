@@ -135,7 +135,7 @@ def result_of_both_moves(first: Mapping[str, Any], second: Mapping[str, Any]) ->
     both["write_gap_ms"], pause_notes = _gap_of_both(first, second)
     notes = [*first["notes"], *second["notes"], *pause_notes]
     if second["outcome"] in (Outcome.REFUSED, Outcome.ABORTED):
-        notes.append(f"the master was not moved on: {_why_not(second)}")
+        notes.append(f"the second move was not made: {_why_not(second)}")
         return {**first, **both, "notes": list(dict.fromkeys(notes))}
     kept = ("understood", "request", "plan", "old_master", "server_versions", "started_at", "clients")
     return {
@@ -166,7 +166,7 @@ def _gap_of_both(first: Mapping[str, Any], second: Mapping[str, Any]) -> tuple[f
         stops_ms.append(second["write_gap_ms"])
     if len(stops_ms) < 2:
         return stops_ms[0], []
-    pauses = " and ".join("a time that is not known" if stop_ms is None else f"{stop_ms:g} ms" for stop_ms in stops_ms)
+    pauses = " and ".join("an unknown time" if stop_ms is None else f"{stop_ms:g} ms" for stop_ms in stops_ms)
     longest_ms = None if None in stops_ms else max(stops_ms)
     return longest_ms, [f"the run made a second move, so writes were paused twice: {pauses}"]
 

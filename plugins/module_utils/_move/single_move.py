@@ -119,11 +119,11 @@ def _why_misplaced(run: Run) -> str:
     if not run.record.moved or master is None:
         return ""
     if target_is_avoided(run):
-        return f", and {request.target} is on a host to leave: name a target on another host"
+        return f", and {request.target} is on a host to avoid: name a target on another host"
     if request.target is not None and not run.same_now(request.target, master):
         return f", not {request.target}"
     if run.snapshot.on_host(master, request.avoid):
-        return ", on a host to leave"
+        return ", on a host to avoid"
     if request.target is None and run.same_now(request.expected_master, master):
         # An interrupted run, or somebody else, was about to make this node the master, and the caller wants the master moved away from it.
         return ", which it should have left"
@@ -131,7 +131,7 @@ def _why_misplaced(run: Run) -> str:
 
 
 def target_is_avoided(run: Run) -> bool:
-    """Whether the target is on a host to leave. A new move is refused then, but a move that was begun before is still finished."""
+    """Whether the target is on a host to avoid. A new move is refused then, but a move that was begun before is still finished."""
     target = run.request.target
     return target is not None and run.snapshot.on_host(target, run.request.avoid)
 

@@ -165,14 +165,14 @@ class Stranded:
 
     def _note(self) -> str:
         if self._is_master:
-            return f"{self.address} was a master again while its clients were sent away"
+            return f"{self.address} was a master again while its clients were being disconnected"
         if not self.closed:
             return ""
         took_s = self._refused_at_s - self._began_s
         if self._is_refusing:
             return (
                 f"{self.address} still refused writes after {took_s:.1f} s, of {clients_in_words(self._last)}:"
-                " closing their connections did not help; lead these clients to the new master"
+                " closing their connections did not help; point these clients to the new master"
             )
         return (
             f"clients came back to {self.address} and could not write for {took_s:.1f} s ({clients_in_words(self._last)}); their"

@@ -123,7 +123,7 @@ class Promotion:
         epoch: The configuration epoch of the hello that the module published.
         reported_by: The Sentinels that were seen to report the new master.
         second_master: A replica that was a master already when the run began, if a Sentinel then chose another one.
-        for_leader: Whether the leader did not manage to promote its choice, and the module did it instead.
+        for_leader: Whether the leader failed to promote its choice, and the module did it instead.
     """
 
     master: Address

@@ -171,8 +171,8 @@ def _choose(
             [
                 refusal(
                     "avoid_leaves_nobody",
-                    f"every replica of {snapshot.master_name} is on a host to leave ({', '.join(request.avoid)})",
-                    "Leave fewer hosts at a time, or add a replica elsewhere.",
+                    f"every replica of {snapshot.master_name} is on a host to avoid ({', '.join(request.avoid)})",
+                    "Drain fewer hosts at a time, or add a replica elsewhere.",
                 )
             ]
         )
@@ -218,7 +218,7 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
             [
                 refusal(
                     "target_avoided",
-                    f"the target {named.address} is on a host to leave",
+                    f"the target {named.address} is on a host to avoid",
                     "Name a target on another host.",
                 )
             ]

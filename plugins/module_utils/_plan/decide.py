@@ -153,7 +153,7 @@ def _plan_to_stay(
     """The plan if the master is to stay where it is; ``None`` if it is to be moved.
 
     Raises:
-        RefusedError: The master is not the one that the caller expects, or no server is on a host to leave.
+        RefusedError: The master is not the one that the caller expects, or no server is on a host to avoid.
     """
     if request.target is not None and snapshot.same(request.target, old_master):
         return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, f"{old_master} is already the master"))
@@ -161,7 +161,7 @@ def _plan_to_stay(
         raise refuse([expected_mismatch(f"the master is {old_master}", request.expected_master)])
     _require_known_hosts(snapshot, request)
     if request.avoid and not snapshot.on_host(old_master, request.avoid):
-        note = f"the master {old_master} is on none of the hosts to leave"
+        note = f"the master {old_master} is on none of the hosts to avoid"
         return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, note))
     fenced_master = any(snapshot.same(repair.address, old_master) and is_fence(repair) for repair in repairs)
     unasked = request.target is None and not request.avoid and request.expected_master is None

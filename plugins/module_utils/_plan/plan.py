@@ -216,12 +216,12 @@ def steps(plan: Plan) -> list[str]:
 
 def _steps_of_the_fence(plan: Plan, raised: list[str]) -> list[str]:
     if plan.fence == FenceKind.PAUSE:
-        fence = f"pause writes on {plan.old_master}, {plan.lease_ms} ms at a time"
+        fence = f"pause writes on {plan.old_master} (the pause expires after {plan.lease_ms} ms unless it is renewed)"
     else:
         fence = f"refuse writes on {plan.old_master} by min-replicas-to-write"
     waited = ", ".join(str(address) for address in (plan.new_master, *plan.other_candidates))
     return [
-        f"wait for {waited} to reach the master's offset before the fence",
+        f"wait for {waited} to catch up before writes are paused",
         *raised,
         fence,
         f"wait for {waited} to apply everything that {plan.old_master} acknowledged",
@@ -241,7 +241,7 @@ def _steps_of_the_promotion(plan: Plan) -> list[str]:
         return [f"make {plan.new_master} the master, and tell the Sentinels", *_steps_after(plan)]
     coordinated = plan.strategy == Strategy.COORDINATED
     word = " COORDINATED" if coordinated else ""
-    found = ["lower failover-timeout on the leading Sentinel for the time of the failover"] if coordinated else []
+    found = ["lower failover-timeout on the leading Sentinel for the duration of the failover"] if coordinated else []
     found.append(f"send SENTINEL FAILOVER{word} to one of {', '.join(map(str, plan.leaders))}")
     if plan.promotion == PromotedBy.MODULE:
         found.append(f"make {plan.new_master} the master, and tell the Sentinels")

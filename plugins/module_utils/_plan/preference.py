@@ -60,7 +60,7 @@ def preference_notes(
 
 def _ineligible(snapshot: Snapshot, request: Request, replica: Eligibility) -> str:
     if snapshot.on_host(replica.address, request.avoid):
-        return "it is on a host that is to get no master"
+        return "it is on an excluded host"
     if replica.hidden:
         return "no Sentinel lists it"
     if replica.reasons:

@@ -59,7 +59,7 @@ def choose_promoter(
     # The first Sentinel leads last: redis-py asks it for SENTINEL MASTERS, where a leader shows the old address until its failover is over.
     by_sentinel = (*leaders[1:], *leaders[:1]) if leaders[:1] == [snapshot.sentinels[0].address] else tuple(leaders)
     if wish == PromotedBy.SENTINEL:
-        return Promoter(PromotedBy.SENTINEL, "promotion: sentinel was asked for", by_sentinel)
+        return Promoter(PromotedBy.SENTINEL, "promotion: sentinel is set", by_sentinel)
     scripted = [v.address for v in snapshot.monitoring_sentinels if v.master and v.master.client_reconfig_script]
     if scripted and wish != PromotedBy.MODULE:
         reason = (
@@ -79,6 +79,6 @@ def choose_promoter(
 def _closed(snapshot: Snapshot, candidate: Address, leader: Address, unsubscribed: Collection[Address]) -> str:
     """Why the hello could not be published if this Sentinel led; empty if it could. Every Sentinel that answers has to hear the hello."""
     if leader in unsubscribed:
-        return f"Sentinel {leader} sends us no events, which tell the epoch of its failover"
+        return f"Sentinel {leader} sends no events, so the epoch of its failover cannot be read"
     routes = routes_to(snapshot, candidate, leader)
     return next((route.message for route in routes.values() if isinstance(route, NoRoute)), "")

@@ -111,7 +111,7 @@ def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
         # Which master the replicas are to follow is not known before the failover has ended.
         repairs=_settings_left(snapshot),
         notes=(
-            f"a failover led by Sentinel {view.address} is in progress ({entry.failover_state}); this run joins it, and begins none",
+            f"a failover led by Sentinel {view.address} is in progress ({entry.failover_state}); this run waits for it instead of starting another",
         ),
     )
 

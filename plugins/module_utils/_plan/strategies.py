@@ -175,7 +175,7 @@ def fenced_blockers(move: Move) -> list[Check]:
 
 def _known(node: NodeView | None) -> NodeView:
     if node is None:
-        raise ValueError("nobody asked this node")
+        raise ValueError("this node was not queried")
     return node
 
 
@@ -183,7 +183,9 @@ def _unasked(address: Address, node: NodeView | None) -> list[Check]:
     """The failed check for a node that does not answer us; no check if it does."""
     if node is not None and node.reachable:
         return []
-    return [access_check("node", address, node.error if node else "nobody asked it", node.error_code if node else "")]
+    return [
+        access_check("node", address, node.error if node else "it was not queried", node.error_code if node else "")
+    ]
 
 
 def _master_blockers(master: NodeView | None) -> list[Check]:
@@ -299,7 +301,7 @@ def _coordinated(move: Move, blockers: list[Check]) -> Plan:
             [
                 refusal(
                     "strategy_unavailable",
-                    f"no eligible Sentinel knows COORDINATED ({versions}); Valkey 9 does",
+                    f"no eligible Sentinel supports COORDINATED ({versions}); Valkey 9 does",
                     "Use strategy=fenced.",
                 )
             ]
@@ -348,9 +350,9 @@ def _require_acceptance(move: Move) -> None:
             [
                 refusal(
                     "master_not_down",
-                    f"the master {address} cannot be queried from here, and no Sentinel majority calls it down; a Sentinel last heard it {heard_ms} ms ago",
+                    f"the master {address} cannot be queried from here, and no Sentinel majority sees it down; a Sentinel last reached it {heard_ms} ms ago",
                     _instead_of_losing(snapshot)
-                    + f" To move it sooner, give expected_master; that is accepted once no Sentinel has heard it for {DEAD_AFTER_MS // 1000} s.",
+                    + f" To move it sooner, give expected_master; that is accepted once no Sentinel has reached it for {DEAD_AFTER_MS // 1000} s.",
                 )
             ]
         )

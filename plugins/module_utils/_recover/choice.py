@@ -123,7 +123,9 @@ def _why_no_candidate(snapshot: Snapshot, nodes: Sequence[NodeView], node: NodeV
 
 def _target(snapshot: Snapshot, nodes: Sequence[NodeView], target: Address) -> NodeView:
     node = next((it for it in nodes if snapshot.same(it.address, target)), None)
-    why = _why_no_candidate(snapshot, nodes, node) if node else "it does not answer, or is no node of this deployment"
+    why = (
+        _why_no_candidate(snapshot, nodes, node) if node else "it does not answer, or is not a node of this deployment"
+    )
     if node is None or why:
         raise failure("target_unfit", f"the target {target} cannot be made the master: {why}")
     return node

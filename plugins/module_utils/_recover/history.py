@@ -100,7 +100,7 @@ class Histories:
         if not holds_data(holder):
             return f"has keys, and {holder.address} has none"
         if not related:
-            return f"has a history that cannot be compared with that of {holder.address}"
+            return f"has a replication history that cannot be compared with that of {holder.address}"
         if missing_bytes := self.bytes_beyond(holder, self._last_write(it)):
             return f"has {missing_bytes} bytes of replication history that {holder.address} lacks"
         return _why_uncounted(other)

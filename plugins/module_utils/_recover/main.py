@@ -98,7 +98,7 @@ def _look(job: Job, request: RecoverRequest) -> tuple[Snapshot, Members]:
         if why != said:
             job.say("wait", said := why)
     if moving:
-        raise failure("failover_started", moving, remedy="Wait for its end, and rerun.")
+        raise failure("failover_started", moving, remedy="Wait until it has finished, and rerun.")
     return snapshot, members
 
 
@@ -157,7 +157,7 @@ def _carry_out(recovery: Recovery, members: Members, found: dict[str, Any]) -> s
     found.update(
         outcome=str(Outcome.SWITCHED),
         lossless=not loss,
-        lossless_reason=loss or "one master has run on, with all other nodes as its replicas",
+        lossless_reason=loss or "one master has kept running, with all other nodes as its replicas",
     )
     returning = "".join(f" {row['address']}: {row['advice']}" for row in found["silent"])
     return (

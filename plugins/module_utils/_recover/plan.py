@@ -14,10 +14,11 @@ from .._checks.access import FORGET, access_check
 from .._checks.commands import command_checks, is_out_of_memory
 from .._checks.deployment_state import Situation, deployment_state
 from .._checks.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS, without_override
-from .._checks.node_state import Condition, is_loading, node_state
+from .._checks.node_state import is_loading, node_state
 from .._checks.result import critical, joined, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._model.address import Address
+from .._model.condition import Condition
 from .._model.errors import failure
 from .._model.identity import holds_data
 from .._model.snapshot import NodeView, Snapshot, is_loopback
@@ -112,7 +113,7 @@ def require_known_nodes(snapshot: Snapshot, members: Members) -> None:
     if members.doubtful:
         raise failure(
             "foreign_node",
-            f"{joined(members.doubtful)} is a master with another history than the working master {snapshot.master_address}",
+            f"{joined(members.doubtful)} is a master with a different replication history from the working master {snapshot.master_address}",
             remedy=f"If it belongs to another deployment, {FORGET} at once: Sentinel would empty it. Otherwise rerun with it in nodes.",
         )
     if members.strangers and not members.answering:

@@ -157,7 +157,7 @@ class Recovery:
         if not self.snapshot.monitoring_sentinels:
             raise failure("contact_lost", "no Sentinel answers any more")
         if why := why_failing_over(self.snapshot):
-            raise failure("failover_started", why, remedy="Wait for its end, and rerun.")
+            raise failure("failover_started", why, remedy="Wait until it has finished, and rerun.")
         self.choice = choose(self.snapshot, nodes, self.request.target, self._lost)
         if refusal := objection(self.snapshot, self.choice, self.request):
             raise refusal
@@ -211,7 +211,7 @@ class Recovery:
             if isinstance(answer, ServerError):
                 self.left[address] = f"Sentinel {address} could not be told ({answer.message})"
             elif not snapshot.same(answer, master) and pool.endpoint(answer) != pool.endpoint(master):
-                self.left[address] = f"Sentinel {address} has read the hello, and still reports {answer}"
+                self.left[address] = f"Sentinel {address} received the announcement but still reports {answer}"
             else:
                 self.job.say("announce", f"Sentinel {address} reports {master} since epoch {epoch}")
 
@@ -254,7 +254,7 @@ class Recovery:
             if node.reachable:
                 continue
             if node.address in self._following:
-                # A node that discards much data for a full synchronisation may be silent for seconds.
+                # A node that discards much data for a full synchronization may be silent for seconds.
                 self.job.note(f"{node.address} was told to follow, and did not answer afterwards")
             else:
                 self.left[node.address] = f"{node.address} stopped answering before it could be told to follow"

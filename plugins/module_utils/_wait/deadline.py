@@ -23,7 +23,7 @@ class Verdict(TextEnum):
     TIMED_OUT = "timed_out"
 
 
-_WHY: dict[str, str] = {Verdict.STALLED: "nothing has changed for too long", Verdict.TIMED_OUT: "timed out"}
+_WHY: dict[str, str] = {Verdict.STALLED: "no progress within stall_timeout", Verdict.TIMED_OUT: "timed out"}
 
 
 class Deadline:

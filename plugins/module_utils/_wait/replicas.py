@@ -15,9 +15,10 @@ from typing import Any
 from .._checks.deployment_state import Situation, deployment_state
 from .._checks.diagnosis import diagnose
 from .._checks.node_remedies import node_remedy
-from .._checks.node_state import SILENT, Condition, NodeState, node_state
+from .._checks.node_state import SILENT, NodeState, node_state
 from .._checks.result import CRITICAL, Check
 from .._model.address import Address
+from .._model.condition import Condition
 from .._model.identity import own_nodes
 from .._model.snapshot import SentinelView, Snapshot
 from .deadline import Deadline, Verdict, in_vain
@@ -147,7 +148,7 @@ def unsettled_master(snapshot: Snapshot, excused: Collection[Address] = ()) -> l
     if found is not None and found.remedy:
         remedy = found.remedy
     elif state.situation == Situation.UNKNOWN:
-        remedy = "Name a Sentinel that answers and watches this master: look at sentinels and master_name."
+        remedy = "Name a Sentinel that answers and watches this master: check sentinels and master_name."
     elif state.situation == Situation.FAILING_OVER or named is None:
         remedy = "Wait: Sentinels agree by themselves when they can reach each other and the master."
     else:
@@ -162,7 +163,7 @@ def _sentinel(snapshot: Snapshot, view: SentinelView) -> dict[str, Any]:
     elif view.master is None or view.current is None:
         state, detail, remedy = NAMES_ANOTHER, "does not know this master", "Configure it there (SENTINEL MONITOR)."
     elif view.master.failover_in_progress:
-        state, detail = FAILOVER_IN_PROGRESS, f"its failover is not over ({view.master.failover_state})"
+        state, detail = FAILOVER_IN_PROGRESS, f"its failover has not finished ({view.master.failover_state})"
         remedy = "It ends by itself when every replica is reconfigured, or with failover-timeout."
     elif snapshot.master_address is None or not snapshot.same(view.current, snapshot.master_address):
         state = NAMES_ANOTHER

@@ -15,9 +15,10 @@ from typing import Any
 
 from .._checks.node_remedies import node_remedy
 from .._checks.node_state import SILENT as SILENT_NODE
-from .._checks.node_state import Condition, node_state
+from .._checks.node_state import node_state
 from .._checks.sentinels import CALLED_DOWN
 from .._model.address import Address
+from .._model.condition import Condition
 from .._model.errors import LinkError
 from .._model.snapshot import SentinelView, Snapshot
 from .deadline import Deadline, Verdict, in_vain
@@ -28,9 +29,9 @@ ERRORS: dict[str, str] = {Verdict.STALLED: "servers_stalled", Verdict.TIMED_OUT:
 SHOWN = 3
 """How many of the missing things one line shows."""
 
-SILENT = "Start it, or make it reachable. What the maintenance did to it is the first thing to look at."
-TIME = "It needs nothing but time. If it stays so, read its log and the master's."
-AGREE = "The Sentinels level that out by themselves within half a minute. If they do not, check with topology_info."
+SILENT = "Start it, or make it reachable. Check first what the maintenance tasks did to it."
+TIME = "Wait. If that does not help, read its log and the master's."
+AGREE = "The Sentinels normally agree within 30 s. If they do not, check with topology_info."
 
 
 @dataclass(frozen=True)

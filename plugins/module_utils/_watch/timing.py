@@ -20,7 +20,7 @@ SILENT_S = 1.0
 """How long a master must be silent before it counts as stopped, in seconds. A machine under load pauses for less."""
 
 STAGES: dict[str, str] = {
-    "detected": "the first Sentinel takes it for down (+sdown)",
+    "detected": "the first Sentinel marks it as down (+sdown)",
     "agreed": "the Sentinels agree that it is down (+odown)",
     "elected": "a Sentinel is elected to lead (+elected-leader)",
     "promoted": "a replica is promoted",

@@ -58,7 +58,7 @@ class LiveAction(ModuleAction):
     def _run_elsewhere(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Run the module on another host. Its file of entries cannot be read from here, so only the beginning and the end are shown."""
         where = self._where(task_vars)
-        self._show(f"The run is on {where}. Its steps cannot be shown before it has ended.")
+        self._show(f"The run is on {where}. Its steps are shown when it has finished.")
         with ProgressPrinter(self._show, where, None, self.formatter()):
             result = self.run_module(self.module_name, task_vars)
         self._show(f"The run on {where} has ended, {self.ended(result)}")

@@ -34,4 +34,4 @@ class MembershipAction(LiveAction):
 
     def ended(self, result: dict[str, Any]) -> str:
         """The message of the result."""
-        return str(result.get("msg") or "and how is not known")
+        return str(result.get("msg") or "with an unknown outcome")

@@ -76,7 +76,7 @@ class ProgressPrinter:
         self._show_new_entries()
 
     def poll(self) -> None:
-        """Show the new entries. If nothing was shown for a while, say that the run is still at work."""
+        """Show the new entries. If nothing was shown for a while, say that the run is still running."""
         self._show_new_entries()
         self._break_silence()
 
@@ -89,13 +89,13 @@ class ProgressPrinter:
                     self._say(line)
         except (OSError, ValueError, LookupError, TypeError) as error:
             self._file = None
-            self._say(f"The steps cannot be shown while they are taken: {error}")
+            self._say(f"Live progress cannot be shown: {error}")
 
     def _break_silence(self) -> None:
         now_s = time.monotonic()
         if now_s - self._shown_s >= LONGEST_SILENCE_S:
             step = self._formatter.step
-            doing = f"{step:<10}  still at work" if step else f"at work on {self._where}"
+            doing = f"{step:<10}  still running" if step else f"running on {self._where}"
             self._say(f"{f'{now_s - self._began_s:.1f} s':>11}  {doing}")
 
     def _say(self, line: str) -> None:

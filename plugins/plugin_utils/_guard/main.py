@@ -68,7 +68,7 @@ def admit(variables: Source, asked: Asked) -> Admitted:
     try:
         return _admit(variables, asked)
     except OptionError as error:
-        raise GuardError("option_invalid", f"Nothing was asked of any server: {error}.") from None
+        raise GuardError("option_invalid", f"No server was contacted: {error}.") from None
 
 
 def _admit(variables: Source, asked: Asked) -> Admitted:
@@ -132,7 +132,7 @@ def _refuse_limit(variables: Source) -> None:
     if variables.all.get(ON_THE_CONTROLLER) and variables.all.get("inventory_hostname") != "localhost":
         raise GuardError(
             "option_unsupported",
-            "Nothing was asked of any server: this playbook runs on localhost, which --limit leaves out. Run it without --limit. "
+            "No server was contacted: this playbook runs on localhost, which --limit leaves out. Run it without --limit. "
             "To name hosts, use avoid, drain_hosts or rolling_hosts.",
         )
 
@@ -149,8 +149,8 @@ def _refuse_cut_value(variables: Source, known: Known, is_our_playbook: bool) ->
     if is_our_playbook or variables.extra & known.roles:
         rest = "a part" if any(map(is_secret, variables.extra)) else shown(variables.all.get(CUT_OFF))
         raise OptionError(
-            f"Ansible has cut a value of -e at a blank, and {rest} belongs to no variable: "
-            "leave the blank out, or quote the value once more, as in -e \"avoid='one, two'\""
+            f"Ansible has split a value of -e at a space, and {rest} belongs to no variable: "
+            "remove the space, or quote the value once more, as in -e \"avoid='one, two'\""
         )
 
 
@@ -162,8 +162,6 @@ def _ignored(variables: Source, known: Known, playbook: str) -> tuple[str, ...]:
         return ()
     watched = (known.roles | known.words | set(DRY_RUN)) - followed - known.others - set(MASTER_NAME)
     said = [name for name in variables.extra & watched if asks_for_something(variables.value(name))]
-    sentences = [
-        f"{name} does not keep this playbook from changing anything; use --check" for name in DRY_RUN if name in said
-    ]
+    sentences = [f"{name} does not make this playbook a dry run; use --check" for name in DRY_RUN if name in said]
     title = f"the playbook {playbook}" + (f" with fleet_role={fleet_role}" if fleet_role else "")
     return (*sentences, *not_followed(said, followed, known, title))

@@ -202,7 +202,7 @@ def refusal(sentences: Iterable[str]) -> str:
     """The message with which a run is refused before it begins."""
     reasons = "; ".join(sentences)
     return (
-        f"Nothing was asked of any server: {reasons}{'' if reasons.endswith('?') else '.'} "
+        f"No server was contacted: {reasons}{'' if reasons.endswith('?') else '.'} "
         "If a name belongs to something else, put it into redis_ha_other_variables."
     )
 
@@ -233,6 +233,6 @@ def _instead(name: str, followed: Collection[str]) -> str:
 def refusal_of_module_defaults(options: Collection[str]) -> str:
     """The message with which a role is refused if the play sets options of the modules that the role would not use."""
     return (
-        f"Nothing was asked of any server: module_defaults of the play set {', '.join(sorted(options))}, which the roles do not use. "
+        f"No server was contacted: module_defaults of the play set {', '.join(sorted(options))}, which the roles do not use. "
         f"Set {', '.join(f'redis_ha_{name}' for name in sorted(options))}, too."
     )

@@ -161,7 +161,7 @@ class Reader:
                 and own not in variables.extra
                 and variables.value(own) not in (None, variables.value(shared))
             ):
-                raise OptionError(f"{shared} would not count, because {own} is set: give {own} instead")
+                raise OptionError(f"{shared} would be ignored, because {own} is set: give {own} instead")
             if option in ("run_once", "reboot_timeout"):
                 self._option(role, option)
 

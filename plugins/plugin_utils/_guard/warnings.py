@@ -68,9 +68,9 @@ def _empty_template(resolver: Resolver, variable: str) -> Iterator[str]:
         # One role hands its options on to another as "{{ __ROLE_options.NAME }}".
         is_template = ("{{" in written or "{%" in written) and "omit" not in written and "{{ __" not in written
         if is_template and is_blank(value):
-            yield f"The template of {name} yields null or an empty text, so {name} counts as not given."
+            yield f"The template of {name} yields null or an empty string, so {name} counts as not given."
         elif is_template and is_sequence(value) and any(map(is_blank, value)):
-            yield f"A template in {name} yields null or an empty text. That entry is ignored."
+            yield f"A template in {name} yields null or an empty string. That entry is ignored."
         if not is_blank(value):
             return
 

@@ -169,7 +169,7 @@ def _facts(
 def _todos(message: str, stays_away: bool, old: str) -> tuple[Todo, ...]:
     found = [Todo(message, "")] if message else []
     if stays_away:
-        found.append(Todo(f"The master is not on {old} again.", "Move it back, if it is to be there."))
+        found.append(Todo(f"The master is not on {old} again.", "Move it back if it should be there."))
     return tuple(found)
 
 

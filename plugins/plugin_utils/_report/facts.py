@@ -85,8 +85,8 @@ _UNFENCED = {
 def _write_pause_by_events(run: ParsedRun, traced: Trace) -> Fact:
     lengths = [stop.end_ms - stop.start_ms for stop in traced.stops if stop.end_ms is not None]
     if len(lengths) < len(traced.stops):
-        return Fact("Write pause", "not known", "the events do not show when writes went on", ATTENTION)
-    then = "then they went on at the new master" if run.moved else "then they went on as before"
+        return Fact("Write pause", "not known", "the events do not show when writes resumed", ATTENTION)
+    then = "then they resumed at the new master" if run.moved else "then they resumed at the same master"
     times = f", {count(len(lengths), 'time')}" if len(lengths) > 1 else ""
     return Fact("Write pause", f"{duration(sum(lengths))}{times}", then, NEUTRAL)
 
@@ -97,7 +97,7 @@ def _replicas(run: ParsedRun, traced: Trace | None) -> Fact | None:
     discarded = were_writes_discarded(run, traced)
     following = [replica for replica in run.replicas if replica.following]
     resyncs = [
-        count(number, f"{kind} resynchronisation")
+        count(number, f"{kind} resynchronization")
         for kind in ("partial", "full")
         for number in (sum(1 for replica in following if replica.resync == kind),)
         if number

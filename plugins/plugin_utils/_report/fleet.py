@@ -98,7 +98,7 @@ def summarize(deployments: Sequence[Deployment]) -> FleetSummary:
     planned = any(master.outcome == "planned" for master in masters)
     word = {
         BAD: "Writes may be lost",
-        ATTENTION: "Not all is done",
+        ATTENTION: "Incomplete",
         NEUTRAL: "Planned" if planned else "Nothing to do",
         GOOD: "All done",
     }

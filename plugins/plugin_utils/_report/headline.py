@@ -48,7 +48,7 @@ def loss_sentence(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
     if not both_ms:
         return BAD, "Acknowledged writes may be lost."
     return BAD, (
-        f"Acknowledged writes may be lost: {run.old_master} went on taking writes for {duration(both_ms)} after "
+        f"Acknowledged writes may be lost: {run.old_master} kept accepting writes for {duration(both_ms)} after "
         f"{run.new_master} had become the master, and all those writes are lost."
     )
 
@@ -66,13 +66,13 @@ def headline_of(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
     worse = BAD if tone == BAD else ATTENTION
     problems = run.after.problems
     if problems:
-        tone, sentence = worse, f"{sentence} The checks afterwards found {count(len(problems), 'problem')}."
+        tone, sentence = worse, f"{sentence} The post-check found {count(len(problems), 'problem')}."
     elif run.after.error:
-        tone, sentence = worse, f"{sentence} The checks afterwards could not be made."
+        tone, sentence = worse, f"{sentence} The post-check could not run."
     elif run.after.asked and tone == BAD and run.error != "postcheck_failed":
-        tone, sentence = ATTENTION, f"{sentence} The checks afterwards found nothing wrong."
+        tone, sentence = ATTENTION, f"{sentence} The post-check found nothing wrong."
     if has_failed_around(run):
-        tone, sentence = worse, f"{sentence} A task around the move failed."
+        tone, sentence = worse, f"{sentence} A hook task failed."
     loss_tone, loss = loss_sentence(run, traced)
     if loss:  # a possible loss of writes comes first
         tone, sentence = BAD if BAD in (tone, loss_tone) else loss_tone, f"{loss} {sentence}"
@@ -101,7 +101,7 @@ def _from_to(run: ParsedRun) -> str:
 def _switched(run: ParsedRun) -> tuple[str, str]:
     moved = f"{_subject(run)} was moved{_from_to(run)}"
     if run.plan.action == "join":
-        moved += " by a failover that somebody else had begun"
+        moved += " by a failover that this run did not start"
     if not run.lossless:
         return ATTENTION, f"{moved}."
     if run.write_gap_ms is None:
@@ -113,7 +113,7 @@ def _unchanged(run: ParsedRun) -> tuple[str, str]:
     if run.repaired:
         return (
             NEUTRAL,
-            f"{_subject(run)} was not moved{_stays_on(run)}. What an interrupted run had left was restored.",
+            f"{_subject(run)} was not moved{_stays_on(run)}. The settings left by an interrupted run were restored.",
         )
     return NEUTRAL, f"There was nothing to do: {_subject(run)} was not moved{_stays_on(run)}."
 
@@ -124,14 +124,17 @@ def _stays_on(run: ParsedRun) -> str:
 
 def _planned(run: ParsedRun) -> tuple[str, str]:
     plan = run.plan
-    said = "Only planned, nothing was changed."
+    said = "Dry run, nothing was changed."
     if plan.action == "join":
         return (
             ATTENTION,
-            f"{said} A failover of {_subject(run)} is in progress already; a run would wait for its end.",
+            f"{said} A failover of {_subject(run)} is in progress already; a run would wait for it.",
         )
     if plan.action in ("nothing", "repair"):
-        return NEUTRAL, f"{said} A run would restore what an interrupted run left, and not move {_subject(run)}."
+        return (
+            NEUTRAL,
+            f"{said} A run would restore the settings left by an interrupted run, and not move {_subject(run)}.",
+        )
     move = f"{said} A run would move {_subject(run)}{_from_to(run)}"
     if plan.action == "finish":
         return ATTENTION, f"{move}, which finishes what an interrupted run began."
@@ -146,7 +149,7 @@ def _refused(run: ParsedRun) -> tuple[str, str]:
     if run.repaired:
         return (
             ATTENTION,
-            f"{_subject(run)} was not moved. Only what an interrupted run had left was restored.",
+            f"{_subject(run)} was not moved. Only the settings left by an interrupted run were restored.",
         )
     said = f"{_subject(run)} was not moved; nothing was tried"
     if len(run.reasons) > 1:
@@ -159,15 +162,15 @@ def short_cause(run: ParsedRun) -> str:
     if run.reasons:
         return run.reasons[0].detail
     if run.before.problems and run.error in ("", "precheck_failed"):
-        return f"the checks before found {count(len(run.before.problems), 'problem')}"
+        return f"the pre-check found {count(len(run.before.problems), 'problem')}"
     if run.before.error and run.error in ("", "precheck_failed"):
-        return "the checks before could not be made"
+        return "the pre-check could not run"
     cause = run.message or run.failure
     return cause if len(cause) <= LONGEST_CAUSE else ""
 
 
 def _aborted(run: ParsedRun) -> tuple[str, str]:
-    return ATTENTION, f"Moving {_subject(run)}{_from_to(run)} was tried and given up; it was not moved."
+    return ATTENTION, f"Moving {_subject(run)}{_from_to(run)} was attempted and aborted; it was not moved."
 
 
 def _incomplete(run: ParsedRun) -> tuple[str, str]:

@@ -254,7 +254,7 @@ class _Walk:
         self._mark(it.at_ms, spoken(FENCE))
 
     def lift(self, it: ParsedEntry) -> None:
-        self._write_again(it, "writes go on")
+        self._write_again(it, "writes continue")
 
     def roll_back(self, it: ParsedEntry) -> None:
         self._write_again(it, "rolled back")

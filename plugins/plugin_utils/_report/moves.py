@@ -31,7 +31,7 @@ _WORDS = {
     "planned": (NEUTRAL, "Planned", "planned"),
     "unchanged": (NEUTRAL, "Nothing to do", "unchanged"),
     "refused": (ATTENTION, "Refused", "refused"),
-    "stopped": (ATTENTION, "Not all is done", "incomplete"),
+    "stopped": (ATTENTION, "Incomplete", "incomplete"),
 }
 
 

@@ -240,7 +240,7 @@ def _fence_raised(said: _ModuleEntry) -> Iterator[Message]:
 
 def _fence_lifted(said: _ModuleEntry) -> Iterator[Message]:
     yield from said.call(said.subject, "CONFIG SET min-replicas-to-write" if said.by_settings else "CLIENT UNPAUSE")
-    yield from said.reply(said.subject, CLIENTS, "writes go on")
+    yield from said.reply(said.subject, CLIENTS, "writes continue")
 
 
 def _demoted(said: _ModuleEntry) -> Iterator[Message]:
@@ -250,7 +250,7 @@ def _demoted(said: _ModuleEntry) -> Iterator[Message]:
 
 def _rolled_back(said: _ModuleEntry) -> Iterator[Message]:
     yield from said.call(said.subject, "REPLICAOF NO ONE: the master again")
-    yield from said.reply(said.subject, CLIENTS, "writes go on")
+    yield from said.reply(said.subject, CLIENTS, "writes continue")
 
 
 def _triggered(said: _ModuleEntry) -> Iterator[Message]:
@@ -315,7 +315,7 @@ MESSAGES: dict[str, Callable[[_ModuleEntry], Iterator[Message]]] = {
     EntryKind.TRIGGER_REFUSED: _trigger_refused,
     EntryKind.TRIGGER_IN_DOUBT: _noting("may have been told to fail over"),
     EntryKind.TRIGGER_NOT_REACHED: _noting("is not reached"),
-    EntryKind.CONCURRENT_FAILOVER_SEEN: _noting("goes its own way"),
+    EntryKind.CONCURRENT_FAILOVER_SEEN: _noting("starts its own failover"),
     EntryKind.PROMOTED: _promoted,
     EntryKind.ANNOUNCED: _announced,
     EntryKind.ANNOUNCE_FAILED: _announce_failed,
@@ -323,11 +323,11 @@ MESSAGES: dict[str, Callable[[_ModuleEntry], Iterator[Message]]] = {
     EntryKind.AGREED: _agreed,
     EntryKind.FOLLOWING: _calling("REPLICAOF the new master"),
     EntryKind.DISCONNECTED: _disconnected,
-    EntryKind.SETTLED: _noting("everybody follows it"),
+    EntryKind.SETTLED: _noting("every replica follows it"),
     EntryKind.NOT_SETTLED: _noting("something is left"),
     EntryKind.MOVED_ON: _noting("Sentinel has made it the master"),
-    EntryKind.GOES_ON: _noting("is moved on from"),
-    EntryKind.EVENTS_LOST: _noting("sends no events any more"),
+    EntryKind.GOES_ON: _noting("is moved again"),
+    EntryKind.EVENTS_LOST: _noting("has stopped sending events"),
     EntryKind.SLOW_DISK: _noting("finds the disks slow"),
     EntryKind.WAITING: _noting("waits"),
 }

@@ -69,7 +69,7 @@ class Summary:
         why: What went wrong; empty if nothing did, or if the headline or `todos` say it.
         symbol: The shape that stands for the outcome, so that the page can be read without its colours.
         master_after: The master after the run, or why there is no address.
-        writes_discarded: Whether a full resynchronisation has thrown acknowledged writes away.
+        writes_discarded: Whether a full resynchronization has thrown acknowledged writes away.
         about: Details of the run, such as its times, its operator and its strategy.
     """
 
@@ -138,7 +138,7 @@ def _todos(run: ParsedRun) -> tuple[Todo, ...]:
     # After this error, the last copy of the data has to be saved before anything else is fixed.
     todos += own + found if run.error == "new_master_restarted" else found + own
     if run.after.error:
-        todos.append(Todo(f"the checks afterwards failed: {run.after.error}", "Run health_check with phase=after."))
+        todos.append(Todo(f"the post-check failed: {run.after.error}", "Run health_check with phase=after."))
     return tuple(dict.fromkeys(todos))
 
 

@@ -86,7 +86,7 @@ def drain_failure(plan: Result, moved: Result, after: Result) -> str:
         or (row["outcome"] == "refused" and host_part(str(row["old_master"] or "")) in left_hosts)
     ]
     if left:
-        return f"These masters are still, or again, on the hosts to leave: {', '.join(left)}. Check with topology_info and run again."
+        return f"These masters are still, or again, on the hosts to drain: {', '.join(left)}. Check with topology_info and run again."
     if after and _has_failed(after) and after.get("error") != "masters_left":
         return f"The post-check failed: {after.get('msg', 'no result')}"
     return ""

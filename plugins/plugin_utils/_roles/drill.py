@@ -36,7 +36,7 @@ def refusal(seen: Result) -> str:
         return f"It is past not_after ({seen['not_after']}). Run again in the next window. Nothing was done."
     master = address_in(seen.get("precheck"))
     if master and master != _expected(seen):
-        return f"The master is {master}, not {expected} as expected. Somebody moved the master: look again. Nothing was done."
+        return f"The master is {master}, not {expected} as expected. Find out what moved it. Nothing was done."
     if not seen.get("host") and len(names := hosts_of(expected, seen.get("hosts") or {})) > 1:
         return f"In the inventory {' and '.join(names)} have the address of {expected}. Name the right one in drill_host. Nothing was done."
     if not host_to_stop(seen):

@@ -78,7 +78,7 @@ def read_history(text: str) -> History:
     for number, line in enumerate(re.split(r"\r\n|\r|\n", text.replace("\ufeff", "")), 1):
         moves, is_whole = _records(line)
         if not is_whole:
-            found.damage.append(f"line {number} is torn, or no record of a move")
+            found.damage.append(f"line {number} is truncated, or not a record of a move")
         for move in moves:
             try:
                 require_format(move, HISTORY_FORMAT)

@@ -35,7 +35,7 @@ def read_text(given: str) -> str:
         with open(path, "rb") as file:
             content = file.read()
     except FileNotFoundError as error:
-        raise ValueError(f"there is no file {path}. The first move with this history_file makes it.") from error
+        raise ValueError(f"there is no file {path}. The first move with this history_file creates it.") from error
     except OSError as error:
         raise ValueError(f"{path} cannot be read: {error.strerror}. Name the file of the history.") from error
     if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):

@@ -68,7 +68,7 @@ def _planned_steps(plan: Result, options: Result) -> list[str]:
         )
         steps.append(f"Move {masters} off {options['old']}{stay}.")
     if nodes:
-        steps.append(f"Detach {', '.join(it['old'] for it in nodes)}, and let the Sentinels forget that.")
+        steps.append(f"Detach {', '.join(it['old'] for it in nodes)}, and update the Sentinels' lists.")
     if sentinels and not plan["sentinel_runs"]:
         steps.append(f"Forget the Sentinel {sentinels}.")
     elif sentinels and options["stop_sentinel_tasks"]:

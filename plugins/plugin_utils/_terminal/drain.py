@@ -46,7 +46,7 @@ def master_lines(master: Result, action: str = "") -> list[str]:
     """
     way = f"{master['name']}  {master['old_master']} -> {master['new_master']}"
     if master["outcome"] == "planned":
-        other = "wait for the failover in progress" if action == "join" else "restore what was left"
+        other = "wait for the failover in progress" if action == "join" else "restore leftover settings"
         return [f"{master['name']}  {master['old_master']} -> {master['planned_master'] or other}"]
     if master["outcome"] == "switched":
         return [f"{way}  {_write_stop_and_loss(master)}"]

@@ -27,7 +27,7 @@ def failover_lines(
         *(("clients", line) for line in _client_lines(result)),
         *(("note", str(note)) for note in result.get("notes") or ()),
         *(("restored", str(text)) for text in result.get("repaired") or ()),
-        ("way back", str(result.get("way_back") or "")),
+        ("failback", str(result.get("way_back") or "")),
         *(("report", path) for path in (report_files or {}).values()),
     ]
     return [headline or _headline(result, master_name), *(f"{label:<9} {text}" for label, text in facts if text)]
@@ -54,7 +54,7 @@ def _writes(result: Result) -> str:
 
 
 def _when(result: Result) -> str:
-    steps = (("started", "started_at"), ("fenced", "fenced_at"), ("ended", "ended_at"))
+    steps = (("started", "started_at"), ("writes paused", "fenced_at"), ("ended", "ended_at"))
     return ", ".join(f"{label} {result[key]}" for label, key in steps if result.get(key))
 
 

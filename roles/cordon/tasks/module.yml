@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Set the priorities
+- name: Set replica-priority
   redis_ha.sentinel.cordon:
     hosts: "{{ __cordon_options.hosts }}"
     state: "{{ __cordon_options.state }}"

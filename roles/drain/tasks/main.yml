@@ -9,7 +9,7 @@
   register: __drain_guard
   run_once: "{{ drain_run_once | redis_ha.sentinel.switch }}"
 
-- name: Open the window
+- name: Open the maintenance window
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
 
@@ -69,7 +69,7 @@
         value: "{{ ansible_failed_result }}"
       register: __drain_failure
   always:
-    - name: Close the window
+    - name: Close the maintenance window
       ansible.builtin.import_role:
         name: redis_ha.sentinel.window
         tasks_from: close

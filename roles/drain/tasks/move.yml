@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Record the intent
+- name: Record the planned moves
   redis_ha.sentinel.record_moves:
     window: "{{ __drain_run }}"
     planned: "{{ drain_plan.masters }}"
@@ -24,7 +24,7 @@
     results: ["{{ drain_result }}"]
   when: __drain_options.history_file | length > 0
 
-- name: Verify that no master is left
+- name: Verify that the hosts have no master
   ansible.builtin.import_tasks: module.yml
   vars:
     __drain_plan_only: true

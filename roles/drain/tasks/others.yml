@@ -14,7 +14,7 @@
   register: __drain_others
   changed_when: false
 
-- name: Warn of the masters that stay
+- name: Warn about masters that stay on the hosts
   redis_ha.sentinel.say:
     warning: >-
       Only {{ __drain_options.master_names | join(', ') }} is drained. These masters stay on the hosts: {{ __drain_flow.summary.not_asked_for | join(', ') }}.

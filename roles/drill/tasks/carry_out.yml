@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Record the intent
+- name: Record the planned moves
   redis_ha.sentinel.record_moves:
     window: "{{ __drill_run }}"
     planned: [{old_master: "{{ precheck_result.snapshot.master }}"}]
@@ -37,7 +37,7 @@
       poll: 0
       register: __drill_job
 
-    - name: Wait until the watch has begun
+    - name: Wait until the Sentinels are being watched
       ansible.builtin.wait_for:
         path: "{{ __drill_folder.path }}/told"
         # The file says "over" and never "watching" if the module failed before it could watch.
@@ -92,7 +92,7 @@
           delay: 5
           when: __drill_stop is not skipped
       always:
-        - name: Read the result of the watch
+        - name: Collect the timing of the failover
           ansible.builtin.async_status:
             jid: "{{ __drill_job.ansible_job_id }}"
           delegate_to: "{{ drill_delegate_to }}"

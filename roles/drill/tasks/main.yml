@@ -9,7 +9,7 @@
   register: __drill_guard
   run_once: "{{ drill_run_once | redis_ha.sentinel.switch }}"
 
-- name: Open the window
+- name: Open the maintenance window
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
 
@@ -55,7 +55,7 @@
         - __drill_options.confirm
         - not __drill_guard.check_mode
 
-    - name: Verify that the window is still open
+    - name: Verify that not_after has not passed
       ansible.builtin.import_tasks: refuse.yml
 
     - name: Run the drill
@@ -73,7 +73,7 @@
         value: "{{ __drill_flow.result }}"
       register: drill_result
 
-    - name: Close the window
+    - name: Close the maintenance window
       ansible.builtin.import_role:
         name: redis_ha.sentinel.window
         tasks_from: close

@@ -16,7 +16,7 @@
   ansible.builtin.include_tasks: wait_for_replicas.yml
   when: __failover_flow.needs.wait_for_replicas
 
-- name: Take a snapshot for the report
+- name: Take a topology snapshot for the report
   ansible.builtin.import_tasks: snapshot_after.yml
   when: __failover_flow.needs.snapshot_after
 

@@ -12,12 +12,12 @@
   when: __failover_missing | length > 0
 
 # If the module is interrupted, only the state before the move tells whether it has moved the master.
-- name: Take a snapshot in place of the pre-check
+- name: Take a topology snapshot in place of the pre-check
   ansible.builtin.import_tasks: snapshot_before.yml
   when: not __failover_options.precheck
 
 # A file that Ansible cannot read ends the whole run at once. After the move, nobody would learn the result.
-- name: Verify that Ansible can read the later hooks
+- name: Verify that the hook task files can be loaded
   ansible.builtin.include_tasks:
     file: "{{ item }}"
     apply:
@@ -30,7 +30,7 @@
   ansible.builtin.include_tasks: plan.yml
   when: __failover_plans_first
 
-- name: Record the intent
+- name: Record the planned moves
   redis_ha.sentinel.record_moves:
     window: "{{ __failover_run | combine({'before': __failover_flow.seen_before}) }}"
     planned:

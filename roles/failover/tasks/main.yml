@@ -9,7 +9,7 @@
   register: __failover_guard
   run_once: "{{ failover_run_once | redis_ha.sentinel.switch }}"
 
-- name: Open the window
+- name: Open the maintenance window
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
 
@@ -45,7 +45,7 @@
         precheck_python_interpreter: "{{ failover_python_interpreter }}"
       when: __failover_options.precheck
 
-    - name: Confirm, run the first hook, and record the intent
+    - name: Confirm, run the first hook, and record the planned moves
       ansible.builtin.include_tasks: before_move.yml
       when: not __failover_options.precheck or __failover_plans_first or __failover_later_hooks | length > 0 or __failover_keeps_history
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Take a snapshot of {{ __failover_options.master_name | default('') | redis_ha.sentinel.printable }}
+- name: Take a topology snapshot of {{ __failover_options.master_name | default('') | redis_ha.sentinel.printable }}
   redis_ha.sentinel.health_check:
     master_name: "{{ __failover_options.master_name }}"
     phase: before

@@ -9,7 +9,7 @@
   register: __forget_guard
   run_once: "{{ forget_run_once | redis_ha.sentinel.switch }}"
 
-- name: Open the window
+- name: Open the maintenance window
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
 
@@ -45,7 +45,7 @@
       register: __forget_failure
       changed_when: false
   always:
-    - name: Close the window
+    - name: Close the maintenance window
       ansible.builtin.import_role:
         name: redis_ha.sentinel.window
         tasks_from: close

@@ -8,7 +8,7 @@
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __move_back_guard
 
-- name: Open the window
+- name: Open the maintenance window
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
 
@@ -49,7 +49,7 @@
         - not __move_back_guard.check_mode
         - __move_back_way.drains | length > 0
 
-    - name: Record the intent
+    - name: Record the planned moves
       redis_ha.sentinel.record_moves:
         window: "{{ __move_back_run }}"
         planned: "{{ __move_back_way.planned }}"
@@ -79,7 +79,7 @@
         value: "{{ ansible_failed_result }}"
       register: __move_back_failure
   always:
-    - name: Close the window
+    - name: Close the maintenance window
       ansible.builtin.import_role:
         name: redis_ha.sentinel.window
         tasks_from: close

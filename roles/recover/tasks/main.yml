@@ -8,7 +8,7 @@
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __recover_guard
 
-- name: Open the window
+- name: Open the maintenance window
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
 
@@ -71,7 +71,7 @@
             tasks_from: confirm
           when: __recover_options.confirm
 
-        - name: Record the intent
+        - name: Record the planned moves
           redis_ha.sentinel.record_moves:
             window: "{{ __recover_run }}"
             planned: "{{ __recover_course.planned }}"
@@ -100,7 +100,7 @@
       ansible.builtin.set_fact:
         recover_result: "{{ __recover_course.result }}"
 
-    - name: Close the window
+    - name: Close the maintenance window
       ansible.builtin.import_role:
         name: redis_ha.sentinel.window
         tasks_from: close

@@ -10,7 +10,7 @@
   register: __replace_host_guard
   run_once: "{{ replace_host_run_once | redis_ha.sentinel.switch }}"
 
-- name: Open the window
+- name: Open the maintenance window
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
 
@@ -75,7 +75,7 @@
       register: __replace_host_failure
       changed_when: false
   always:
-    - name: Close the window
+    - name: Close the maintenance window
       ansible.builtin.import_role:
         name: redis_ha.sentinel.window
         tasks_from: close

@@ -52,7 +52,7 @@
         not_after: "{{ __replace_host_options.not_after | default(omit, true) }}"
       register: __replace_host_compared
 
-    - name: Record the intent
+    - name: Record the planned moves
       redis_ha.sentinel.record_moves:
         window: "{{ __replace_host_run }}"
         planned: "{{ __replace_host_outcome.planned }}"

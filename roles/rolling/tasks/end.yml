@@ -20,7 +20,7 @@
 - name: Finish the maintenance
   when: not __rolling_guard.check_mode
   block:
-    - name: Fail if hosts are left
+    - name: Fail if some hosts were not maintained
       ansible.builtin.fail:
         msg: >-
           Done: {{ __rolling_ended.done | join(', ') or 'none' }}. Left: {{ __rolling_left | join(', ') }}. They are not among the hosts of --limit.
@@ -43,7 +43,7 @@
         value: "{{ __rolling_ended }}"
       register: rolling_result
 
-- name: Close the window
+- name: Close the maintenance window
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
     tasks_from: close

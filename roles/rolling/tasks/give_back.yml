@@ -19,7 +19,7 @@
       vars:
         __rolling_unfinished: "{{ __rolling_give_back.finish }}"
 
-    - name: Record the intent
+    - name: Record the planned moves
       redis_ha.sentinel.record_moves:
         window: "{{ __rolling_run }}"
         state: "{{ __rolling_give_back.begun }}"

@@ -10,7 +10,7 @@
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __rolling_guard
 
-- name: Open the window
+- name: Open the maintenance window
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
 
@@ -64,7 +64,7 @@
     - name: Fail if the hook has failed
       ansible.builtin.import_tasks: stop.yml
 
-    - name: Record the intent
+    - name: Record the planned moves
       redis_ha.sentinel.record_moves:
         window: "{{ __rolling_run }}"
         state: "{{ __rolling_flow.begun }}"
@@ -115,7 +115,7 @@
         state: "{{ __rolling_flow.drained }}"
       run_once: true
 
-    - name: Fail if a master is left
+    - name: Fail if a master is still on the hosts
       ansible.builtin.import_tasks: stop.yml
 
     - name: Run rolling_maintenance_tasks
@@ -225,7 +225,7 @@
         __rolling_stage: failure
       when: __rolling_options.failure_tasks | length > 0
 
-    - name: Close the window
+    - name: Close the maintenance window
       ansible.builtin.import_role:
         name: redis_ha.sentinel.window
         tasks_from: close

@@ -10,7 +10,7 @@
     playbook: "{{ redis_ha_playbook | default(false) }}"
   register: __rolling_guard
 
-- name: Open the window
+- name: Open the maintenance window
   ansible.builtin.import_role:
     name: redis_ha.sentinel.window
 
@@ -65,7 +65,7 @@
         window: "{{ __rolling_run }}"
         state: "{{ rolling_plan.state }}"
 
-    - name: Pass the order to the next play
+    - name: Pass the host order to the next play
       ansible.builtin.add_host:
         name: "{{ item }}"
         groups: redis_ha_rolling_now
@@ -78,7 +78,7 @@
         value: "{{ ansible_failed_result }}"
       register: __rolling_failure
 
-    - name: Close the window
+    - name: Close the maintenance window
       ansible.builtin.import_role:
         name: redis_ha.sentinel.window
         tasks_from: close

@@ -26,7 +26,7 @@ from lab.modules import PYTHON
 from lab.playbooks import Workspace
 
 LONGEST_SILENCE_S = 3.0
-TOLD = ("discover    Query", "discover    still at work")
+TOLD = ("discover    Query", "discover    still running")
 # A line that tells of a step. Before the first step a line says only that the run is at work, and does not match.
 STEP = re.compile(rf" *\d+\.\d+ s +({'|'.join(step.name for step in STEPS)}) +(.+)")
 
@@ -158,11 +158,11 @@ def test_a_run_tells_each_step_while_it_lasts() -> None:
 
 @pytest.mark.exhaustive
 def test_a_run_that_hangs_says_that_it_is_at_work() -> None:
-    with Workspace() as workspace, SilentSentinel("discover    still at work", times=2) as silent:
+    with Workspace() as workspace, SilentSentinel("discover    still running", times=2) as silent:
         command = ad_hoc_command("failover", silent.options)
         shown = at_a_terminal(command, {**os.environ, **workspace.environment()}, silent.see)
     assert '"error": "sentinel_unreachable"' in shown.text
-    assert "does not answer in time" not in shown.text, "the line was shown twice before the time was up"
+    assert "the reply timed out" not in shown.text, "the line was shown twice before the time was up"
     assert shown.longest_silence_s <= LONGEST_SILENCE_S * times_slower(), shown.text
 
 
@@ -185,7 +185,7 @@ def test_a_job_of_awx_tells_it_too() -> None:
             on_event=hear,
         )
     assert run.status == "failed"
-    assert "does not answer in time" not in run.message, "the lines had come before the time was up"
+    assert "the reply timed out" not in run.message, "the lines had come before the time was up"
     told = [part for event in came for part in TOLD if part in event.get("stdout", "")]
     assert tuple(dict.fromkeys(told)) == TOLD, run.stdout
 
@@ -193,7 +193,7 @@ def test_a_job_of_awx_tells_it_too() -> None:
 @pytest.mark.exhaustive
 def test_on_another_host_it_says_where_the_run_is_and_how_it_ended() -> None:
     """Ansible connects by ssh. A script stands in for `ssh`, and runs the commands on this machine."""
-    with Workspace() as workspace, SilentSentinel("at work on sentinel1") as silent:
+    with Workspace() as workspace, SilentSentinel("running on sentinel1") as silent:
         ssh = workspace.home / "ssh"
         ssh.write_text('#!/bin/sh\nfor last; do :; done\nexec /bin/sh -c "$last"\n')
         ssh.chmod(0o700)
@@ -206,7 +206,7 @@ def test_on_another_host_it_says_where_the_run_is_and_how_it_ended() -> None:
         command[1:2] = ["sentinel1", "-i", str(inventory)]
         shown = at_a_terminal(command, {**os.environ, **workspace.environment()}, silent.see)
     assert '"error": "sentinel_unreachable"' in shown.text
-    before = shown.first("The run is on sentinel1. Its steps cannot be shown before it has ended.")
-    during = shown.first("at work on sentinel1")
+    before = shown.first("The run is on sentinel1. Its steps are shown when it has finished.")
+    during = shown.first("running on sentinel1")
     after = shown.first("The run on sentinel1 has ended, refused: Sentinel ")
     assert before.at_s < during.at_s < after.at_s

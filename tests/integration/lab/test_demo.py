@@ -43,7 +43,7 @@ FLAWLESS = Recording(
     unknown_but_present=0,
     denied_but_present=0,
     writer_cpu_s=1.0,
-    resynchronisations=None,
+    resynchronizations=None,
 )
 
 
@@ -100,7 +100,7 @@ def test_its_figures_are_those_of_the_two_ways(shown: subprocess.CompletedProces
     assert float(plain.replace(",", "")) > 5000
     assert float(fenced.replace(",", "")) < 400 * times_slower()
     assert figures(shown.stdout, "outcome unknown to the application")[1] == "0"
-    assert figures(shown.stdout, "full resynchronisations")[1] == "0"
+    assert figures(shown.stdout, "full resynchronizations")[1] == "0"
 
 
 @pytest.mark.timed
@@ -139,7 +139,7 @@ def test_interrupted_while_ansible_runs_it_leaves_nothing_behind(tmp_path: Path)
     )
     with process:
         assert process.stdout is not None
-        shown = next((line for line in process.stdout if "It asks everybody" in line), None)
+        shown = next((line for line in process.stdout if "It queries the servers" in line), None)
         deadline = time.monotonic() + 120
         while not command_lines_with(f"{tmp_path}/redis-ha-ansible-") and time.monotonic() < deadline:
             time.sleep(0.01)

@@ -23,10 +23,10 @@ from lab.recorder import (
     Client,
     Recorder,
     RecorderError,
-    Resynchronisations,
+    Resynchronizations,
     SyncCounters,
     longest_gap,
-    resynchronisations,
+    resynchronizations,
     writer_program,
 )
 from lab.recorder_writer import format_address, parse_address, reachable
@@ -87,7 +87,7 @@ def test_nothing_is_lost_while_nothing_happens(shared: Deployment, client: Clien
     assert 0 < recording.longest_gap_s < recording.duration_s
     assert recording.writes_per_s == pytest.approx(recording.writes_acknowledged / recording.duration_s)
     assert not recording.timed_out
-    assert recording.resynchronisations == Resynchronisations(0, 0, 0, (), ())
+    assert recording.resynchronizations == Resynchronizations(0, 0, 0, (), ())
 
 
 def test_a_plain_failover_of_a_healthy_master_loses_writes(own: Deployment) -> None:
@@ -123,9 +123,9 @@ def test_a_plain_failover_of_a_healthy_master_loses_writes(own: Deployment) -> N
     assert writable_s[-1] < recording.longest_gap_began_s + recording.longest_gap_s < after_s
     assert recording.longest_gap_began_after_s == pytest.approx(recording.longest_gap_began_s - recording.began_s)
     assert recording.denied_but_present == 0
-    assert recording.resynchronisations is not None
-    assert recording.resynchronisations.full >= 1
-    assert recording.resynchronisations.restarted == recording.resynchronisations.unread == ()
+    assert recording.resynchronizations is not None
+    assert recording.resynchronizations.full >= 1
+    assert recording.resynchronizations.restarted == recording.resynchronizations.unread == ()
 
 
 def test_a_killed_master_leaves_at_most_one_unknown_write_for_each_writer(own: Deployment) -> None:
@@ -143,8 +143,8 @@ def test_a_killed_master_leaves_at_most_one_unknown_write_for_each_writer(own: D
     assert recording.denied_but_present == 0
     present = recording.writes_acknowledged - recording.writes_lost + recording.unknown_but_present
     assert new.command("DBSIZE") == present
-    assert recording.resynchronisations is not None
-    assert recording.resynchronisations.unread == (old.address,)
+    assert recording.resynchronizations is not None
+    assert recording.resynchronizations.unread == (old.address,)
 
 
 def test_a_write_under_way_when_the_master_dies_is_unknown(own: Deployment) -> None:
@@ -342,11 +342,11 @@ def test_a_gap_lies_between_two_writes_or_at_an_end() -> None:
     assert longest_gap([], 10, 20) == (10, 10)
 
 
-def test_resynchronisations_are_counted_from_a_restart_on() -> None:
+def test_resynchronizations_are_counted_from_a_restart_on() -> None:
     before = {"a": SyncCounters("1", 5, 7, 1), "b": SyncCounters("2", 3, 3, 3), "c": SyncCounters("3", 1, 1, 1)}
     after = {"a": SyncCounters("1", 6, 9, 1), "b": SyncCounters("9", 1, 0, 0), "d": SyncCounters("4", 1, 1, 0)}
-    counted = resynchronisations(before, after, ["a", "b", "c", "d", "e"])
-    assert counted == Resynchronisations(3, 3, 0, restarted=("b",), unread=("c", "d", "e"))
+    counted = resynchronizations(before, after, ["a", "b", "c", "d", "e"])
+    assert counted == Resynchronizations(3, 3, 0, restarted=("b",), unread=("c", "d", "e"))
 
 
 @pytest.mark.parametrize(("host", "port", "text"), [("10.0.0.1", 6379, "10.0.0.1:6379"), ("::1", 1, "[::1]:1")])

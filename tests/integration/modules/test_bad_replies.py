@@ -49,8 +49,8 @@ def sentinel_with_port(port: str) -> Reply:
 
 
 CASES: dict[str, tuple[Reply, str]] = {
-    "a line drips": (lambda: drips(b"+"), "does not answer in time"),
-    "a text drips": (lambda: drips(b"$100000\r\n"), "does not answer in time"),
+    "a line drips": (lambda: drips(b"+"), "the reply timed out"),
+    "a text drips": (lambda: drips(b"$100000\r\n"), "the reply timed out"),
     "a line never ends": (endless(b"+", b"x" * 2**16), "a line of more than 64 KiB"),
     "a text never ends": (endless(b"$99999999999\r\n", b"x" * 2**16), "longer than 64 MiB"),
     "a list never ends": (endless(b"*99999999999\r\n", b":1\r\n" * 2**14), "more than 200,000 elements"),
@@ -58,7 +58,7 @@ CASES: dict[str, tuple[Reply, str]] = {
     "lists are nested": (endless(b"", b"*1\r\n" * 2**14), "nested more than 16 deep"),
     "a length is garbled": (lambda: [b"$1x\r\n"], "not in the protocol of Redis: '$1x'"),
     "a web server": (lambda: [b"HTTP/1.1 400 Bad Request\r\n"], "not in the protocol of Redis: 'HTTP/1.1 400"),
-    "a number for a text": (lambda: [b":1\r\n" * 20], "its reply to INFO has a form that Redis does not send"),
+    "a number for a text": (lambda: [b":1\r\n" * 20], "its reply to INFO has an unexpected format"),
     "a port is a word": (sentinel_with_port("abc"), "has 'abc' for a port"),
     "a port is too high": (sentinel_with_port("9" * 30), "for a port"),
 }

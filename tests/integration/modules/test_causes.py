@@ -103,7 +103,7 @@ def test_sentinels_that_were_set_up_with_different_masters(server: str) -> None:
         sentinel.command("SENTINEL", "MONITOR", "mymaster", replica.host, str(replica.port), "2")
         result = refused(deployment)
         assert result["error"] == "sentinels_disagree"
-        assert "never agree by themselves" in result["remedy"]
+        assert "never converge" in result["remedy"]
 
 
 def test_sentinels_that_have_one_run_id(server: str) -> None:

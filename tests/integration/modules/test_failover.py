@@ -45,8 +45,8 @@ def test_no_acknowledged_write_is_lost(server: str) -> None:
         assert (result["outcome"], result["lossless"], result["changed"]) == ("switched", True, True), str(result)
         assert (recording.writes_lost, recording.unknown, recording.denied_but_present) == (0, 0, 0)
         assert recorder.stopped_s(result) < LONGEST_GAP_S * times_slower()
-        assert recording.resynchronisations is not None
-        assert recording.resynchronisations.full == 0
+        assert recording.resynchronizations is not None
+        assert recording.resynchronizations.full == 0
         assert [replica["resync"] for replica in result["replicas"]] == ["partial", "partial"]
         assert result["old_master"] == {"host": old_master.host, "port": old_master.port}
         assert result["new_master"]["port"] == deployment.master().port

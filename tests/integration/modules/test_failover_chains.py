@@ -171,7 +171,7 @@ def test_a_new_master_that_another_failover_has_made_a_replica_is_restored_at_on
 
     def lead_each_to_the_other(run: Run) -> None:
         new_master, other = sorted(replicas, key=lambda replica: replica.address != str(run.record.new_master))
-        # A replica without a link serves no copy. So the two never synchronise, however slowly these orders come.
+        # A replica without a link serves no copy. So the two never synchronize, however slowly these orders come.
         new_master.command("REPLICAOF", new_master.host, 1)
         other.command("REPLICAOF", "NO", "ONE")
         other.command("REPLICAOF", new_master.host, new_master.port)

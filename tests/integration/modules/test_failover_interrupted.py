@@ -340,7 +340,9 @@ def test_a_replica_that_stops_behind_the_fence_costs_no_longer_than_the_bound(de
     assert deployment.master().address == old_master
     assert recording.writes_lost == 0
     stopped_s = recorder.stopped_s(result, until="fence_lifted")
-    assert stopped_s < DOWN_AFTER_MS / 1000 * times_slower(), "writes go on before Sentinel would call the master down"
+    assert stopped_s < DOWN_AFTER_MS / 1000 * times_slower(), (
+        "writes continue before Sentinel would call the master down"
+    )
     assert_nothing_left(deployment)
 
 
@@ -356,7 +358,7 @@ def sentinels_by_pid(deployment: Deployment) -> dict[str, int]:
 @pytest.mark.parametrize(("name", "step"), [("KILL", "announce"), ("STOP", "announce")])
 @pytest.mark.timeout(400)
 def test_the_leading_sentinel_is_lost_before_it_has_heard(deployment: Deployment, name: str, step: str) -> None:
-    """If its process has ended, the module promotes and tells the others, and writes go on.
+    """If its process has ended, the module promotes and tells the others, and writes continue.
 
     If it only stands still, it may yet order the promotion of another replica. Then nobody is told, and the others fail over once they see the master
     down.

@@ -152,7 +152,7 @@ def test_commands_that_are_renamed_on_the_master() -> None:
 
 
 def test_a_dead_master_that_the_sentinels_do_not_call_down_yet_is_moved_if_the_caller_names_it() -> None:
-    """That this host cannot reach it is no reason to lose writes. That no Sentinel has heard it for three seconds is one."""
+    """That this host cannot reach it is no reason to lose writes. That no Sentinel has reached it for three seconds is one."""
     with Deployment(replicas=2, sentinels=3, down_after_ms=60_000) as patient:
         old_master = patient.master()
         old_master.kill()

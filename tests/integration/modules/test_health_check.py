@@ -200,19 +200,19 @@ def _see_what_the_version_shows(deployment: Deployment) -> None:
     with file_replaced_by_a_folder(sentinel):
         result = look(deployment, "after", connect_timeout=0.5, check_config_writable=True)
     if has_write_pause:
-        assert f"a pause holds writes on {replica.address}: " in told(result, "no_pause")
+        assert f"writes are paused on {replica.address}: " in told(result, "no_pause")
         assert "CLIENT UNPAUSE" in told(result, "no_pause")
         # The pause also holds up what the master sends, so the replica may seem to stand still.
         expected = {"no_pause"} | (wrong(result).keys() & {"replica_follows"})
     else:
         # On Redis 6.0 a pause holds up every command.
-        assert f"node {replica.address}: it does not answer in time" in told(result, "nodes_reachable")
+        assert f"node {replica.address}: the reply timed out" in told(result, "nodes_reachable")
         expected = {"nodes_reachable"}
     if name.startswith("redis-6"):
         assert told(result, "sentinel_config_writable").startswith("not known: before Redis 7.0 a Sentinel answers OK")
     else:
         assert f"Sentinel {sentinel.address} cannot save its configuration" in told(result, "sentinel_config_writable")
-        assert "full disk" in told(result, "sentinel_config_writable")
+        assert "disk is not full" in told(result, "sentinel_config_writable")
         expected |= {"sentinel_config_writable"}
     assert wrong(result) == dict.fromkeys(expected, "critical")
 
@@ -336,7 +336,7 @@ def test_a_replica_is_stopped(sick: Deployment) -> None:
         )
         result = look_at(sick, min_fit_replicas=2)
         assert wrong(result) == {"fit_replicas": "critical", "replica": "warning", "known_replicas": "warning"}
-        assert f"1 of 2 replicas is eligible, 2 are wanted ({replica.address}: " in told(result, "fit_replicas")
+        assert f"1 of 2 replicas is eligible, 2 are required ({replica.address}: " in told(result, "fit_replicas")
         assert f"replica {replica.address} is not eligible: " in told(result, "replica")
         assert "it does not answer (Connection refused)" in told(result, "replica")
         assert "Start it" in told(result, "replica")
@@ -431,7 +431,7 @@ def test_a_sentinel_is_down_and_then_the_quorum_is_lost(sick: Deployment) -> Non
         )
         result = look_at(sick)
         assert wrong(result) == {"sentinels_reachable": "critical", "known_sentinels": "warning"}
-        said = f"2 of the 3 known Sentinels answer, 3 are wanted; Sentinel {third.address}"
+        said = f"2 of the 3 known Sentinels answer, 3 are required; Sentinel {third.address}"
         assert said in told(result, "sentinels_reachable")
         assert "set min_sentinels to accept that fewer answer" in told(result, "sentinels_reachable")
         assert f"Sentinel {third.address} (silent for " in told(result, "known_sentinels")
@@ -517,7 +517,7 @@ def test_a_sentinel_disagrees(sick: Deployment) -> None:
         result = look_at(sick)
         assert wrong(result)["sentinels_agree"] == "critical"
         assert f"{sentinel.address} says {replica.address} of epoch 0" in told(result, "sentinels_agree")
-        assert "never agree by themselves" in told(result, "sentinels_agree")
+        assert "never converge" in told(result, "sentinels_agree")
         assert wrong(result)["sentinel_settings"] == "warning"
         assert f"quorum is 2 at {sick.sentinels[0].address}" in told(result, "sentinel_settings")
         sentinel.command("SENTINEL", "REMOVE", "mymaster")
@@ -575,8 +575,9 @@ def test_an_interrupted_run_left_its_fence_and_its_steering(sick: Deployment) ->
             # Behind its fence the master has min-replicas-to-write 1, and the replicas have 0.
             differs = {"takeover_settings": "warning"} if phase == "before" else {}
             assert wrong(result) == {"no_fence": status, "no_steering": status, **differs}
-            assert f"{master.address} refuses writes, because an interrupted run left its fence" in told(
-                result, "no_fence"
+            assert (
+                f"{master.address} refuses writes, because an interrupted run left min-replicas-to-write raised"
+                in told(result, "no_fence")
             )
             assert "redis_ha.sentinel.failover" in told(result, "no_fence")
             assert "CONFIG SET min-replicas-to-write 1" in told(result, "no_fence")
@@ -595,13 +596,13 @@ def test_a_pause_is_left_on_the_master(sick: Deployment) -> None:
     try:
         master.command("CLIENT", "PAUSE", "60000", "WRITE")
         result = look_at(sick, redis_username="modest")
-        assert f"a pause holds writes on {master.address}: PFCOUNT is not answered" in told(result, "no_pause")
+        assert f"writes are paused on {master.address}: PFCOUNT is not answered" in told(result, "no_pause")
         for node in sick.nodes():
             node.command("ACL", "SETUSER", "modest", "+client|list", "-pfcount")
         sick.wait_for(lambda: _publish_waits(master), 5, "Sentinel's hello to be held")
         result = look_at(sick, redis_username="modest")
         assert wrong(result)["no_pause"] == "warning"
-        assert f"a pause holds writes on {master.address}: PUBLISH of sentinel-" in told(result, "no_pause")
+        assert f"writes are paused on {master.address}: PUBLISH of sentinel-" in told(result, "no_pause")
         for node in sick.nodes():
             node.command("ACL", "SETUSER", "modest", "-client|list")
         result = look_at(sick, redis_username="modest")
@@ -680,7 +681,7 @@ def test_something_wrong_is_looked_at_again_until_it_is_right(sick: Deployment) 
 
 
 def test_a_failover_goes_on_and_leaves_two_masters_for_a_while() -> None:
-    """Somebody sends only SENTINEL FAILOVER. While it goes on, the module warns of it. Afterwards the old master still says that it is a master."""
+    """Somebody sends only SENTINEL FAILOVER. While it goes on, the module warns of it. Afterwards the old master still reports the role master."""
     with Deployment(sentinels=3, replicas=2) as deployment:
         before = look(deployment)
         old = deployment.master()
@@ -708,7 +709,7 @@ def test_a_failover_goes_on_and_leaves_two_masters_for_a_while() -> None:
         result = look(deployment, "after", baseline=before["snapshot"])
         assert {"one_master": "critical", "old_master": "critical"}.items() <= wrong(result).items()
         assert "Two nodes take writes" in told(result, "one_master")
-        assert f"the old master {old.address} still says that it is a master" in told(result, "old_master")
+        assert f"the old master {old.address} still reports the role master" in told(result, "old_master")
 
 
 # ---- what it refuses -------------------------------------------------------------------------------------------------

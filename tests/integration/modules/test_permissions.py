@@ -202,7 +202,7 @@ def test_the_run_promotes_for_a_sentinel_that_may_not(deployment: Deployment) ->
     allow(deployment.nodes(), SENTINELS_OWN_USER)
     assert (result["outcome"], result["lossless"]) == ("switched", True), str(result)
     assert result["write_gap_ms"] < 10_000
-    assert any("did not manage to promote" in note for note in result["notes"])
+    assert any("failed to promote" in note for note in result["notes"])
 
 
 def of_sentinel_or_replica(entry: Any) -> bool:

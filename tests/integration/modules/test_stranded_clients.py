@@ -101,7 +101,7 @@ def test_nothing_is_waited_for_where_nobody_is_refused(deployment: Deployment) -
         old.command("CONFIG", "RESETSTAT")
         result = ask(deployment)
     assert result["outcome"] == "switched"
-    assert not [entry for entry in result["timeline"] if "sent away" in entry["detail"]]
+    assert not [entry for entry in result["timeline"] if "clients come back" in entry["detail"]]
     assert old.command("INFO", "commandstats")["cmdstat_client|kill"]["calls"] == 2, "normal clients and subscribers"
 
 

@@ -139,11 +139,17 @@ def test_who_cannot_be_asked_is_listed_with_the_reason(shared: Deployment) -> No
         lost = by_address(alpha["nodes"])[replica.address]
         assert (lost["error"], lost["error_code"]) == ("Connection refused", "unreachable")
         assert lost["cordoned"] is False, "the Sentinels have read its priority"
-        known = ("address", "host", "port", "error", "error_code", "cordoned")
+        assert lost["in_sync"] is False
+        known = ("address", "host", "port", "error", "error_code", "cordoned", "state", "in_sync")
         assert {value for name, value in lost.items() if name not in known} == {None}
         lost = by_address(alpha["sentinels"])[sentinel.address]
         assert (lost["error"], lost["error_code"]) == ("Connection refused", "unreachable")
         assert alpha["master"] == shared.master("alpha").address
+        shared.wait_for(
+            lambda: by_address(masters(shared)["alpha"]["nodes"])[replica.address]["state"] == "dead",
+            20,
+            "the state dead",
+        )
     finally:
         replica.start()
         sentinel.start()

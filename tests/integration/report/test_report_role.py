@@ -179,7 +179,7 @@ def test_real_runs_are_reported(tmp_path: Path) -> None:
         assert "CHG0031337" in switched
         assert "every Sentinel reports the new master" in switched
         assert "Checks after" in switched
-        assert "Only planned, nothing was changed." in made[f"planned.{ending}"]
+        assert "Dry run, nothing was changed." in made[f"planned.{ending}"]
         assert "127.0.0.1:1 is not a replica of mymaster" in made[f"refused.{ending}"]
         assert "Checks after" not in made[f"refused.{ending}"]
     assert PASSWORD not in ended.output

@@ -118,7 +118,7 @@ def test_a_master_that_does_not_stop_is_started_all_the_same_and_named(
     old = deployment.master()
     run = drill(workspace, deployment, old, drill_stop_command="true", drill_stop_timeout=2)
     assert run.status == "failed"
-    assert run.message.startswith(f"the master {old.address} has not fallen silent within 2 s")
+    assert run.message.startswith(f"the master {old.address} did not stop within 2 s")
     assert run.artifacts["redis_ha_drill"]["error"] == "master_not_stopped"
     assert run.results(f"Restart {old.address}")
     assert deployment.master() is old

@@ -219,7 +219,7 @@ def test_the_truth_is_told_where_ansible_masks_every_address(
     assert wire.struck is killed
     # A command with a masked address could not be run, so none is shown.
     assert found["way_back"] is None
-    assert ("the way back is not shown" in said) is not killed
+    assert ("the failback command is not shown" in said) is not killed
     assert not [shown for shown in run.results("Show the result of the pre-check") if "FAILED" in str(shown)]
     assert "switched" in report_of(run).lower()
     masked.wait_ready(60)
@@ -287,7 +287,7 @@ def test_names_that_nobody_knows_are_refused_all_at_once_before_any_server_is_as
     wrong = {name: value for name, (value, _said) in WRONG.items()}
     run = workspace.run("failover.yml", {"sentinels": address, "master_name": "mymaster", **wrong})
     assert run.status == "failed"
-    assert run.message.startswith("Nothing was asked of any server: ")
+    assert run.message.startswith("No server was contacted: ")
     assert not [said for _value, said in WRONG.values() if said not in run.message], run.message
     assert not asked
 
@@ -305,7 +305,7 @@ def test_names_in_the_inventory_are_looked_at_as_well_and_can_be_declared_somebo
     run = workspace.run(
         "failover.yml", {**given, "redis_ha_other_variables": "failover_timeout_ms"}, inventory=inventory
     )
-    assert "Nothing was asked" not in run.message
+    assert "No server was contacted" not in run.message
     assert "The variable tagret is not used. If target is meant, correct it." in " ".join(run.stdout.split())
     assert asked
 

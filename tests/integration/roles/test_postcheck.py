@@ -57,9 +57,7 @@ def test_a_marker_that_cannot_be_written_fails_the_check(deployment: Deployment,
         master.command("CONFIG", "SET", "maxmemory", "0")
     assert run.status == "failed"
     told = " ".join(run.message.split())
-    assert re.search(
-        rf"FAILED marker: {master.address}: .*'maxmemory'\. The master refuses the write: look at what", told
-    )
+    assert re.search(rf"FAILED marker: {master.address}: .*'maxmemory'\. The master refuses the write", told)
     assert run.result("Verify that a test write")["master"]["port"] == master.port
 
 
@@ -139,7 +137,7 @@ def longest_silence_s(run: PlaybookRun) -> float:
 def test_a_replica_that_needs_a_full_resync_of_500_mb_is_waited_for(
     workspace: Workspace, seen_down: Callable[[Deployment, Process], bool]
 ) -> None:
-    # The delays, in microseconds for each key, make the full resynchronisation last until the wait has been shown, and then as long as on a network.
+    # The delays, in microseconds for each key, make the full resynchronization last until the wait has been shown, and then as long as on a network.
     lines = ("repl-backlog-size 1mb", "rdbcompression no", "rdb-key-save-delay 2000", "key-load-delay 150000")
     with Deployment(down_after_ms=2000, failover_timeout_ms=5000, node_config=lines) as deployment:
         deployment.ask_every_second()
@@ -200,7 +198,7 @@ def test_a_replica_that_needs_a_full_resync_of_500_mb_is_waited_for(
         assert target.command("INFO", "stats")["sync_full"] >= 1
         checks = {check["name"]: check for check in run.result("Run the post-check of")["checks"]}
         assert checks["resynchronised"]["status"] == "warning"
-        assert re.search(r"served \d+ partial and [1-9]\d* full synchronisations", checks["resynchronised"]["detail"])
+        assert re.search(r"served \d+ partial and [1-9]\d* full synchronizations", checks["resynchronised"]["detail"])
         assert all(int(total.replace(",", "")) >= 500_000_000 for _received, total, _percent in amounts)
         live = [event["stdout"] for event in run.events if event["event"] == "verbose"]
         assert all(any(line.strip() in shown for shown in live) for line in mine)

@@ -75,10 +75,10 @@ def test_everything_that_fails_is_told_at_once_and_can_be_waived_by_name(
     told = " ".join(refused.message.split())
     assert told.startswith("mymaster is not ready for a switchover: 2 of ")
     assert (
-        f"FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are wanted; Sentinel {broken.sentinels[2].address}"
+        f"FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are required; Sentinel {broken.sentinels[2].address}"
         in told
     )
-    assert "FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted" in told
+    assert "FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are required" in told
     assert told.count("What to do: ") == 2
     assert refused.artifacts["redis_ha_precheck"]["failed"] == ["sentinels_reachable", "fit_replicas"]
 

@@ -105,7 +105,7 @@ def test_a_failover_that_was_killed_is_on_record_and_its_failback_can_be_pasted(
 
         output = succeed(workspace, command)
         assert switchovers(workspace) == [(name, old.address, new.address)]
-        failback = printed("way back", output)
+        failback = printed("failback", output)
         assert f"\n{failback}\n" in markdown(output)
         deployment.wait_ready()
         back = succeed(workspace, f"cd home && {failback}")
@@ -156,7 +156,7 @@ def assert_every_move_is_on_record(workspace, deployment, before, output):
     assert f"Every host is done: {A}, {B}. {len(moves)} moves." in output
     assert markdown(output).count("| switched |") == len(moves)
     away = {name: place for name, place in before.items() if where[name] != place}
-    targets = re.findall(r"^way back .*'(\{\"move_back_targets.*)'$", output, re.MULTILINE)
+    targets = re.findall(r"^failback .*'(\{\"move_back_targets.*)'$", output, re.MULTILINE)
     assert not away or json.loads(targets[-1]) == {"move_back_targets": away}
 
 
@@ -178,7 +178,7 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
 @pytest.mark.parametrize(
     ("kills", "repeated"),
     [
-        ([("Pass the order to the next play", 1), ("Run rolling_before_tasks", 2), ("Cordon these hosts", 1)], 0),
+        ([("Pass the host order to the next play", 1), ("Run rolling_before_tasks", 2), ("Cordon these hosts", 1)], 0),
         ([("Move every master away", 2)], 0),
         (
             [
@@ -187,7 +187,15 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
             ],
             3,
         ),
-        ([("Fail if hosts are left", 1), ("Move the masters", 3), ("Record the moves", 1), ("Write the report", 2)], 0),
+        (
+            [
+                ("Fail if some hosts were not maintained", 1),
+                ("Move the masters", 3),
+                ("Record the moves", 1),
+                ("Write the report", 2),
+            ],
+            0,
+        ),
     ],
     ids=["before the drain", "at the drain", "after the drain", "at the end"],
 )
@@ -222,7 +230,7 @@ def test_a_move_that_is_half_done_is_finished_and_the_printed_commands_work(two_
     write(workspace, {"fixed": ""})
     output = succeed(workspace, printed("resume", stopped))
     assert_every_move_is_on_record(workspace, two_masters, before, output)
-    succeed(workspace, printed("way back", output))
+    succeed(workspace, printed("failback", output))
     assert places(two_masters) == before
 
 
@@ -249,7 +257,7 @@ def test_the_failback_of_a_drill_has_the_options_that_the_drill_needed(deploymen
     try:
         status, output = workspace.type("ansible-playbook redis_ha.sentinel.drill -i hosts -e @drill.json")
         assert (status, deployment.master() is old) == (2, False), output
-        failback = printed("way back", output)
+        failback = printed("failback", output)
         assert failback in markdown(output)
         back = succeed(workspace, f"{failback} -e postcheck_min_sentinels=2")
     finally:
@@ -268,5 +276,5 @@ def test_the_failback_of_one_deployment_of_a_fleet_finds_its_password(workspace)
         output = succeed(workspace, "ansible-playbook redis_ha.sentinel.fleet -i hosts -e fleet_role=failover")
         assert (deployment.master() is old, PASSWORD in output) == (False, False)
         deployment.wait_ready()
-        succeed(workspace, printed("way back", output))
+        succeed(workspace, printed("failback", output))
         assert deployment.master() is old

@@ -51,7 +51,7 @@ def test_every_master_that_needs_it_is_recovered(deployment: Deployment, workspa
     report = Path(run.artifacts["redis_ha_recover"]["report_files"]["markdown"]).read_text()
     assert "writes may be lost" in report
     assert f"{dead.address} does not answer. Before it starts" in report.replace("\\", "")
-    assert "way back" not in run.stdout
+    assert "failback" not in run.stdout
 
 
 @pytest.mark.exhaustive

@@ -124,7 +124,7 @@ def test_a_host_is_replaced_without_a_loss(kills, deployment, spares, workspace,
     if not kills:
         verdict = rf"{OLD} is replaced by {NEW}\. 2 moves\. No acknowledged write was lost\."
         assert re.search(verdict, run.stdout)
-        assert "way back" not in run.stdout
+        assert "failback" not in run.stdout
         page = max(workspace.reports.glob("replace*.md")).read_text().replace("\\", "")
         assert re.search(verdict, page)
         assert f"have forgotten {old_sentinel.address}" in page

@@ -264,7 +264,7 @@ def test_a_sentinel_that_is_down_stops_no_other_host_if_that_is_accepted(
         down.start()
         look_often([down])
         fleet.wait_ready()
-    assert "sentinels_reachable: 4 of the 5 known Sentinels answer, 5 are wanted" in refused.message
+    assert "sentinels_reachable: 4 of the 5 known Sentinels answer, 5 are required" in refused.message
     assert accepted.succeeded, accepted.stdout
     assert restarter.restarted == [host]
     assert masters(fleet) == before
@@ -287,7 +287,7 @@ def test_a_state_file_that_cannot_be_read_is_not_taken_for_none(
     run = roll(workspace, fleet, "http://127.0.0.1:1", tmp_path)
     # The role keeps the refusal for its report, and then fails with it.
     assert run.failures == 2 * [
-        "The state file exists and cannot be read, so nobody knows what is done already. Run as the user who owns it, or name another file. "
+        "The state file exists and cannot be read, so the finished hosts are not known. Run as the user who owns it, or name another file. "
         "Nothing was done."
     ]
 

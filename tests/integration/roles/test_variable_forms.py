@@ -157,6 +157,6 @@ def test_null_is_not_given_and_what_cannot_be_evaluated_is_refused(workspace, tm
     assert_nothing_is_dropped(next(seen for seen in probes if seen["options"]["target"]))
     assert "[WARNING]: The template of failover_expected_master yields null" in " ".join(done.stdout.split())
     circular, undefined = sorted(done.failures)
-    assert circular.startswith("Nothing was asked of any server: master_name is set, but cannot be evaluated")
+    assert circular.startswith("No server was contacted: master_name is set, but cannot be evaluated")
     assert len(circular) < 500
-    assert undefined.startswith("Nothing was asked of any server: redis_ha_sentinels is set, but ")
+    assert undefined.startswith("No server was contacted: redis_ha_sentinels is set, but ")

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every playbook that changes something is a maintenance window: a plan to confirm, a deadline, a verdict, a report, the history, the way back."""
+"""Every playbook that changes something is a maintenance window: a plan to confirm, a deadline, a verdict, a report, the history, the failback."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ def test_a_drain_under_load_ends_with_its_verdict_and_its_way_back_can_be_pasted
             run = workspace.run("drain.yml", answers)
             assert run.succeeded, run.stdout
             assert {host_of(place) for place in places(deployment).values()} == {B}
-            (command,) = re.findall(r"^way back +(.*?)\r?$", run.stdout, re.MULTILINE)
+            (command,) = re.findall(r"^failback +(.*?)\r?$", run.stdout, re.MULTILINE)
             status, output = workspace.type(command)
             written = writers.end()
         assert status == 0, output
@@ -204,14 +204,14 @@ def test_a_rolling_maintenance_finishes_the_host_in_hand_at_its_deadline_and_goe
     }
     answers |= {"rolling_maintenance_tasks": str(tmp_path / "work.yml"), "rolling_postcheck": False}
     late = workspace.run("rolling_maintenance.yml", {**answers, "not_after": "2h"}, inventory=inventory(workspace))
-    assert "because the window is over" in late.message
+    assert "because not_after has passed" in late.message
     assert len(log.read_text().split()) == 1
     assert "1 of 3 hosts are done" in report_text(workspace, "rolling")
 
     stored = json.loads(state.read_text())
     state.write_text(json.dumps({**stored, "visits": [{**visit, "ended_at": LONG_AGO} for visit in stored["visits"]]}))
     old = workspace.run("rolling_maintenance.yml", {**answers, "rolling_report": False}, inventory=inventory(workspace))
-    assert re.search(r"last worked on \d+ days ago\. To go on with it, set rolling_resume=true", old.message)
+    assert re.search(r"last worked on \d+ days ago\. To resume it, set rolling_resume=true", old.message)
 
     state.write_text(json.dumps(stored))
     run = workspace.run(

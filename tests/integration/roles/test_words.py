@@ -121,7 +121,7 @@ def test_a_value_that_ansible_has_cut_is_refused_with_a_way_to_quote_it(workspac
     start = f"ansible-playbook redis_ha.sentinel.failover -e sentinels={NOBODY} -e master_name=m -e failover_report=no"
     status, output = workspace.type(f'{start} -e "avoid=one, two"')
     assert status != 0
-    assert "Ansible has cut a value of -e at a blank, and 'two' belongs to no variable" in output
+    assert "Ansible has split a value of -e at a space, and 'two' belongs to no variable" in output
     assert "away from one, two;" in workspace.type(f"{start} -e \"avoid='one, two'\"")[1]
 
 
@@ -150,7 +150,7 @@ def test_what_validation_takes_for_true_is_true(three_hosts, workspace):
 def test_a_variable_that_is_set_but_undefined_is_refused_by_name(workspace, name):
     inventory = f"{LOCAL} {name}='{{{{ planned }}}}' drain_hosts='{{{{ elsewhere }}}}'\n"
     run = workspace.run("failover.yml", {"sentinels": NOBODY, "master_name": "m"}, inventory=inventory)
-    assert run.message.startswith(f"Nothing was asked of any server: {name} is set, but 'planned' in it is undefined")
+    assert run.message.startswith(f"No server was contacted: {name} is set, but 'planned' in it is undefined")
 
 
 @pytest.mark.exhaustive
@@ -186,7 +186,7 @@ def test_a_blank_guard_of_a_module_gets_a_warning_and_a_comma_is_refused(three_h
     start = f"sentinels={three_hosts.sentinel_addresses[0]} master_name=mymaster"
     result, output = ad_hoc(workspace, f"{start} avoid= expected_master=", more="--check")
     assert result["outcome"] == "planned"
-    assert "avoid is blank, so it limits nothing" in output
+    assert "avoid is blank" in output
     assert "expected_master is blank" in output
     assert ad_hoc(workspace, f"{start} avoid=,")[0]["error"] == "option_invalid"
 
@@ -251,7 +251,7 @@ def test_each_option_that_a_playbook_does_not_follow_is_refused(workspace, playb
     rules |= {short: rules[name] for name, short in catalog.short_names().items() if name in rules}
     answers = {name: unusual("", {"type": "str", **rules.get(name, {}), "default": False}) for name in foreign}
     run = workspace.run(f"{playbook}.yml", {**answers, **needed(playbook, fleet_role)}, inventory=DEPLOYMENTS)
-    assert run.message.startswith("Nothing was asked of any server: "), run.message
+    assert run.message.startswith("No server was contacted: "), run.message
     assert {
         name for name in foreign if not re.search(rf"[:;?] {name} (is not an option|does not keep)", run.message)
     } == set()

@@ -27,7 +27,7 @@ remedies:
   heard: Make it reachable; behind NAT or a container network set address_map.
   master_seen: "The others reach it, so this Sentinel is cut off: fix its network, or its auth-user and auth-pass (SENTINEL SET)."
   no_quorum: >-
-    Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels could not heal a failure.
+    Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels cannot fail over.
   known_sentinels: Fix the network between the two, or their passwords (sentinel-user, sentinel-pass).
 no_quorum: >-
   Sentinel %s: 1 usable Sentinels. Not enough available Sentinels to reach the specified quorum for this master. Not enough available Sentinels to

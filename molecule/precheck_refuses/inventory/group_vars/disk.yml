@@ -13,10 +13,10 @@ states:
     said: >-
       mymaster is not ready for a switchover: 2 of N checks failed.
       FAILED sentinel_config_writable: Sentinel {{ sentinels[1] }} cannot save its configuration: ERR Failed to save config file. Check server logs.
-      What to do: Look for a full disk, and at the owner and the permissions of its file and of the folder, which it must be able to write to.
+      What to do: Check that its disk is not full, and that it may write its configuration file and directory.
       Until it can save, it forgets at a restart which node is the master.
       FAILED node_config_writable: {{ nodes[1] }} cannot save its configuration: ERR Rewriting config file: No space left on device
-      What to do: Look for a full disk, and at the owner and the permissions of its file and of the folder, which it must be able to write to.
+      What to do: Check that its disk is not full, and that it may write its configuration file and directory.
       Until it can save, a restart gives it back the role that it had before the move.
   - name: a Sentinel is behind a firewall that lets no other Sentinel through
     broken:
@@ -52,7 +52,7 @@ states:
       mymaster is not ready for a switchover: 2 of N checks failed.
       FAILED master_seen: Sentinel {{ sentinels[2] }} sees the master {{ nodes[0] }} as s_down
       What to do: {{ remedies.master_seen }}
-      FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted
+      FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are required
       ({{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it has no link to {{ nodes[0] }})
       What to do: {{ remedies.target_down }}
       Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is blocked.

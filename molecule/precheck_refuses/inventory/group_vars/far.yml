@@ -12,10 +12,10 @@ states:
     min_fit_replicas: 2
     said: >-
       mymaster is not ready for a switchover: 2 of N checks failed.
-      FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are wanted; Sentinel {{ sentinels[2] }}: no connection in time
+      FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are required; Sentinel {{ sentinels[2] }}: the connection timed out
       What to do: {{ remedies.sentinels_missing }}
-      FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted ({{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave);
-      it does not answer (no connection in time))
+      FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are required ({{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave);
+      it does not answer (the connection timed out))
       What to do: {{ remedies.dead }}
   - name: a host is cut off from the others
     broken:
@@ -30,8 +30,8 @@ states:
       FAILED master_seen: Sentinel {{ sentinels[2] }} sees the master {{ nodes[0] }} as s_down
       What to do: {{ remedies.master_seen }}
       FAILED quorum: {{ no_quorum | format(sentinels[2]) }} (it sees the master down, but others reach it)
-      What to do: Only Sentinel {{ sentinels[2] }} cannot log in to the master, or cannot reach it. So it does not meet the other Sentinels there.
-      Look at its auth-user and auth-pass (SENTINEL SET mymaster auth-pass), then at its network.
+      What to do: Only Sentinel {{ sentinels[2] }} cannot log in to the master, or cannot reach it. So it cannot discover the other Sentinels.
+      Check its auth-user and auth-pass (SENTINEL SET mymaster auth-pass), then its network.
       FAILED known_sentinels: Sentinel {{ sentinels[0] }} does not reach Sentinel {{ sentinels[2] }} (s_down), which answers here
       What to do: {{ remedies.known_sentinels }}
       FAILED known_sentinels: Sentinel {{ sentinels[1] }} does not reach Sentinel {{ sentinels[2] }} (s_down), which answers here
@@ -40,7 +40,7 @@ states:
       What to do: {{ remedies.known_sentinels }}
       FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[1] }} (s_down), which answers here
       What to do: {{ remedies.known_sentinels }}
-      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is wanted
+      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is required
       ({{ nodes[1] }}: Sentinel {{ sentinels[2] }} sees it down (s_down,slave);
       {{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave))
       What to do: {{ remedies.target_down }}
@@ -56,7 +56,7 @@ states:
     max_lag_bytes: 100000
     said: >-
       mymaster is not ready for a switchover: 1 of N checks failed.
-      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is wanted
+      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is required
       ({{ nodes[1] }}: it is N bytes behind the master, 100000 are allowed;
       {{ nodes[2] }}: it is N bytes behind the master, 100000 are allowed)
-      What to do: Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, look for a pause (CLIENT UNPAUSE) or a slow command.
+      What to do: Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, check for a pause (CLIENT UNPAUSE) or a slow command.

@@ -13,14 +13,14 @@ states:
       lost-1: "{{ sees_down | format(4) }}"
     said: >-
       mymaster is not ready for a switchover: 3 of N checks failed.
-      FAILED sentinels_reachable: 1 of the 3 known Sentinels answer, 3 are wanted; Sentinel {{ sentinels[1] }}: no connection in time;
-      Sentinel {{ sentinels[2] }}: no connection in time
+      FAILED sentinels_reachable: 1 of the 3 known Sentinels answer, 3 are required; Sentinel {{ sentinels[1] }}: the connection timed out;
+      Sentinel {{ sentinels[2] }}: the connection timed out
       What to do: {{ remedies.sentinels_missing }}
       FAILED quorum: {{ no_quorum | format(sentinels[0]) }}
       What to do: {{ remedies.no_quorum }}
-      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is wanted
-      ({{ nodes[1] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it does not answer (no connection in time);
-      {{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it does not answer (no connection in time))
+      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is required
+      ({{ nodes[1] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it does not answer (the connection timed out);
+      {{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it does not answer (the connection timed out))
       What to do: {{ remedies.dead }}
   - name: the controller does not reach a replica, the Sentinels do
     broken:
@@ -28,8 +28,8 @@ states:
     min_fit_replicas: 2
     said: >-
       mymaster is not ready for a switchover: 1 of N checks failed.
-      FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are wanted
-      ({{ nodes[2] }}: it cannot be reached from here (no connection in time), but another server hears it)
+      FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are required
+      ({{ nodes[2] }}: it cannot be reached from here (the connection timed out), but another server reaches it)
       What to do: {{ remedies.heard }}
   - name: the controller reaches no Sentinel
     broken:
@@ -37,5 +37,5 @@ states:
       lost-2: *no_sentinel
       lost-3: *no_sentinel
     said: >-
-      Sentinel {{ sentinels[0] }}: no connection in time; Sentinel {{ sentinels[1] }}: no connection in time;
-      Sentinel {{ sentinels[2] }}: no connection in time. {{ remedies.unreachable }}
+      Sentinel {{ sentinels[0] }}: the connection timed out; Sentinel {{ sentinels[1] }}: the connection timed out;
+      Sentinel {{ sentinels[2] }}: the connection timed out. {{ remedies.unreachable }}

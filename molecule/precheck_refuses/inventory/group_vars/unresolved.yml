@@ -15,11 +15,11 @@ states:
     said: >-
       mymaster is not ready for a switchover: 2 of N checks failed.
       FAILED master_role: The master unresolved-1:6379 cannot be reached from here
-      (the name cannot be resolved: Name or service not known), but another server hears it
+      (the name cannot be resolved: Name or service not known), but another server reaches it
       What to do: {{ remedies.master_unreachable }}
-      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is wanted
-      (unresolved-2:6379: it cannot be reached from here (the name cannot be resolved: Name or service not known), but another server hears it;
-      unresolved-3:6379: it cannot be reached from here (the name cannot be resolved: Name or service not known), but another server hears it)
+      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is required
+      (unresolved-2:6379: it cannot be reached from here (the name cannot be resolved: Name or service not known), but another server reaches it;
+      unresolved-3:6379: it cannot be reached from here (the name cannot be resolved: Name or service not known), but another server reaches it)
       What to do: {{ remedies.heard }}
   - name: the controller does not reach the master, the Sentinels do
     broken:
@@ -27,12 +27,12 @@ states:
     said: >-
       mymaster is not ready for a switchover: 1 of N checks failed.
       FAILED master_role: The master unresolved-1:6379 cannot be reached from here
-      (no connection in time), but another server hears it
+      (the connection timed out), but another server reaches it
       What to do: {{ remedies.master_unreachable }}
   - name: the controller does not reach a Sentinel, the others do
     broken:
       unresolved-2: "{{ dropped | format(peer=controller_address, only='-p tcp -m multiport --ports 26379') }}"
     said: >-
       mymaster is not ready for a switchover: 1 of N checks failed.
-      FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are wanted; Sentinel {{ sentinels[1] }}: no connection in time
+      FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are required; Sentinel {{ sentinels[1] }}: the connection timed out
       What to do: {{ remedies.sentinels_missing }}

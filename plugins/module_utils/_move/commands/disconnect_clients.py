@@ -85,7 +85,7 @@ def wait_until_clients_left(run: Run) -> bool:
         run.stranded = None
         run.shared.take_over(stranded)
         return False
-    report = Wait(run, f"clients come back to {stranded.address}, and are sent away").report
+    report = Wait(run, f"clients come back to {stranded.address}, and are disconnected").report
     if note := stranded.wait(run.pool.node(stranded.address), run.stop_requested, report):
         run.note(note)
     run.stranded = None

@@ -331,7 +331,7 @@ class SettingsFence(Fence):
         return None
 
     def _demotion(self, follow: tuple[object, ...]) -> list[tuple[object, ...]]:
-        # On 6.0 an INFO inside MULTI enters the replication stream. The replica would miss it, and this node would have to resynchronise in full.
+        # On 6.0 an INFO inside MULTI enters the replication stream. The replica would miss it, and this node would have to resynchronize in full.
         return [follow, *restoring_commands(self._settings)]
 
     def _last_position(self, results: list[Reply]) -> Position:
@@ -404,7 +404,7 @@ def _replication(info: str) -> Replication:
 def _master_position(address: Address, info: str) -> Position:
     replication = _replication(info)
     if not replication.is_master:
-        raise ReplyError(str(address), "READONLY", "it stopped being a master before the fence was up")
+        raise ReplyError(str(address), "READONLY", "it stopped being a master before writes were paused")
     return replication.position
 
 

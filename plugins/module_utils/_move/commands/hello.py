@@ -108,7 +108,9 @@ def accepted_by(
             )
             accepted.append(sentinel)
         else:
-            run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, f"it read the hello and reports {reply.reported}")
+            run.timeline.add(
+                EntryKind.ANNOUNCE_FAILED, sentinel, f"it received the announcement but reports {reply.reported}"
+            )
     return tuple(accepted)
 
 

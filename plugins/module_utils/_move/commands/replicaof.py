@@ -98,7 +98,7 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
         address,
         f"{address} was a master too, and its offset had grown by {written_bytes} bytes",
     )
-    run.note(f"{address} was a master for a moment, too, and may resynchronise in full")
+    run.note(f"{address} was a master for a moment, too, and may resynchronize in full")
     if run.same_now(address, run.record.old_master) and (written_bytes <= 0 or own.second_offset < 0):
         # A master without replicas does not count its writes, so its offset proves nothing after a restart.
         run.record.deny_lossless(why_two_masters(address))
@@ -132,7 +132,7 @@ def not_to_follow(run: Run, plan: Plan, master: Address, known: Mapping[Address,
 def _why_it_may_have_the_last_copy(run: Run, plan: Plan, master: Address) -> str:
     """Why an old master that is a master again must keep its data. Empty if the new master is seen to have gone on from them."""
     if role(run, master) != "master":
-        return f"{master} does not say that it is a master"
+        return f"{master} does not report the role master"
     return why_data_are_in_doubt(run, plan, master)
 
 

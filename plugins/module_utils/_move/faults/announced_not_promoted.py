@@ -56,7 +56,9 @@ def after_late_hello(run: Run, plan: Plan, demotion: Demotion, led: LedFailover,
     """
     ordered = _ordered_by(run, led)
     if ordered is None:
-        run.record.explain_promotion(f"Sentinel {led.leader} was slow to accept the hello, and had promoted no replica")
+        run.record.explain_promotion(
+            f"Sentinel {led.leader} was slow to accept the announcement, and had promoted no replica"
+        )
     return promote_announced(run, plan, demotion, led.leader, epoch, ordered)
 
 

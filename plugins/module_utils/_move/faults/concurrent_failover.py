@@ -115,7 +115,7 @@ def _wait_until_not_reported(run: Run, demoted: Address) -> None:
     for wait in run.polling_loop(DECISION_POLL_S, HELLO_WAIT_S, strict=True):
         if not is_reported(run, poll_sentinels(run), demoted):
             return
-        wait.pending = f"a Sentinel still reports {demoted}, so its clients are not sent away yet"
+        wait.pending = f"a Sentinel still reports {demoted}, so its clients are not disconnected yet"
 
 
 def yield_if_replaced(run: Run, master: Address) -> None:
@@ -148,7 +148,7 @@ def yield_to_concurrent_failover(run: Run, master: Address, begun: str) -> Failo
     _keep_trying_to_demote(run, master, poll)
     run.record.master_is(other)
     run.record.may_have_lost(
-        f"another failover has replaced {master} without a fence: the last writes to it may be lost"
+        f"another failover has replaced {master} without pausing writes: the last writes to it may be lost"
     )
     return failure(
         "rival_won", f"{begun}; that failover has promoted {other}, and the last writes to {master} may be lost"

@@ -146,7 +146,9 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
 def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None:
     """If a replica comes back as a master, let it follow the old master. Otherwise a leader, or a proxy, would take it for promoted."""
     if role(run, replica) == "master" and has_restarted(run, replica):
-        run.record.may_have_lost(f"{replica} has restarted and was a master for a moment: what it took then is lost")
+        run.record.may_have_lost(
+            f"{replica} has restarted and was a master for a moment: writes that it accepted then are lost"
+        )
         try:
             run.pool.node(replica).execute_once("REPLICAOF", old_master.host, old_master.port)
         except ServerError as error:

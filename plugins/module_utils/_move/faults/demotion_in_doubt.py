@@ -66,7 +66,7 @@ def _role_after_doubt(run: Run, plan: Plan, fence: Fence, doubt: LinkError) -> R
         with contextlib.suppress(ServerError):
             fence.revoke()
             return replication(run, plan.old_master, timeout_s=0.5)
-        wait.pending = f"{plan.old_master} does not say whether it is still a master"
+        wait.pending = f"{plan.old_master} did not report whether it is still a master"
     raise demotion_in_doubt(
         plan,
         f"the connection to {plan.old_master} was lost during its demotion ({doubt.message}); it is not known whether {plan.old_master} is "

@@ -60,7 +60,7 @@ def _wrong_roles(run: Run, replaced: Address, named: Address) -> str:
     """Why the node that the Sentinels report is not known to be the only master. Empty if it is."""
     of_named = role(run, named)
     if of_named is None:
-        return f"{named} does not say whether it is a master"
+        return f"{named} did not report whether it is a master"
     if of_named == "replica":
         return f"{named} is a replica, so clients that a Sentinel sends there cannot write"
     of_replaced = role(run, replaced)

@@ -126,7 +126,7 @@ def _why_not_kept(run: Run, plan: Plan, at_risk: Position | None) -> str:
         if replication(run, plan.old_master).continues(at_risk):
             return ""
     except ServerError as error:
-        return f"it does not say whether it has kept its last writes ({error.message})"
+        return f"it is not known whether it has kept its last writes ({error.message})"
     return (
         f"it no longer has all that it had at offset {at_risk}: it has copied {plan.replica_to_promote}, or restarted"
     )

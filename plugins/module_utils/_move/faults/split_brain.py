@@ -132,7 +132,7 @@ def _node_to_keep(run: Run, split: SplitBrain) -> tuple[Address | None, str]:
     silent = [address for address, it in roles.items() if it is None and _is_reported(run, split, address)]
     masters = [address for address, it in roles.items() if it == "master"]
     if silent:
-        return None, f"{silent[0]} does not say what it is"
+        return None, f"{silent[0]} did not report its role"
     if not masters:
         return split.master, ""
     if len(masters) == 1 and _is_reported(run, split, masters[0]):

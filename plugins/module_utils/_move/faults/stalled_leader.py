@@ -57,7 +57,7 @@ def announce_for_leader(run: Run, plan: Plan, led: LedFailover) -> None:
     ):
         accepted = publish_hello(run, routes, epoch, master)
         run.note(
-            f"Sentinel {led.leader} led the failover and fell silent; this run told {', '.join(map(str, accepted)) or 'no other'} of {master}"
+            f"Sentinel {led.leader} led the failover and stopped responding; this run told {', '.join(map(str, accepted)) or 'no other'} of {master}"
         )
 
 
@@ -85,11 +85,11 @@ def promote_for_leader(run: Run, plan: Plan, led: LedFailover, poll: SentinelPol
         run.pool.node(chosen).execute_once("REPLICAOF", "NO", "ONE")
     except ServerError as error:
         run.record.note_failed_promotion(
-            f"Sentinel {led.leader} did not manage to promote {chosen}, and neither did this run ({error.message})"
+            f"Sentinel {led.leader} failed to promote {chosen}, and neither did this run ({error.message})"
         )
         return False
     run.note(
-        f"Sentinel {led.leader} did not manage to promote {chosen}, so this run did: look at the permissions of the Sentinels on it"
+        f"Sentinel {led.leader} failed to promote {chosen}, so this run did: check the permissions of the Sentinels on it"
     )
     return True
 

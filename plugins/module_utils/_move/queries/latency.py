@@ -64,7 +64,7 @@ def refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
             return
     raise failure(
         "too_far",
-        f"this host needs {1000 * needed_s:.0f} ms from the fence to the demotion, and the pause of writes leaves it {1000 * has_s:.0f} ms"
+        f"this host needs {1000 * needed_s:.0f} ms from pausing writes to the demotion, and the write pause allows {1000 * has_s:.0f} ms"
         f" (round trips: master {1000 * master_s:.0f} ms, replicas {1000 * replicas_s:.0f} ms, Sentinels {1000 * sentinels_s:.0f} ms;"
         f" down-after-milliseconds is {plan.down_after_ms})",
     )

@@ -29,7 +29,7 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
         return
     if runs_older_version(run.snapshot, promotion.master, record.old_master):
         record.deny_lossless(
-            f"{promotion.master} runs an older version than {record.old_master}: a replica skips commands that it does not know, and nobody is told"
+            f"{promotion.master} runs an older version than {record.old_master}: a replica silently skips commands that it does not know"
         )
     elif skipped := skipped_writes(run.snapshot.node(promotion.master)):
         record.deny_lossless(f"{promotion.master} may lack writes: as a replica {skipped}")

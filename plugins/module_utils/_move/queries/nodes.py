@@ -116,7 +116,7 @@ def why_behind(answer: Replication | ServerError, wanted: Position) -> str:
 def why_not_following(run: Run, node: Address, answer: Replication, master: Address, new: Replication | None) -> str:
     """Why a node does not follow the new master. Empty if it does. ``new`` is the answer of the new master, if there is one."""
     if answer.is_master:
-        return "it still says that it is a master"
+        return "it still reports the role master"
     if not run.same_now(answer.master, master):
         return f"it follows {answer.master}"
     fault = link_fault(run.snapshot, NodeView(node, replication=answer), answer, NodeView(master, replication=new))

@@ -37,7 +37,7 @@ def require_replica(run: Run, plan: Plan, demotion: Demotion) -> Replication | N
     except ServerError as error:
         if surely_stands:
             return None
-        raise not_triggered(f"{old_master} does not say whether it is still a replica ({error.message})") from error
+        raise not_triggered(f"{old_master} did not report whether it is still a replica ({error.message})") from error
     if now.is_master:
         raise not_triggered(f"somebody has made {old_master} a master again")
     return now

@@ -28,7 +28,7 @@ def notice_refusal(run: Run, master: Address, answer: Replication) -> None:
         outage = Outage(
             f"The new master {master} refuses every write: {answer.good_replicas} of the {wanted} replicas that its min-replicas-to-write demands"
             " are in sync",
-            f"Writes resume when enough replicas follow: look in their logs why they do not. To take writes without them, send CONFIG SET"
+            f"Writes resume when enough replicas follow: their logs say why they do not. To take writes without them, send CONFIG SET"
             f" min-replicas-to-write {answer.good_replicas} to {master}, and set it back afterwards.",
         )
         record.writes_refused(outage)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds out what each node and each Sentinel still lacks after a move, and how the replicas have resynchronised.
+"""Finds out what each node and each Sentinel still lacks after a move, and how the replicas have resynchronized.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -11,9 +11,10 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from ..._checks.node_remedies import when_repointed
-from ..._checks.node_state import DEAD_AFTER_MS, Condition, is_loading, node_state
+from ..._checks.node_state import DEAD_AFTER_MS, is_loading, node_state
 from ..._checks.sentinels import unresolved
 from ..._model.address import Address
+from ..._model.condition import Condition
 from ..._model.errors import ServerError
 from ..._model.identity import is_name
 from ..._model.replies import MasterEntry, Replication, parse_info
@@ -37,7 +38,7 @@ class NodeStates:
         wanted: The nodes that should follow the new master.
         asked: The new master, and the wanted nodes that can be asked.
         ignored: The wanted nodes that were down before the run. They are not waited for.
-        syncing: Nodes that were seen in the middle of a full synchronisation.
+        syncing: Nodes that were seen in the middle of a full synchronization.
         states: For each node what is missing, or an empty text if it follows.
         dead: Nodes that did not answer the last time, and unasked nodes that the Sentinels see down.
         behind: Nodes that follow another node than the new master.
@@ -71,7 +72,7 @@ class NodeStates:
         """What is still missing at each node, including the new master."""
         lacking = {address: text for address, text in self.states.items() if text and address not in self.excused}
         if self.silent_since_s is not None and not self.heard_of:
-            return {master: "it does not answer, and no Sentinel has heard it since", **lacking}
+            return {master: "it does not answer, and no Sentinel has reached it since", **lacking}
         return lacking if self.demoted is None else {master: f"it is a replica of {self.demoted.master}", **lacking}
 
 
@@ -153,7 +154,7 @@ def unsettled_sentinels(run: Run, poll: SentinelPoll, master: Address, epoch: in
         if reply.entry.failover_in_progress:
             stuck = reply.entry.failover_state == "update_config" and is_name(master)
             why = f"; its host cannot resolve {master.host}, and it keeps trying" if stuck else ""
-            found[address] = f"its failover is not over ({reply.entry.failover_state}){why}"
+            found[address] = f"its failover has not finished ({reply.entry.failover_state}){why}"
         elif not run.same_now(reply.entry.address, master):
             found[address] = f"it reports {reply.entry.address}{_why_it_stays(run, reply.entry, master, epoch)}"
     return found
@@ -198,13 +199,13 @@ def was_down(run: Run, address: Address) -> bool:
 
 
 def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
-    """Record for each replica whether it follows, and how it has resynchronised."""
+    """Record for each replica whether it follows, and how it has resynchronized."""
     full: int | None = None
     try:
         info = parse_info(run.pool.node(master).query("INFO", "stats"))
         full = int(info.get("sync_full", 0)) - _full_syncs(run, master)
     except ServerError as error:
-        run.note(f"it is not known how the replicas resynchronised: {error}")
+        run.note(f"it is not known how the replicas resynchronized: {error}")
     for address in waiting.ignored:
         if waiting.states.get(address):
             run.note(f"{address} was down before and is not waited for")

@@ -184,7 +184,7 @@ def wait_for_leaders_hello(
             elif run.clock.now_s() - heard_s > SILENT_S:
                 announce_for_leader(run, plan, led)
                 return True
-    run.note(f"{LEADER_SILENCE_S:g} s after the promotion, Sentinel {led.leader} had told nobody of {promotion.master}")
+    run.note(f"{LEADER_SILENCE_S:g} s after the promotion, Sentinel {led.leader} had not announced {promotion.master}")
     return True
 
 

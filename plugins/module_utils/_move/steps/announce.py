@@ -67,14 +67,14 @@ def announce_to_leader(
             return led, f"Sentinel {led.leader} leads a failover that may not be of this run"
         epoch = _epoch(run, led)
         if epoch is None:
-            return led, f"Sentinel {led.leader} did not say its epoch within {EPOCH_WAIT_S * 1000:g} ms"
+            return led, f"Sentinel {led.leader} did not report its epoch within {EPOCH_WAIT_S * 1000:g} ms"
         is_reserved = reserved is not None and reserved.leader == led.leader and epoch <= reserved.epoch
         poll = checks.poll if is_reserved else reserve_epoch(run, other_sentinels(routes, led.leader), epoch)
         if obstacle := poll_objections(run, plan, led.leader, epoch, poll) or checks.ineligible or _too_late(run, led):
             return led, obstacle
         led = replace(led, hello_epoch=epoch)
         if not publish_hello(run, {led.leader: routes[led.leader]}, epoch, plan.replica_to_promote):
-            return led, f"Sentinel {led.leader} did not accept the hello"
+            return led, f"Sentinel {led.leader} did not accept the announcement of the new master"
         # A leader accepts a hello even after it has ordered the promotion of another replica.
         return replace(led, accepted=True), _too_late(run, led)
 
@@ -101,7 +101,7 @@ def announce_master(run: Run, plan: Plan, demotion: Demotion, routes: Routes, ep
     """Announce a candidate that is a master already, with a reserved epoch. ``None`` if something speaks against it, or no Sentinel accepts it.
 
     Raises:
-        UnknownOutcomeError: Somebody has made the old master a master again, or it does not say what it is.
+        UnknownOutcomeError: Somebody has made the old master a master again, or it did not report its role.
     """
     candidate = plan.replica_to_promote
     with run.step(ANNOUNCE):

@@ -40,7 +40,7 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, to_close: Row
             final, answers = _demote_once(run, plan, fence, poll, to_close)
         except LeaseExpiredError:
             # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite the late writes.
-            _record_pause(run, lift_fence(run, fence), "the pause ran out before the demotion")
+            _record_pause(run, lift_fence(run, fence), "the write pause expired before the demotion")
             return None
         behind = _behind(run, plan, fence, final, answers)
         # Behind a fence that stood, what came after the fence's position is no write. A candidate that no longer answers does not show that it has more.
@@ -63,7 +63,7 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, to_close: Row
                 f"after which {plan.old_master} acknowledged no write"
             )
             run.note(
-                f"{plan.old_master} ended at offset {final} by itself (expired keys or a ping) and may resynchronise in full"
+                f"{plan.old_master} ended at offset {final} by itself (expired keys or a ping) and may resynchronize in full"
             )
         closed = f"; connections closed: {len(to_close)}" if to_close else ""
         run.timeline.add(
@@ -116,7 +116,7 @@ def _demote_once(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, to_clos
 
     try:
         if plan.fence == FenceKind.MIN_REPLICAS:
-            # Pings and expired keys still move the offset. Demoted ahead of the candidate, the old master would have to resynchronise in full.
+            # Pings and expired keys still move the offset. Demoted ahead of the candidate, the old master would have to resynchronize in full.
             reached = replication(run, plan.old_master).position
             wait_applied(
                 run, (plan.replica_to_promote, *plan.other_candidates), reached, run.clock.now_s() + LATE_BYTES_WAIT_S

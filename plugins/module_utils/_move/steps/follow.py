@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The step ``follow``: makes the other replicas follow the new master, those that need a full synchronisation one at a time.
+"""The step ``follow``: makes the other replicas follow the new master, those that need a full synchronization one at a time.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -29,10 +29,10 @@ FULL_SYNC_POLL_S = 0.1
 
 
 def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
-    """Make every replica that can resynchronise partially follow the new master, and write the roles to the configuration files.
+    """Make every replica that can resynchronize partially follow the new master, and write the roles to the configuration files.
 
     Returns:
-        The replicas that need a full synchronisation. They are left to :func:`follow_in_turn`, so that nothing else waits for them.
+        The replicas that need a full synchronization. They are left to :func:`follow_in_turn`, so that nothing else waits for them.
     """
     with run.step(FOLLOW):
         ask_if_writable(run, promotion.master)
@@ -59,7 +59,7 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
 
 
 def follow_in_turn(run: Run, plan: Plan, costly: Sequence[Address], master: Address, deadline_s: float) -> None:
-    """Make the replicas that need a full synchronisation follow, one after the other. Each costs the new master a copy of all its data.
+    """Make the replicas that need a full synchronization follow, one after the other. Each costs the new master a copy of all its data.
 
     The copy for one replica may take minutes. So each replica is asked anew before its turn. The function stops when the time is over, when this
     master has become a replica, or when no Sentinel reports it any more. The end of the run reports the replicas that do not follow yet.
@@ -77,16 +77,16 @@ def follow_in_turn(run: Run, plan: Plan, costly: Sequence[Address], master: Addr
 
 
 def _by_cost(run: Run, master: Address, known: Mapping[Address, Replication]) -> tuple[list[Address], list[Address]]:
-    """The nodes that surely can resynchronise partially, and those that may need a full synchronisation."""
+    """The nodes that surely can resynchronize partially, and those that may need a full synchronization."""
     try:
         new = replication(run, master, timeout_s=FAST_ANSWER_S)
     except ServerError:
         return list(known), []
-    quick = [address for address, it in known.items() if _resynchronises_partially(it, new)]
+    quick = [address for address, it in known.items() if _resynchronizes_partially(it, new)]
     return quick, [address for address in known if address not in quick]
 
 
-def _resynchronises_partially(replica: Replication, master: Replication) -> bool:
+def _resynchronizes_partially(replica: Replication, master: Replication) -> bool:
     shares_replid = replica.replid == master.replid or (
         replica.replid == master.replid2 and replica.applied_offset <= master.second_offset
     )

@@ -60,7 +60,7 @@ def _note_pause(run: Run, master: Address, rows: Sequence[ClientRow]) -> None:
     node = run.snapshot.node(master)
     paused = node.info.get("paused_actions", "none") if node is not None else "none"
     if paused != "none" or any("b" in row.flags and row.command == "publish" for row in rows):
-        run.note(f"a pause that this run did not ask for holds writes on {master}; the move ends it")
+        run.note(f"another client has paused writes on {master}; the move ends it")
 
 
 def lock_new_master(run: Run, master: Address) -> None:

@@ -48,6 +48,6 @@ def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
     try:
         other = decide(run.snapshot, replace(run.request, promotion=PromotedBy.SENTINEL), run.unsubscribed or ())
     except RefusedError as refused:
-        run.note(f"{why}. It tries all the same, because Sentinel cannot be made to choose: {refused.message}")
+        run.note(f"{why}. It tries anyway, because Sentinel cannot be made to choose: {refused.message}")
         return plan
     return replace(other, promotion_reason=why) if other.strategy == plan.strategy else plan

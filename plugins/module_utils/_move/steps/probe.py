@@ -78,7 +78,7 @@ def replicas_in_sync(run: Run, plan: Plan) -> Plan:
         raise failure(
             "target_not_catching_up",
             f"{plan.replica_to_promote} did not reach the master's offset {wanted} within "
-            f"{run.request.catch_up_timeout_s:g} s ({behind[plan.replica_to_promote]}) before the fence",
+            f"{run.request.catch_up_timeout_s:g} s ({behind[plan.replica_to_promote]}); writes were not paused",
             {
                 "wanted_offset": wanted.offset,
                 "behind": {str(address): text for address, text in behind.items()},

@@ -83,7 +83,7 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
                 if watch.is_over:
                     return watch.promotion
             answered = now is not None
-            wait.pending = f"Sentinel {led.leader} leads the failover, and nobody reports a new master yet"
+            wait.pending = f"Sentinel {led.leader} leads the failover, and no Sentinel reports a new master yet"
     raise failure(
         "promotion_timeout",
         f"no Sentinel reported a new master within {run.request.timeout_s:g} s, and Sentinel {led.leader} has not given up",

@@ -85,7 +85,7 @@ def refuse_if_disturbed(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
         if reply.tilt:
             raise failure("tilt", f"Sentinel {address} has gone into TILT")
         if reply.entry.failover_in_progress:
-            raise failure("failover_started", f"Sentinel {address} has begun a failover of its own")
+            raise failure("failover_started", f"Sentinel {address} has started its own failover")
         if not run.snapshot.same(reply.entry.address, plan.old_master):
             raise failure("master_changed", f"Sentinel {address} now reports {reply.entry.address}")
     return poll

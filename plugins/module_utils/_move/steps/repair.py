@@ -26,7 +26,7 @@ ROLE_COMMANDS = ("cmdstat_replicaof", "cmdstat_failover")
 
 
 def repair(run: Run, repairs: Sequence[Repair]) -> None:
-    """Restore what an interrupted run left.
+    """Restore the settings left by an interrupted run.
 
     Raises:
         RefusedError, IncompleteError: A node refuses the repair, or somebody has moved the master since the snapshot.

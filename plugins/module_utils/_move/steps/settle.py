@@ -58,7 +58,7 @@ SETTLE_POLL_S = 0.01
 LONGEST_SETTLE_POLL_S = 0.1
 POLL_PART_OF_WAIT = 0.05
 """The pause between two polls is this part of the time that was waited, within the two limits above.
-A full synchronisation may take minutes, and each poll asks every server."""
+A full synchronization may take minutes, and each poll asks every server."""
 
 MOST_ORDERS = 3
 """How often a node is told to follow, while it does not. An order may be lost."""
@@ -85,7 +85,7 @@ class _Settling(NodeStates):
     resolve_at_s: float = 0.0
     gave_up: bool = False
     resolution: Resolution = field(
-        default_factory=lambda: Resolution(None, "the Sentinels were not corrected: there was no time for it")
+        default_factory=lambda: Resolution(None, "the Sentinels were not corrected: timed out")
     )
 
 

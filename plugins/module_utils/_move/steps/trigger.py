@@ -37,7 +37,7 @@ def _fresh_poll(run: Run, plan: Plan, poll: SentinelPoll | None, demotion: Demot
     """A poll that is recent enough to act on: ``poll``, or a new one. Before a new poll, the old master is asked whether it is still a replica.
 
     Raises:
-        UnknownOutcomeError: The old master is a master again, or does not say what it is.
+        UnknownOutcomeError: The old master is a master again, or did not report its role.
     """
     if poll is not None and is_fresh(run, poll):
         return poll

@@ -44,6 +44,8 @@ def _agreed_master(run: Run, plan: Plan) -> Address | None:
             raise failure("joined_failover_unfinished", f"the failover led by Sentinel {plan.leaders[0]} cannot end")
         wait.pending = f"the failover led by Sentinel {plan.leaders[0]} is still in progress"
     fences = [it.address for it in plan.repairs if is_fence(it)]
-    fenced = [f"{address} refuses writes until what an interrupted run left is restored" for address in fences]
+    fenced = [
+        f"{address} refuses writes until the settings left by an interrupted run are restored" for address in fences
+    ]
     late = f"the failover led by Sentinel {plan.leaders[0]} has not ended within {run.request.timeout_s:g} s"
     raise failure("joined_failover_unfinished", "; ".join([late, *fenced]))

@@ -30,7 +30,7 @@ HEARD_POLL_S = 0.1
 
 def coordinated(run: Run, plan: Plan) -> None:
     """Move the master with the strategy ``coordinated``, which Valkey 9 has: the servers hand over to each other."""
-    run.record.deny_lossless("the servers handed over at equal offsets by themselves; this run did not read them")
+    run.record.deny_lossless("the servers handed over at equal offsets (COORDINATED); this run could not verify that")
     with priority_overrides(run) as raised:
         plan, (leader, *_others) = override_priorities(run, plan, raised)
         poll = _wait_until_heard(run, plan, leader)

@@ -69,9 +69,13 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
     if not fence.demoted:
         raise failure(
             "fence_lapsed",
-            f"the pause of writes on {plan.old_master} (lease {plan.lease_ms} ms) ran out before the demotion, in the last of {FENCE_ATTEMPTS} attempts",
+            f"the write pause on {plan.old_master} (lease {plan.lease_ms} ms) expired before the demotion, in the last of {FENCE_ATTEMPTS} attempts",
         )
-    scripts = " (before Redis 6.2.6 scripts write on behind the fence)" if plan.fence == FenceKind.MIN_REPLICAS else ""
+    scripts = (
+        " (before Redis 6.2.6 scripts can write despite min-replicas-to-write)"
+        if plan.fence == FenceKind.MIN_REPLICAS
+        else ""
+    )
     raise failure(
         "late_writes",
         f"in the last of {FENCE_ATTEMPTS} attempts, {plan.old_master} had acknowledged writes that its replicas had not received{scripts}; "
@@ -86,7 +90,9 @@ def _take_fence_out_of_file(run: Run, plan: Plan) -> None:
     try:
         rewrite(run, run.pool.node(plan.old_master))
     except LinkError as error:
-        run.left(f"{plan.old_master}: CONFIG REWRITE ({error.message}); its file may still have the fence")
+        run.left(
+            f"{plan.old_master}: CONFIG REWRITE ({error.message}); its file may still have the raised min-replicas-to-write"
+        )
 
 
 def _yield_after_a_stall(run: Run, plan: Plan, began_s: float) -> None:

@@ -24,7 +24,7 @@ from .resume import finish
 
 
 def join(run: Run, plan: Plan) -> None:
-    """Wait for the end of a failover that somebody else began. If it fails and leaves no master, finish the move.
+    """Wait for a failover that is already in progress. If it fails and leaves no master, finish the move.
 
     Raises:
         AbortedError: The failover ended without moving the master.

@@ -138,7 +138,7 @@ def by_hello(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
         ``None`` if something speaks against telling them, or if no Sentinel reports the new master afterwards.
 
     Raises:
-        UnknownOutcomeError: Somebody has made the old master a master again, or it does not say what it is.
+        UnknownOutcomeError: Somebody has made the old master a master again, or it did not report its role.
     """
     candidate = plan.replica_to_promote
     routes = routes_to(run.snapshot, candidate)

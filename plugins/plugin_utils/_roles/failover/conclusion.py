@@ -136,10 +136,10 @@ def _refused(phase: str, error: str, remedy: str) -> dict[str, Any]:
 def _in_time_after_all(result: Result, restore: Result) -> dict[str, Any]:
     """What changes in a result if the replicas came after the module had run out of time."""
     replicas = [
-        row if row.get("excused") else {**row, "following": True, "detail": "follows, after some time"}
+        row if row.get("excused") else {**row, "following": True, "detail": "follows after a delay"}
         for row in result.get("replicas", ())
     ]
-    note = f"the module ran out of time with something left to do: {result.get('msg')} The post-check found it done"
+    note = f"the module timed out with steps left: {result.get('msg')} The post-check found it done"
     return {
         "outcome": "switched",
         "error": None,
@@ -155,5 +155,5 @@ def without_masked_way_back(result: Result) -> dict[str, Any]:
     """What changes in the result if Ansible has masked a part of the command that moves the master back. Nobody could run that command."""
     if not is_masked(result.get("way_back")):
         return {}
-    note = "the way back is not shown, because Ansible masks a part of it that looks like a password"
+    note = "the failback command is not shown, because Ansible masks a part of it that looks like a password"
     return {"way_back": None, "notes": [*result.get("notes", ()), note]}

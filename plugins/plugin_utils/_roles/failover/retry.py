@@ -120,7 +120,7 @@ def _after_second_run(results: TaskResults) -> dict[str, Any]:
             old_master=address_parts(str(results.before["snapshot"]["master"])),
             interrupted=True,
             lossless=False,
-            lossless_reason="the run that moved the master ended without a result, and left no proof; the check afterwards compares with what was seen before",
+            lossless_reason="the run that moved the master ended without a result, and left no proof; the post-check compares with the earlier snapshot",
         )
         retry.update(_unsaved(retry))
     return retry

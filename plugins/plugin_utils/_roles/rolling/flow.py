@@ -84,7 +84,7 @@ def _to(target: str | None) -> str:
 
 
 STAGES = {
-    "late": "because the window is over",
+    "late": "because not_after has passed",
     "look": "before anything was changed",
     "lost": "because a host is unreachable",
     "before": "in rolling_before_tasks",

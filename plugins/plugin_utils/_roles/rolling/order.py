@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ....module_utils._checks.node_state import Condition
+from ....module_utils._model.condition import Condition
 from ..._common.host_match import host_of, hosts_of
 from ..._common.results import Result
 from ..._common.text import listed
@@ -231,10 +231,10 @@ def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: in
     # One of the nodes that stay is the master, or becomes it.
     left = len(stay) - 1
     if left < 0:
-        return f"every node of {group.name} that is in sync would be away."
+        return f"every node of {group.name} that is in sync would be down."
     if left >= min_replicas:
         return ""
-    least = f"{min_replicas} {'is' if min_replicas == 1 else 'are'} wanted (rolling_min_replicas)"
+    least = f"{min_replicas} {'is' if min_replicas == 1 else 'are'} required (rolling_min_replicas)"
     return f"{left} replicas of {group.name} in sync would be left, and {least}."
 
 

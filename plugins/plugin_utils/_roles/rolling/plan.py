@@ -142,7 +142,7 @@ def _about_the_file(seen: Result, record: Record, is_resumed: bool) -> list[str]
     said = f"the maintenance that was begun at {record.began_at} and last worked on {age}"
     if not seen.get("resume") and (age_s is None or age_s > OLD_AFTER_S):
         raise RefusalError(
-            f"The file rolling_state_file is of {said}. To go on with it, set rolling_resume=true. To maintain every host again, remove the file."
+            f"rolling_state_file belongs to {said}. To resume it, set rolling_resume=true. To maintain every host again, remove the file."
         )
     return [f"resumes {said}"]
 
@@ -160,7 +160,7 @@ def too_late(seen: Result, now: str) -> str:
 
 def _refuse_late(seen: Result, now: str) -> None:
     if why := too_late(seen, now):
-        raise RefusalError(f"No host is begun: {why}.")
+        raise RefusalError(f"No host was started: {why}.")
 
 
 def _refuse_unhealthy(health: Sequence[Result], waivers: Sequence[str], own_cordon: Sequence[str]) -> None:

@@ -109,7 +109,7 @@ def read_record(state: object) -> Record:
         return Record()
     if text == UNREADABLE:
         raise RefusalError(
-            "The state file exists and cannot be read, so nobody knows what is done already. Run as the user who owns it, or name another file."
+            "The state file exists and cannot be read, so the finished hosts are not known. Run as the user who owns it, or name another file."
         )
     found = _parsed(text)
     try:
@@ -139,7 +139,7 @@ def _texts(found: Mapping[str, Any], key: str) -> tuple[str, ...]:
     """A list of texts that a file need not have."""
     texts = found.get(key, [])
     if not isinstance(texts, list) or not all(isinstance(text, str) for text in texts):
-        raise _foreign(f"{key} is not a list of texts")
+        raise _foreign(f"{key} is not a list of strings")
     return tuple(texts)
 
 
@@ -163,9 +163,9 @@ def _parsed(text: str) -> dict[str, Any]:
     try:
         found = json.loads(text)
     except (ValueError, RecursionError) as error:
-        raise _foreign(f"it is no JSON ({error})") from error
+        raise _foreign(f"it is not valid JSON ({error})") from error
     if not isinstance(found, dict):
-        raise _foreign("it is no JSON object")
+        raise _foreign("it is not a JSON object")
     return found
 
 
@@ -198,7 +198,7 @@ def resume_or_begin(
         return Record(maintenance, tuple(wanted), (), masters, now)
     if not is_same:
         raise RefusalError(
-            f"The file rolling_state_file is of a maintenance of {', '.join(record.hosts)} that was begun at {record.began_at} "
+            f"rolling_state_file belongs to a maintenance of {', '.join(record.hosts)} that was begun at {record.began_at} "
             f"with rolling_maintenance_tasks={record.maintenance} and is not done. Finish it, name another file, or remove this one."
         )
     return record

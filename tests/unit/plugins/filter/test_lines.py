@@ -53,7 +53,7 @@ def test_long_lines_are_wrapped_and_addresses_are_not_broken() -> None:
 def test_a_topology_is_two_tables_for_each_master() -> None:
     seen = snapshot(
         [sentinel_view(L0), sentinel_view(L1, tilt=True), dead(sentinel_view(L2))],
-        [master_node(), replica_node(R, link={"link_up": False}), unreachable(S, error="it does not answer in time")],
+        [master_node(), replica_node(R, link={"link_up": False}), unreachable(S, error="the reply timed out")],
     )
     lines = topology_lines({"mymaster": deployment_view(seen)})
     assert lines[0] == f"mymaster: master {OM}, replicas 1, Sentinels 3"

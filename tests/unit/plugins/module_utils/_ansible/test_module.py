@@ -91,9 +91,9 @@ def test_a_result_that_failed_fails_the_task_with_all_that_it_says(call: Call) -
     [
         (failure("sentinels_missing", "no Sentinel answers"), "sentinels_missing", "no Sentinel answers"),
         (
-            LinkError(SERVER, "it does not answer in time"),
+            LinkError(SERVER, "the reply timed out"),
             "sentinel_unreachable",
-            f"{SERVER}: it does not answer in time",
+            f"{SERVER}: the reply timed out",
         ),
         (AuthError(SERVER, "it refuses the login"), "sentinel_auth", "it refuses the login"),
         (ReplyError(SERVER, "NOPERM", "no permission"), "sentinel_not_permitted", "NOPERM no permission"),
@@ -163,7 +163,7 @@ def test_a_redis_py_that_is_too_old_is_named_with_its_version(call: Call, monkey
     monkeypatch.setattr(_module, "redis_py_version", lambda: (3, 4, 1))
     code, result = call(never)
     assert (code, result["error"]) == (1, "library_too_old")
-    assert result["msg"] == f"redis-py 3.4.1 is too old, {redis_py_to_install()} is the oldest that will do."
+    assert result["msg"] == f"redis-py 3.4.1 is too old, {redis_py_to_install()} or later is required."
 
 
 # ---- signals ---------------------------------------------------------------------------------------------------------

@@ -61,7 +61,7 @@ CASES = [
         context=after(nodes=nodes_after(unreachable(S)), baseline=baseline_without(S)),
         status="ok",
         details=(
-            "10.0.0.3:6379 cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 hears it",
+            "10.0.0.3:6379 cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 reaches it",
         ),
     ),
     case_after(

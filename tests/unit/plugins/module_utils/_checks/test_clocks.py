@@ -15,7 +15,7 @@ CASES = [
         "clocks",
         before(clocks_ahead_ms={R: 999, S: -999}),
         "ok",
-        ("every replica that answers has the time of the master",),
+        ("every reachable replica's clock matches the master's",),
     ),
     Case(
         "clocks differ",

@@ -38,7 +38,7 @@ CASES = [
         before(config_saves={L0: "", L1: "ERR Failed to save config file. Check server logs.", L2: ""}),
         "critical",
         ("Sentinel 10.0.0.2:26379 cannot save its configuration: ERR Failed to save config file. Check server logs.",),
-        "Look for a full disk, and at the owner and the permissions of its file and of the folder, which it must be able to write to. Until it can save, it "
+        "Check that its disk is not full, and that it may write its configuration file and directory. Until it can save, it "
         "forgets at a restart which node is the master.",
     ),
     Case(
@@ -70,7 +70,7 @@ CASES = [
         "config_file",
         before(nodes=nodes(master_node(info={"config_file": "redis.conf"}))),
         "ok",
-        ("every node that answers was started with a configuration file",),
+        ("every reachable node was started with a configuration file",),
         "",
     ),
     Case(
@@ -79,7 +79,7 @@ CASES = [
         before(nodes=nodes(master_node(info={"config_file": ""}))),
         "warning",
         ("10.0.0.1:6379 was started without a configuration file: its role cannot be saved",),
-        "Start it with a file that it can write to. Otherwise it comes back from each restart in its first role, and Sentinel needs about 20 s to correct "
+        "Start it with a file that it can write to. Otherwise it returns to its original role at each restart, and Sentinel needs about 20 s to correct "
         "that.",
     ),
 ]

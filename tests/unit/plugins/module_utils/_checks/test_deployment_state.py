@@ -40,7 +40,7 @@ SITUATIONS: dict[str, tuple[Snapshot, str, str]] = {
     "dead": (
         snapshot(views(master=SILENT), nodes(unreachable(OM))),
         "master_dead",
-        f"No node takes writes: the master {OM} does not answer (Connection refused), and no Sentinel has heard it for 9 s",
+        f"No node takes writes: the master {OM} does not answer (Connection refused), and no Sentinel has reached it for 9 s",
     ),
     "loading": (
         snapshot_with(

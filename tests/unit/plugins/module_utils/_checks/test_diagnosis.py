@@ -107,7 +107,7 @@ def test_a_refusal_of_the_request_keeps_its_remedy() -> None:
     with pytest.raises(RefusedError) as refused:
         decide(dead_master(), Request(NAME, expected_master=R))
     assert refused.value.message.startswith("No node takes writes")
-    assert refused.value.remedy.startswith("Somebody moved the master")
+    assert refused.value.remedy.startswith("Find out what moved the master")
 
 
 @pytest.mark.parametrize("name", ["cut off", "demoted", "one Sentinel wrong", "too few replicas"])

@@ -51,7 +51,7 @@ CASES = [
         before(with_view(1, master=LEADING)),
         "warning",
         ("Sentinel 10.0.0.2:26379 leads a failover (reconf_slaves)",),
-        "redis_ha.sentinel.failover joins it and waits for its end; or wait until it is over.",
+        "redis_ha.sentinel.failover joins it and waits for it. Or wait until it has finished.",
     ),
     case_after(
         id="a failover, after",
@@ -61,7 +61,7 @@ CASES = [
         ),
         status="critical",
         details=("Sentinel 10.0.0.1:26379 leads a failover (reconf_slaves)",),
-        remedy="Wait for its end: it lasts until every replica was told to follow the new master, at most failover-timeout.",
+        remedy="Wait until it has finished: it lasts until every replica was told to follow the new master, at most failover-timeout.",
     ),
     case_after(
         id="a FAILOVER of a node's own, after",
@@ -70,7 +70,7 @@ CASES = [
             nodes=[*after().snapshot.nodes[:2], replica_node(S, link={"failover_state": "waiting-for-sync"})]
         ),
         status="critical",
-        details=("10.0.0.3:6379 is in a FAILOVER of its own: waiting-for-sync",),
+        details=("10.0.0.3:6379 is running the command FAILOVER: waiting-for-sync",),
     ),
     *(
         Case(

@@ -81,7 +81,7 @@ CASES = [
     ineligible(
         "without a link for long",
         "its link to the master has been down for 60000 ms",
-        "Fix its replication: look at masterauth, the network and its log.",
+        "Fix its replication: check masterauth, the network and its log.",
         **seen_by_sentinel(link_up=False, link_down_ms=60_000),
     ),
     ineligible(
@@ -94,7 +94,7 @@ CASES = [
     ineligible(
         "lagging",
         "it is 20971520 bytes behind the master, 10485760 are allowed",
-        "Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, look for a pause (CLIENT UNPAUSE) or a slow command.",
+        "Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, check for a pause (CLIENT UNPAUSE) or a slow command.",
         nodes=nodes(master_node(link={"offset": 20_972_520}), replica_node(S, link={"applied_offset": 20_972_520})),
     ),
     ineligible(
@@ -104,20 +104,20 @@ CASES = [
         **own_reply(info={"loading": "1"}),
     ),
     ineligible(
-        "synchronising",
-        "it is in a full synchronisation: 0 bytes received",
-        "Wait. If it begins again and again, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
+        "synchronizing",
+        "it is in a full synchronization: 0 bytes received",
+        "Wait. If it keeps restarting, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
         **own_reply(link={"sync_in_progress": True, "link_up": False}),
     ),
     ineligible(
         "not heard of by Sentinel",
-        "Sentinel 10.0.0.1:26379 had its last INFO 31000 ms ago",
+        "Sentinel 10.0.0.1:26379 last read its INFO 31000 ms ago",
         "Fix the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
         **seen_by_sentinel(info_age_ms=31_000),
     ),
     ineligible(
         "not heard of for longer than is asked for",
-        "a Sentinel had its last INFO 3000 ms ago",
+        "a Sentinel last read its INFO 3000 ms ago",
         "Fix the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
         sentinels=views(replicas=(replica_entry(R), replica_entry(S, info_age_ms=1500))),
         thresholds={"max_info_age_s": 2.0},
@@ -130,7 +130,7 @@ CASES = [
     ),
     ineligible(
         "paused",
-        "writes are held on it: PUBLISH of sentinel-1-cmd waits",
+        "writes are paused on it: PUBLISH of sentinel-1-cmd waits",
         "CLIENT UNPAUSE on it, or wait until the pause ends by itself: as long as it lasts the replica applies nothing.",
         held={R: "PUBLISH of sentinel-1-cmd waits"},
     ),
@@ -152,14 +152,14 @@ CASES = [
     ),
     reserved(
         "writable",
-        "it has replica-read-only no: it may hold what the master does not",
-        "CONFIG SET replica-read-only yes on it, and see that nobody wrote to it.",
+        "it has replica-read-only no: it may have data that the master lacks",
+        "CONFIG SET replica-read-only yes on it, and check that no client wrote to it.",
         **own_reply(link={"read_only": False}),
     ),
     reserved(
         "incomplete",
         "it could not run commands of its master (3 so far), and skipped them: it may lack writes",
-        "Its log has the errors. Fix the cause: a module or command that only the master has, or an older version. Then let it copy everything: stop it, "
+        "Its log has the errors. Fix the cause: a module or command that only the master has, or an older version. Then force a full sync: stop it, "
         "remove its data files, start it as a replica.",
         **own_reply(info={"loading": "0", "unexpected_error_replies": "3"}),
     ),
@@ -194,7 +194,7 @@ CASES = [
     reserved(
         "newer",
         "it runs valkey 9.1.2, the master redis 7.0.15",
-        "This is normal during an upgrade. Upgrade the others soon: they may be unable to read a full synchronisation of a newer version.",
+        "This is normal during an upgrade. Upgrade the others soon: they may be unable to read a full synchronization of a newer version.",
         **own_reply(product="valkey", version=(9, 1, 2), compatible_version=(7, 2, 4)),
     ),
     reserved(
@@ -205,8 +205,8 @@ CASES = [
     ),
     reserved(
         "without a backlog",
-        "it keeps no backlog: the others would need a full synchronisation with it",
-        "Raise repl-backlog-size on every node; a full synchronisation loses nothing, but takes time and memory.",
+        "it keeps no backlog: the others would need a full synchronization with it",
+        "Raise repl-backlog-size on every node; a full synchronization loses nothing, but takes time and memory.",
         **own_reply(link={"backlog_active": False}),
     ),
     Case(
@@ -220,7 +220,7 @@ CASES = [
         ),
         "warning",
         (
-            f"{OF_R} is eligible, but: its backlog begins at offset 996, too late for 10.0.0.3:6379: that would need a full synchronisation",
+            f"{OF_R} is eligible, but: its backlog begins at offset 996, too late for 10.0.0.3:6379: that would need a full synchronization",
         ),
     ),
     Case(
@@ -265,8 +265,8 @@ CASES = [
         before(nodes=nodes(unreachable(R)), thresholds={"min_fit_replicas": 2}),
         "critical",
         (
-            "1 of 2 replicas is eligible, 2 are wanted (10.0.0.2:6379: it cannot be reached from here"
-            " (Connection refused), but Sentinel 10.0.0.1:26379 hears it)",
+            "1 of 2 replicas is eligible, 2 are required (10.0.0.2:6379: it cannot be reached from here"
+            " (Connection refused), but Sentinel 10.0.0.1:26379 reaches it)",
         ),
         "Make it reachable; behind NAT or a container network set address_map.",
     ),
@@ -275,7 +275,7 @@ CASES = [
         "fit_replicas",
         before(thresholds={"min_fit_replicas": 3}),
         "critical",
-        ("2 of 2 replicas are eligible, 3 are wanted",),
+        ("2 of 2 replicas are eligible, 3 are required",),
         "Attach more replicas, or lower min_fit_replicas.",
     ),
     Case(
@@ -284,9 +284,9 @@ CASES = [
         before([replace(views()[0], master=LEADING), *views()[1:]], nodes(unreachable(R), unreachable(S))),
         "warning",
         (
-            "0 of 2 replicas are eligible, 1 is wanted (10.0.0.2:6379: it cannot be reached from here"
-            " (Connection refused), but Sentinel 10.0.0.1:26379 hears it; 10.0.0.3:6379: it cannot be reached from here"
-            " (Connection refused), but Sentinel 10.0.0.1:26379 hears it) (a failover is in progress)",
+            "0 of 2 replicas are eligible, 1 is required (10.0.0.2:6379: it cannot be reached from here"
+            " (Connection refused), but Sentinel 10.0.0.1:26379 reaches it; 10.0.0.3:6379: it cannot be reached from here"
+            " (Connection refused), but Sentinel 10.0.0.1:26379 reaches it) (a failover is in progress)",
         ),
     ),
     Case(

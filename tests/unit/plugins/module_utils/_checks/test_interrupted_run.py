@@ -32,9 +32,7 @@ from unit.situations import (
 )
 
 CASES = [
-    Case(
-        "no fence", "no_fence", before(), "ok", ("no node refuses writes by a fence that an interrupted run left",), ""
-    ),
+    Case("no fence", "no_fence", before(), "ok", ("no node refuses writes because of an interrupted run",), ""),
     Case(
         "a fence",
         "no_fence",
@@ -44,7 +42,7 @@ CASES = [
             )
         ),
         "warning",
-        ("10.0.0.1:6379 refuses writes, because an interrupted run left its fence",),
+        ("10.0.0.1:6379 refuses writes, because an interrupted run left min-replicas-to-write raised",),
         "The next run of redis_ha.sentinel.failover restores this. By hand: CONFIG SET min-replicas-max-lag 10 and CONFIG SET min-replicas-to-write 1, "
         "then CONFIG REWRITE.",
     ),
@@ -55,7 +53,9 @@ CASES = [
         "ok",
         ("not known: CONFIG GET is not permitted on 10.0.0.1:6379",),
     ),
-    Case("no steering", "no_steering", before(), "ok", ("no node has a priority that an interrupted run left",), ""),
+    Case(
+        "no steering", "no_steering", before(), "ok", ("no replica-priority was left raised by an interrupted run",), ""
+    ),
     Case(
         "steering",
         "no_steering",
@@ -68,14 +68,14 @@ CASES = [
         ("10.0.0.3:6379 has the raised replica-priority of an interrupted run",),
         "The next run of redis_ha.sentinel.failover restores this. By hand: CONFIG SET replica-priority 90, then CONFIG REWRITE.",
     ),
-    Case("no pause", "no_pause", before(), "ok", ("no node that answers holds writes",), ""),
+    Case("no pause", "no_pause", before(), "ok", ("writes are not paused on any reachable node",), ""),
     Case(
         "a pause",
         "no_pause",
         before(held={OM: "INFO says paused_actions write for 8123 ms more", R: "", S: ""}),
         "warning",
-        ("a pause holds writes on 10.0.0.1:6379: INFO says paused_actions write for 8123 ms more",),
-        "Another run may be at work: wait two seconds and look again. If the pause is still there, CLIENT UNPAUSE on this node.",
+        ("writes are paused on 10.0.0.1:6379: INFO says paused_actions write for 8123 ms more",),
+        "Another run may be in progress: wait two seconds and check again. If the pause is still there, CLIENT UNPAUSE on this node.",
     ),
     Case(
         "a pause cannot be seen",
@@ -89,7 +89,7 @@ CASES = [
         name="no_fence",
         context=after(),
         status="ok",
-        details=("no node refuses writes by a fence that an interrupted run left",),
+        details=("no node refuses writes because of an interrupted run",),
     ),
     case_after(
         id="a fence",
@@ -100,8 +100,8 @@ CASES = [
             )
         ),
         status="critical",
-        details=("10.0.0.2:6379 refuses writes, because an interrupted run left its fence",),
-        remedy="Run redis_ha.sentinel.failover again: the run lifts the fence. By hand: CONFIG SET min-replicas-max-lag 10 and CONFIG SET "
+        details=("10.0.0.2:6379 refuses writes, because an interrupted run left min-replicas-to-write raised",),
+        remedy="Run redis_ha.sentinel.failover again: the run restores min-replicas-to-write. By hand: CONFIG SET min-replicas-max-lag 10 and CONFIG SET "
         "min-replicas-to-write 0, then CONFIG REWRITE.",
     ),
     case_after(
@@ -109,7 +109,7 @@ CASES = [
         name="no_steering",
         context=after(),
         status="ok",
-        details=("no node has a priority that an interrupted run left",),
+        details=("no replica-priority was left raised by an interrupted run",),
     ),
     case_after(
         id="steering",
@@ -124,14 +124,14 @@ CASES = [
         name="no_pause",
         context=after(),
         status="ok",
-        details=("no node that answers holds writes",),
+        details=("writes are not paused on any reachable node",),
     ),
     case_after(
         id="a pause",
         name="no_pause",
         context=after(held={R: "PFCOUNT is not answered within 0.5 s, twice, while PING is"}),
         status="critical",
-        details=("a pause holds writes on 10.0.0.2:6379: PFCOUNT is not answered within 0.5 s, twice, while PING is",),
+        details=("writes are paused on 10.0.0.2:6379: PFCOUNT is not answered within 0.5 s, twice, while PING is",),
     ),
 ]
 

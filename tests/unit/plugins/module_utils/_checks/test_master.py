@@ -33,7 +33,7 @@ SAVE_IT = (
 )
 
 CASES = [
-    Case("it saves", "master_writable", before(), "ok", ("10.0.0.1:6379 has no failed save that stops writes",), ""),
+    Case("it saves", "master_writable", before(), "ok", ("10.0.0.1:6379 has no failed save that blocks writes",), ""),
     Case(
         "it cannot save",
         "master_writable",
@@ -65,7 +65,7 @@ CASES = [
         "master_role",
         before([replace(views()[0], master=LEADING), *views()[1:]], nodes(unreachable(OM))),
         "warning",
-        ("node 10.0.0.1:6379: Connection refused (the move does without it)",),
+        ("node 10.0.0.1:6379: Connection refused (not needed for the move)",),
     ),
     Case(
         "two masters",
@@ -104,7 +104,7 @@ CASES = [
         "master_role",
         before(nodes=nodes(master_node(config={"replica-read-only": "no"}))),
         "critical",
-        ("10.0.0.1:6379 has replica-read-only no: once demoted, it would go on accepting writes, which are then lost",),
+        ("10.0.0.1:6379 has replica-read-only no: once demoted, it would still accept writes, which are then lost",),
         "CONFIG SET replica-read-only yes on it.",
     ),
     case_after(
@@ -120,7 +120,7 @@ CASES = [
         context=after(nodes=nodes_after(master_node(S))),
         status="critical",
         details=("Two nodes take writes: 10.0.0.2:6379, 10.0.0.3:6379. The Sentinels report 10.0.0.2:6379",),
-        remedy="Check again in ten seconds. If it stays so, run redis_ha.sentinel.failover again: it finishes an interrupted switchover.",
+        remedy="Check again in ten seconds. If it persists, run redis_ha.sentinel.failover again: it finishes an interrupted switchover.",
     ),
     case_after(
         id="none",
@@ -128,7 +128,7 @@ CASES = [
         context=after(nodes=nodes_after(follower(R))),
         status="critical",
         details=("No node takes writes: the Sentinels report 10.0.0.2:6379, which is a replica of 10.0.0.2:6379",),
-        remedy="Check again in ten seconds. If it stays so, run redis_ha.sentinel.failover again: it finishes an interrupted switchover.",
+        remedy="Check again in ten seconds. If it persists, run redis_ha.sentinel.failover again: it finishes an interrupted switchover.",
     ),
     case_after(
         id="another one",
@@ -136,7 +136,7 @@ CASES = [
         context=after(nodes=nodes_after(follower(R), master_node(S))),
         status="critical",
         details=("10.0.0.3:6379 takes writes, but the Sentinels report 10.0.0.2:6379",),
-        remedy="Check again in ten seconds. If it stays so, run redis_ha.sentinel.failover again: it finishes an interrupted switchover.",
+        remedy="Check again in ten seconds. If it persists, run redis_ha.sentinel.failover again: it finishes an interrupted switchover.",
     ),
 ]
 

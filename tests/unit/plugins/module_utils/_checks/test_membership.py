@@ -37,7 +37,7 @@ CASES = [
         "critical",
         (
             "the Sentinels list nodes under mymaster (master 10.0.0.1:6379, aaaaaaaa...) that belong to another deployment: 10.0.0.9:6379 follows "
-            "10.0.9.9:6379, with another history of writes (ffffffff...)",
+            "10.0.9.9:6379, with a different replication history (ffffffff...)",
         ),
     ),
     Case(
@@ -48,16 +48,16 @@ CASES = [
             nodes(replica_node(GONE)),
         ),
         "critical",
-        ("10.0.0.3:6379, 10.0.0.9:6379 are one server, and Sentinel takes it for several",),
+        ("10.0.0.3:6379, 10.0.0.9:6379 are one server, but Sentinel lists it several times",),
     ),
     Case(
         "one name",
         "other_names",
         before(),
         "ok",
-        ("no Sentinel is seen to watch its servers under another name than mymaster",),
+        ("no Sentinel monitors these servers under a name other than mymaster",),
     ),
-    Case("all ours", "foreign_nodes", before(), "ok", ("every node that answers belongs to this deployment",)),
+    Case("all ours", "foreign_nodes", before(), "ok", ("every reachable node belongs to this deployment",)),
     Case("one address each", "one_address", before(), "ok", ("every server is known at one address",)),
 ]
 

@@ -8,7 +8,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.node_state import Condition, node_state
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.node_state import node_state
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.condition import Condition
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import AttachedReplica, Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
 from unit.builders import OM, R, S, master_entry, master_node, replica_entry, replica_node, snapshot, snapshot_with
@@ -42,7 +43,7 @@ SPLIT = {"replid": "b" * 40, "replid2": "a" * 40, "second_offset": 901}
         ([master_node(R, link=SPLIT, info=DATA)], "second_master", "is a second master"),
         ([master_node(R, link={"replid": "c" * 40}, info=DATA)], "foreign", "another deployment"),
         ([unreachable(R, "auth", "WRONGPASS")], "no_access", "cannot be queried: WRONGPASS"),
-        ([unreachable(R)], "unreachable", "but Sentinel 10.0.0.1:26379 hears it"),
+        ([unreachable(R)], "unreachable", "but Sentinel 10.0.0.1:26379 reaches it"),
     ],
 )
 def test_a_replica(changed: list[NodeView], condition: str, cause: str) -> None:

@@ -50,7 +50,7 @@ CASES = [
         "node_permissions",
         before(),
         "ok",
-        ("the collection's user may do what a failover needs on every node that answers",),
+        ("the user has the permissions for a failover on every reachable node",),
         "",
     ),
     Case(
@@ -66,7 +66,7 @@ CASES = [
         "node_permissions",
         before(nodes=nodes(master_node(refused={"CLIENT PAUSE": "ERR syntax"}, write_pause=False))),
         "ok",
-        ("the collection's user may do what a failover needs on every node that answers",),
+        ("the user has the permissions for a failover on every reachable node",),
     ),
     Case(
         "a replica cannot be steered",
@@ -74,7 +74,7 @@ CASES = [
         before(nodes=nodes(replica_node(R, refused={"CONFIG SET": "ERR unknown command"}))),
         "warning",
         ("replica 10.0.0.2:6379 refuses CONFIG SET (CONFIG SET: ERR unknown command)",),
-        "These commands are renamed or disabled on it (rename-command). If they are renamed, set their new names in renamed_commands, and see that each "
+        "These commands are renamed or disabled on it (rename-command). If they are renamed, set their new names in renamed_commands, and check that each "
         "Sentinel knows them, too (sentinel rename-command). If they are disabled, enable them again: without them nobody can change the role of this node.",
     ),
     Case(

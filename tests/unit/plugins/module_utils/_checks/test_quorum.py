@@ -41,7 +41,7 @@ CASES = [
         before(with_view(0, quorum_ok=False, quorum_detail="1 usable Sentinels. Not enough available Sentinels")),
         "critical",
         ("Sentinel 10.0.0.1:26379: 1 usable Sentinels. Not enough available Sentinels",),
-        "Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels could not heal a failure.",
+        "Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels cannot fail over.",
     ),
     Case(
         "one alone does not get into the master",
@@ -49,8 +49,8 @@ CASES = [
         before(with_view(1, quorum_ok=False, quorum_detail="NOQUORUM", master=master_entry(flags=DOWN))),
         "critical",
         ("Sentinel 10.0.0.2:26379: NOQUORUM (it sees the master down, but others reach it)",),
-        "Only Sentinel 10.0.0.2:26379 cannot log in to the master, or cannot reach it. So it does not meet the other Sentinels there. Look at its auth-user "
-        "and auth-pass (SENTINEL SET mymaster auth-pass), then at its network.",
+        "Only Sentinel 10.0.0.2:26379 cannot log in to the master, or cannot reach it. So it cannot discover the other Sentinels. Check its auth-user "
+        "and auth-pass (SENTINEL SET mymaster auth-pass), then its network.",
     ),
     Case(
         "a quorum that no number of votes reaches",
@@ -58,7 +58,7 @@ CASES = [
         before(with_view(1, quorum_ok=False, quorum_detail="NOQUORUM", master=master_entry(quorum=5))),
         "critical",
         ("Sentinel 10.0.0.2:26379: NOQUORUM (the quorum is 5, and there are 3 Sentinels)",),
-        "No number of votes reaches that quorum: SENTINEL SET mymaster quorum 2 on every Sentinel, or add Sentinels.",
+        "That quorum cannot be reached: SENTINEL SET mymaster quorum 2 on every Sentinel, or add Sentinels.",
     ),
 ]
 

@@ -77,14 +77,14 @@ CASES = [
         remedy="Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is blocked.",
     ),
     case_after(
-        id="synchronising",
+        id="synchronizing",
         name="replica_follows",
         context=after(
             nodes=nodes_after(follower(S, link={"link_up": False, "sync_in_progress": True, "sync_left_bytes": 4711}))
         ),
         status="critical",
-        details=("10.0.0.3:6379 is in a full synchronisation: 4,711 bytes left",),
-        remedy="Wait. If it begins again and again, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
+        details=("10.0.0.3:6379 is in a full synchronization: 4,711 bytes left",),
+        remedy="Wait. If it keeps restarting, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
     ),
     case_after(
         id="loading",
@@ -102,7 +102,7 @@ CASES = [
         ),
         status="critical",
         details=("10.0.0.3:6379 is stuck at offset 1250, the master was at 1300",),
-        remedy="Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, look for a pause (CLIENT UNPAUSE) or a slow command.",
+        remedy="Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, check for a pause (CLIENT UNPAUSE) or a slow command.",
     ),
     case_after(
         id="behind, and moving",
@@ -127,7 +127,7 @@ CASES = [
         ),
         status="critical",
         details=("10.0.0.3:6379 is 50 bytes behind the master, 49 are allowed",),
-        remedy="Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, look for a pause (CLIENT UNPAUSE) or a slow command.",
+        remedy="Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, check for a pause (CLIENT UNPAUSE) or a slow command.",
     ),
     case_after(
         id="nobody",

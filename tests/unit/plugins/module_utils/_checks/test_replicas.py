@@ -28,7 +28,7 @@ CASES = [
         before(with_view(2, replicas=(replica_entry(R),))),
         "warning",
         ("Sentinel 10.0.0.3:26379 does not know replica 10.0.0.3:6379, others do",),
-        "Wait ten seconds: Sentinel reads its replicas off the master's INFO. If that does not help, that replica is not attached to the master.",
+        "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help, that replica is not attached to the master.",
     ),
     Case(
         "a ghost among the replicas",
@@ -85,7 +85,7 @@ CASES = [
         "hidden_replicas",
         before(),
         "ok",
-        ("every replica that Sentinel does not show has everything, or cannot be promoted",),
+        ("no unlisted replica that is behind could be promoted",),
     ),
 ]
 

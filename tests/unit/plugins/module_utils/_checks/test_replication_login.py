@@ -56,7 +56,7 @@ CASES = [
         before(full_sync_refused={R: ("copy",)}),
         "warning",
         (
-            f"on {R} the user copy may not send SYNC: with dual-channel-replication-enabled, a full synchronisation with it would fail",
+            f"on {R} the user copy may not send SYNC: with dual-channel-replication-enabled, a full synchronization with it would fail",
         ),
         "On every node: ACL SETUSER copy +sync, and save it.",
     ),

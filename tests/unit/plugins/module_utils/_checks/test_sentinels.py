@@ -71,7 +71,7 @@ CASES = [
         "sentinels_reachable",
         before([*views()[:2], dead(views()[2])]),
         "critical",
-        ("2 of the 3 known Sentinels answer, 3 are wanted; Sentinel 10.0.0.3:26379: Connection refused",),
+        ("2 of the 3 known Sentinels answer, 3 are required; Sentinel 10.0.0.3:26379: Connection refused",),
         "Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let Sentinel "
         "forget it (run redis_ha.sentinel.forget with its address in servers) and remove it from sentinels, or set min_sentinels to "
         "accept that fewer answer.",
@@ -107,7 +107,7 @@ CASES = [
             "the Sentinels disagree: 10.0.0.1:26379 says 10.0.0.1:6379 of epoch 1; 10.0.0.2:26379 says 10.0.0.1:6379 of epoch 1; "
             "10.0.0.3:26379 says 10.0.0.2:6379 of epoch 1",
         ),
-        "Sentinels of one epoch never agree by themselves: they were set up with different masters, or two failovers began at once. Find out, with "
+        "Sentinels that disagree within one epoch never converge: they were set up with different masters, or two failovers began at once. Find out, with "
         "topology_info, which of these nodes is the master. On each Sentinel that reports another node: SENTINEL REMOVE. Only then, on each of them: "
         "SENTINEL MONITOR with the address of the master.",
     ),
@@ -187,7 +187,7 @@ CASES = [
             "the Sentinels are configured differently: quorum is 2 at 10.0.0.1:26379, 2 at 10.0.0.2:26379, 1 at 10.0.0.3:26379; down-after-milliseconds is "
             "5000 at 10.0.0.1:26379, 5000 at 10.0.0.2:26379, 30000 at 10.0.0.3:26379",
         ),
-        "SENTINEL SET mymaster on those that differ. Sentinels do not pass their settings on.",
+        "SENTINEL SET mymaster on those that differ. Sentinels do not share their settings.",
     ),
     Case(
         "they know each other",
@@ -210,7 +210,7 @@ CASES = [
         before(with_view(0, peers=(peer_entry(L1),))),
         "critical",
         ("Sentinel 10.0.0.1:26379 does not know Sentinel 10.0.0.3:26379",),
-        "They meet through the nodes within seconds. If they do not: fix the network between this Sentinel and the nodes, and check that its user may "
+        "They find each other through the nodes in seconds. If they do not: fix the network between this Sentinel and the nodes, and check that its user may "
         "PUBLISH and SUBSCRIBE there.",
     ),
     Case(
@@ -252,7 +252,7 @@ CASES = [
         "critical",
         ("Sentinel 10.0.0.1:26379, 10.0.0.2:26379 have the same run id (sentinel...)",),
     ),
-    Case("an id each", "sentinel_ids", before(), "ok", ("every Sentinel has a run id of its own",)),
+    Case("an id each", "sentinel_ids", before(), "ok", ("every Sentinel has a unique run id",)),
 ]
 
 

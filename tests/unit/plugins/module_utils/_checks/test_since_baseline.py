@@ -39,7 +39,7 @@ CASES = [
         name="master_moved",
         context=after(baseline=replace(BASELINE, master=None)),
         status="ok",
-        details=("not known: the baseline does not tell which node was the master",),
+        details=("not known: the baseline does not show which node was the master",),
     ),
     case_after(
         id="moved",
@@ -54,7 +54,7 @@ CASES = [
         context=after(views_after(current=OM, master=master_entry()), nodes_after(master_node(OM), follower(R))),
         status="warning",
         details=("10.0.0.1:6379 was the master in the baseline, too (configuration epoch 1, now 1)",),
-        remedy="If it was to be moved: the result of redis_ha.sentinel.failover says why it was not.",
+        remedy="If it should have moved, the result of redis_ha.sentinel.failover says why it was not.",
     ),
     case_after(
         id="moved without Sentinel",
@@ -64,7 +64,7 @@ CASES = [
         details=(
             "from 10.0.0.1:6379 to 10.0.0.2:6379, but the configuration epoch is 1 as before (1): Sentinel did not move it",
         ),
-        remedy="Somebody configured the Sentinels anew by hand, or one was restored from an old file. Look at all of them with topology_info.",
+        remedy="The Sentinels were reconfigured by hand, or one was restored from an old file. Check them with topology_info.",
     ),
     case_after(
         id="kept",
@@ -89,7 +89,7 @@ CASES = [
         context=after(nodes=nodes_after(new_master(link={"replid2": "c" * 40}))),
         status="ok",
         details=(
-            "not known: 10.0.0.2:6379 remembers one earlier history, and that is not the one of 10.0.0.1:6379: the master was moved again since, or "
+            "not known: 10.0.0.2:6379 has a previous replication id that is not that of 10.0.0.1:6379: the master was moved again since, or "
             "restarted",
         ),
     ),
@@ -99,7 +99,7 @@ CASES = [
         context=after(nodes=nodes_after(follower(OM, info={"loading": "0", "config_file": "redis.conf"}))),
         status="ok",
         details=(
-            "10.0.0.1:6379 is a replica; no server tells whether its configuration file says so (check_config_writable writes it)",
+            "10.0.0.1:6379 is a replica; it is not known whether its configuration file says so (check_config_writable writes it)",
         ),
     ),
     case_after(
@@ -115,7 +115,7 @@ CASES = [
         context=after(role_saves={OM: "ERR Rewriting config file: Permission denied"}),
         status="critical",
         details=("the old master 10.0.0.1:6379 cannot save its role: ERR Rewriting config file: Permission denied",),
-        remedy="Look for a full disk, and at the owner and the permissions of its file and of the folder. Until then, a restart makes it a master.",
+        remedy="Check that its disk is not full, and that it may write its configuration file and directory. Until then, a restart makes it a master.",
     ),
     case_after(
         id="a replica without a file",
@@ -132,7 +132,7 @@ CASES = [
         name="old_master",
         context=after(nodes=nodes_after(master_node(OM))),
         status="critical",
-        details=("the old master 10.0.0.1:6379 still says that it is a master",),
+        details=("the old master 10.0.0.1:6379 still reports the role master",),
         remedy="Sentinel demotes it within about 20 s. If it does not: REPLICAOF the new master and CONFIG REWRITE on it. What is written to it meanwhile "
         "is lost.",
     ),
@@ -155,14 +155,14 @@ CASES = [
         name="resynchronised",
         context=after(),
         status="ok",
-        details=("since the baseline 10.0.0.2:6379 served 2 partial and 0 full synchronisations",),
+        details=("since the baseline 10.0.0.2:6379 served 2 partial and 0 full synchronizations",),
     ),
     case_after(
         id="full",
         name="resynchronised",
         context=after(nodes=nodes_after(new_master(info={"sync_full": "1", "sync_partial_ok": "1"}))),
         status="warning",
-        details=("since the baseline 10.0.0.2:6379 served 1 partial and 1 full synchronisations",),
+        details=("since the baseline 10.0.0.2:6379 served 1 partial and 1 full synchronizations",),
         remedy="Nothing is lost. If no replica was restarted meanwhile, raise repl-backlog-size on every node, so that a partial one is enough next time.",
     ),
     case_after(
@@ -185,7 +185,7 @@ CASES = [
         context=after(nodes=nodes_after(follower(S, link={"priority": 1}))),
         status="warning",
         details=("10.0.0.3:6379 has replica-priority 1, in the baseline it had 100",),
-        remedy="If nobody meant to change it: CONFIG SET replica-priority 100, then CONFIG REWRITE on it.",
+        remedy="If that was not intended: CONFIG SET replica-priority 100, then CONFIG REWRITE on it.",
     ),
 ]
 

@@ -92,7 +92,7 @@ def cases(name: str, alike: str, master: Node, replica: Node, differs: str, reme
     """No replica differs, one does, and the only one that may be promoted does."""
     detail = f"{R} differs in {differs}"
     never = {**master, "replication": replica_node(S, link={"priority": 0}).replication}
-    override = f"To move all the same, add {name} to waivers."
+    override = f"To move anyway, add {name} to waivers."
     if name == "takeover_data":
         override = "Only if these data do not matter, set accept_loss to true."
     yield Case("alike", name, context(master, master, master), "ok", (alike,))
@@ -103,15 +103,15 @@ def cases(name: str, alike: str, master: Node, replica: Node, differs: str, reme
 CASES = [
     *cases(
         "takeover_data",
-        "nothing shows that a replica has other data than the master",
+        "no difference was found between the data of the replicas and the master",
         {"info": {"db0": "keys=5"}},
         {"info": {"db0": "keys=3"}},
         "keys (master: 5, replica: 3): it has the offset of the master, and what it lacks would be lost",
-        f"Look at the log of {R}. Then let it copy everything: stop it, remove its data files, start it as a replica.",
+        f"Check the log of {R}. Then force a full sync: stop it, remove its data files, start it as a replica.",
     ),
     *cases(
         "takeover_users",
-        "the replicas have the users of the master",
+        "the replicas have the same ACL users as the master",
         {"users": ["user app on #a"], "clients": APP},
         {},
         "user app (master: on, replica: missing): it could not log in, and it is connected to the master",
@@ -119,7 +119,7 @@ CASES = [
     ),
     *cases(
         "takeover_replication",
-        "the master could follow each replica",
+        "the master could replicate from each replica after a switchover",
         {"settings": {"port": "6379", "tls-port": "6380", "tls-replication": "no"}},
         {"settings": {"port": "6380", "tls-port": "6379", "tls-replication": "yes"}},
         "tls-replication (master: no, replica: yes): the old master could not follow it, because its port 6379 speaks only TLS",
@@ -127,7 +127,7 @@ CASES = [
     ),
     *cases(
         "takeover_modules",
-        "the replicas have the modules of the master",
+        "the replicas have the same modules as the master",
         {"modules": {"bf": 2}, "ran": ["BF.ADD"]},
         {},
         "module bf (master: version 2, replica: missing): its commands would be unknown, and the master has run some",
@@ -135,7 +135,7 @@ CASES = [
     ),
     *cases(
         "takeover_settings",
-        "the replicas have the settings of the master",
+        "the replicas have the same settings as the master",
         {"settings": {"maxclients": "500"}, "info": {"connected_clients": "200"}},
         {"settings": {"maxclients": "100"}},
         "maxclients (master: 500, replica: 100): fewer clients could connect, and the master has 200 connections",

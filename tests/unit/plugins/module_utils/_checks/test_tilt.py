@@ -27,7 +27,7 @@ CASES = [
         before(with_view(1, tilt=True)),
         "critical",
         ("Sentinel 10.0.0.2:26379 is in TILT: its clock jumped, or its process stalled for two seconds",),
-        "Wait 30 s: it leaves TILT by itself. If TILT comes back, look for an overloaded or suspended host.",
+        "Wait 30 s: it leaves TILT by itself. If TILT comes back, check for an overloaded or suspended host.",
     ),
     case_after(
         id="TILT since the baseline",
@@ -35,7 +35,7 @@ CASES = [
         context=after(views_after(tilt_total=3), baseline=replace(BASELINE, tilt_totals={L0: 3, L1: 2})),
         status="warning",
         details=("Sentinel 10.0.0.2:26379 has been in TILT since the baseline",),
-        remedy="Look for an overloaded or suspended host: a Sentinel in TILT does nothing for 30 s.",
+        remedy="Check for an overloaded or suspended host: a Sentinel in TILT does nothing for 30 s.",
     ),
 ]
 

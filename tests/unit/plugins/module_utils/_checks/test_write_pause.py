@@ -10,20 +10,20 @@ from unit.builders import master_entry, master_node
 from unit.situations import Case, before, nodes, views
 
 CASES = [
-    Case("no module", "modules", before(), "ok", ("no module that may write by itself is loaded",), ""),
+    Case("no module", "modules", before(), "ok", ("no loaded module writes in the background",), ""),
     Case(
         "modules that write when told to",
         "modules",
         before(nodes=nodes(master_node(modules=("vectorset", "ReJSON", "lua")))),
         "ok",
-        ("no module that may write by itself is loaded",),
+        ("no loaded module writes in the background",),
     ),
     Case(
         "a module of which nothing is known",
         "modules",
         before(nodes=nodes(master_node(modules=("rg", "vectorset")))),
         "warning",
-        ("loaded modules that may write by themselves: rg on 10.0.0.1:6379",),
+        ("loaded modules that may write in the background: rg on 10.0.0.1:6379",),
         "Make sure that it writes only when a client asks it to. Most versions of the server abort if a module writes from a timer or a thread while writes "
         "are paused.",
     ),

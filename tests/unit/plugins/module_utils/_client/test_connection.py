@@ -160,7 +160,7 @@ def test_an_order_that_is_not_answered_arrives_once() -> None:
     with serving(b"+PONG\r\n", HANG, b"+OK\r\n") as server, client(server.address) as it:
         it.query("PING")
         began_s = time.monotonic()
-        with pytest.raises(LinkError, match="does not answer in time") as caught:
+        with pytest.raises(LinkError, match="the reply timed out") as caught:
             it.execute_once("SENTINEL", "FAILOVER", "mymaster", timeout_s=0.2)
         assert 0.2 <= time.monotonic() - began_s < 3.0
         assert caught.value.sent
@@ -173,7 +173,7 @@ def test_what_has_not_arrived_of_an_order_never_will() -> None:
     with socket.create_server(("127.0.0.1", 0)) as listening:
         listening.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
         with client(Address(*listening.getsockname())) as it:
-            with pytest.raises(LinkError, match="does not answer in time") as caught:
+            with pytest.raises(LinkError, match="the reply timed out") as caught:
                 it.execute_once(*order, timeout_s=0.2)
             assert caught.value.sent
             assert received_by(listening) < 60_000
@@ -223,7 +223,7 @@ def test_a_question_on_a_new_connection_is_asked_once() -> None:
 def test_a_question_that_is_not_answered_is_not_repeated() -> None:
     with serving(b"+PONG\r\n", HANG, b"+PONG\r\n") as server, client(server.address) as it:
         it.query("PING")
-        with pytest.raises(LinkError, match="in time"):
+        with pytest.raises(LinkError, match="timed out"):
             it.query("PING", timeout_s=0.2)
     assert len(server.commands) == 2
 
@@ -253,7 +253,7 @@ def test_a_question_to_a_frozen_server_ends_in_its_time_whatever_the_connection_
     with frozen() as address, client(address, access, timeout_s=20.0) as it:
         for _time in range(2):
             began_s = time.monotonic()
-            with pytest.raises(LinkError, match="in time"):
+            with pytest.raises(LinkError, match="timed out"):
                 it.query("PING", timeout_s=0.2)
             assert 0.2 <= time.monotonic() - began_s < 10.0
 
@@ -261,7 +261,7 @@ def test_a_question_to_a_frozen_server_ends_in_its_time_whatever_the_connection_
 def test_a_question_whose_answer_stops_in_the_middle_ends_in_its_time() -> None:
     with serving(b"$100\r\nonly the beginn") as server, client(server.address, timeout_s=20.0) as it:
         began_s = time.monotonic()
-        with pytest.raises(LinkError, match="does not answer in time"):
+        with pytest.raises(LinkError, match="the reply timed out"):
             it.query("INFO", timeout_s=0.2)
         assert time.monotonic() - began_s < 10.0
 
@@ -278,7 +278,7 @@ def test_an_order_is_not_sent_after_its_time_and_the_next_command_finds_the_conn
     resolve = socket.getaddrinfo
     monkeypatch.setattr(socket, "getaddrinfo", slowly)
     with serving(b"+PONG\r\n") as server, client(server.address) as it:
-        with pytest.raises(LinkError, match="no connection in time") as caught:
+        with pytest.raises(LinkError, match="the connection timed out") as caught:
             it.execute_once("REPLICAOF", "NO", "ONE", timeout_s=0.2)
         assert not caught.value.sent
         assert it.query("PING") == "PONG"
@@ -415,8 +415,8 @@ def test_tls_to_a_server_that_speaks_none(validate: bool) -> None:
 @pytest.mark.parametrize(
     ("shown", "trusted", "text"),
     [
-        ("server", None, "signed by no CA that is trusted here"),
-        ("server", "other_ca", "signed by no CA that is trusted here"),
+        ("server", None, "not signed by a trusted CA"),
+        ("server", "other_ca", "not signed by a trusted CA"),
         ("expired", "ca", "its certificate has expired"),
         ("wrong_name", "ca", "its certificate is for another host"),
     ],
@@ -518,7 +518,7 @@ def test_a_server_that_refuses_our_certificate(
     shown = foreign if pair == "foreign" else getattr(certificates, pair) if pair else None
     files = (str(shown.cert), str(shown.key)) if shown else (None, None)
     access = Access(password=password, tls=Tls(True, str(certificates.ca), *files))
-    refused = pytest.raises(TlsError, match="it refuses the client certificate, or wants one")
+    refused = pytest.raises(TlsError, match="it rejects the client certificate, or requires one")
     with (
         serving_tls(certificates, [], wants_certificate=True) as address,
         client(address, access) as it,
@@ -533,7 +533,7 @@ def test_a_server_that_ends_the_handshake_without_a_word_does_not_want_our_certi
     with serving_tls(certificates, [b""]) as address, client(address, access) as it:
         with pytest.raises(TlsError) as caught:
             it.execute_once("PING")
-        assert "it refuses the client certificate, or wants one (it closed the connection)" in caught.value.message
+        assert "it rejects the client certificate, or requires one (it closed the connection)" in caught.value.message
 
 
 def test_over_tls_nobody_who_listens_is_told_as_without(certificates: Any) -> None:
@@ -545,7 +545,7 @@ def test_over_tls_nobody_who_listens_is_told_as_without(certificates: Any) -> No
 
 def test_a_server_that_closes_at_once_may_want_tls() -> None:
     refused = pytest.raises(
-        LinkError, match=r"it closes the connection without an answer .*; if it speaks TLS only, set tls"
+        LinkError, match=r"it closes the connection without an answer .*; if it accepts only TLS, set tls"
     )
     with refused, serving(CLOSE) as server, client(server.address) as it:
         it.execute_once("PING")
@@ -561,7 +561,7 @@ def test_a_server_that_closes_at_once_may_want_tls() -> None:
         ({"client_key_file": "server.key"}, "client_key_file=server.key is not the key of client_cert_file=client.crt"),
         (
             {"client_cert_file": "client.key"},
-            "client_cert_file=client.key and client_key_file=client.key are no certificate and key in PEM form without a passphrase",
+            "client_cert_file=client.key and client_key_file=client.key are not a certificate and key in PEM form without a passphrase",
         ),
     ],
 )

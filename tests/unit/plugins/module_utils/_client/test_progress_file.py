@@ -55,14 +55,14 @@ def test_an_entry_can_be_read_before_the_run_ends(file: Path) -> None:
 def test_a_file_that_is_not_there_is_not_made_and_fails_nothing(tmp_path: Path) -> None:
     with EntriesFile(str(tmp_path / "gone")) as entries:
         entries.put(FENCED)
-    assert "could not be shown while they were taken" in entries.failure
+    assert "could not be shown" in entries.failure
     assert not (tmp_path / "gone").exists()
 
 
 def test_a_full_disk_fails_nothing() -> None:
     with EntriesFile("/dev/full") as entries:
         entries.put(FENCED)
-    assert "could not be shown while they were taken" in entries.failure
+    assert "could not be shown" in entries.failure
 
 
 def test_a_link_is_not_followed(tmp_path: Path, file: Path) -> None:

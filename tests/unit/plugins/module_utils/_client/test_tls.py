@@ -10,7 +10,7 @@ import ssl
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import refusal
 
-CLIENT_CERTIFICATE = "it refuses the client certificate, or wants one"
+CLIENT_CERTIFICATE = "it rejects the client certificate, or requires one"
 
 
 def error(reason: str, kind: type[ssl.SSLError] = ssl.SSLError) -> ssl.SSLError:
@@ -28,8 +28,8 @@ def distrust(code: int, message: str) -> ssl.SSLCertVerificationError:
 @pytest.mark.parametrize(
     ("failure", "said"),
     [
-        (error("WRONG_VERSION_NUMBER"), "it does not speak TLS"),
-        (error("RECORD_LAYER_FAILURE"), "it does not speak TLS"),
+        (error("WRONG_VERSION_NUMBER"), "it does not use TLS"),
+        (error("RECORD_LAYER_FAILURE"), "it does not use TLS"),
         (error("TLSV13_ALERT_CERTIFICATE_REQUIRED"), f"{CLIENT_CERTIFICATE} (certificate required)"),
         (error("TLSV1_ALERT_UNKNOWN_CA"), f"{CLIENT_CERTIFICATE} (unknown ca)"),
         (error("UNEXPECTED_EOF_WHILE_READING", ssl.SSLEOFError), f"{CLIENT_CERTIFICATE} (it closed the connection)"),
@@ -59,8 +59,8 @@ def test_why_a_handshake_failed(failure: BaseException, said: str) -> None:
         (9, "certificate is not yet valid", "its certificate is not valid yet"),
         (62, "Hostname mismatch, not valid for 'db1'.", "is for another host (Hostname mismatch, not valid for 'db1')"),
         (64, "IP address mismatch, not valid for '10.0.0.1'.", "is for another host (IP address mismatch"),
-        (20, "unable to get local issuer certificate", "signed by no CA that is trusted here"),
-        (18, "self-signed certificate", "signed by no CA that is trusted here (self-signed certificate)"),
+        (20, "unable to get local issuer certificate", "not signed by a trusted CA"),
+        (18, "self-signed certificate", "not signed by a trusted CA (self-signed certificate)"),
         (66, "EE certificate key too weak", "its certificate cannot be verified (EE certificate key too weak)"),
         (79, "invalid CA certificate", "its certificate cannot be verified (invalid CA certificate)"),
         (85, "Missing Authority Key Identifier", "does not follow RFC 5280 (Missing Authority Key Identifier)"),

@@ -117,7 +117,7 @@ class NodeScript:
         return f"User {words[2]} has no permissions to run it" if words[3] in self.forbidden else "OK"
 
 
-HELD = LinkError("it", "it does not answer in time", sent=True)
+HELD = LinkError("it", "the reply timed out", sent=True)
 
 
 class ProbedFleet(ScriptedFleet):
@@ -340,7 +340,7 @@ def test_a_login_that_fails_is_told_of_who_has_it_and_where(pool: ProbedFleet) -
         if access.password != "wrong":
             return "PONG"
         if leader == S:
-            raise LinkError(str(S), "no connection in time")
+            raise LinkError(str(S), "the connection timed out")
         raise AuthError(str(leader), "it refuses the login: WRONGPASS")
 
     pool.login = login

@@ -83,7 +83,7 @@ AFTER_ONE_FAILOVER = master_node(link={"replid": B, "replid2": A, "second_offset
     [
         pytest.param([replica({})], id="a replica"),
         pytest.param(
-            [replica({"replid": F, "sync_in_progress": True, "link_up": False})], id="it synchronises in full"
+            [replica({"replid": F, "sync_in_progress": True, "link_up": False})], id="it synchronizes in full"
         ),
         pytest.param([replica({"replid": F, "link_up": False})], id="it was restarted, and its link is down"),
         pytest.param([replica({"master": S})], id="a chained replica"),
@@ -347,7 +347,7 @@ def test_a_hidden_replica_in_sync_is_waited_for_and_never_overridden(priority: i
 @pytest.mark.parametrize(
     "node",
     [unreachable(S2), replica_node(S2, link={"link_up": False}), replica_node(S2, link={"sync_in_progress": True})],
-    ids=["cannot be queried", "link down", "synchronises"],
+    ids=["cannot be queried", "link down", "synchronizes"],
 )
 def test_a_hidden_replica_that_is_behind_is_a_reason_to_refuse(node: NodeView) -> None:
     with pytest.raises(RefusedError) as refused:

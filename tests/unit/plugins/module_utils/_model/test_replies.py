@@ -209,7 +209,7 @@ def test_what_is_no_address(text: str, default_port: int | None, reason: str) ->
 
 @pytest.mark.parametrize("host", ["redis..example", f"{'a' * 64}.example"])
 def test_what_no_host_can_be_called(host: str) -> None:
-    with pytest.raises(ValueError, match=f"'{host}:1': no host is called so"):
+    with pytest.raises(ValueError, match=f"'{host}:1': this is not a valid host name"):
         parse_address(f"{host}:1")
 
 
@@ -266,7 +266,7 @@ def test_a_replica_that_is_not_announced() -> None:
     assert not entry.announced
 
 
-def test_a_replica_in_the_middle_of_a_full_synchronisation() -> None:
+def test_a_replica_in_the_middle_of_a_full_synchronization() -> None:
     state = parse_replication(
         parse_info(
             "role:slave\r\nmaster_host:::1\r\nmaster_port:6379\r\nmaster_link_status:down\r\n"

@@ -115,7 +115,10 @@ def test_the_leader_stalls_between_its_trigger_and_the_hello() -> None:
     [
         (Fault("stall", TRIGGER, L0, delay_s=0.15), "this host did not promote within 100 ms of the trigger"),
         (Fault("lose_before", "INFO server", R, alone=True, times=2), f"{R} could not be queried before its promotion"),
-        (Fault("lose_before", NEW_MASTER_HELLO, L0), f"Sentinel {L0} did not accept the hello"),
+        (
+            Fault("lose_before", NEW_MASTER_HELLO, L0),
+            f"Sentinel {L0} did not accept the announcement of the new master",
+        ),
     ],
     ids=["slow", "silent replica", "lost hello"],
 )
@@ -188,7 +191,7 @@ def test_a_leader_that_cannot_resolve_a_name_keeps_the_others_waiting_until_they
     result = run(world)
     assert (result["outcome"], result["error"], result["lossless"]) == ("switched", None, True)
     assert result["write_gap_ms"] > 30_000
-    assert any(f"Sentinel {L0} had told nobody of replica.example:6379" in note for note in result["notes"])
+    assert any(f"Sentinel {L0} had not announced replica.example:6379" in note for note in result["notes"])
     assert named(world) == {R}
     world.advance(60.0)
     assert len(masters(world)) == 1
@@ -530,7 +533,7 @@ def test_a_node_that_does_not_answer_may_be_a_master_and_no_second_one_is_made()
     world.faults.append(Fault("run", TAKEN, L2, action=hide))
     result = run(world, timeout_s=5.0)
     assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "sentinels_split", False)
-    assert f"{S} does not say what it is" in result["msg"]
+    assert f"{S} did not report its role" in result["msg"]
     assert masters(world) == [S]
 
 
@@ -620,7 +623,7 @@ def stuck(world: World) -> None:
         ),
         (lambda world: world.cut_off.add(L2), "not every Sentinel has read that epoch 4 is taken"),
         (stuck, f"Sentinel {L2} leads a failover"),
-        (lambda world: world.cut_off.add(R), f"{R} does not say what it is"),
+        (lambda world: world.cut_off.add(R), f"{R} did not report its role"),
         (lambda world: world.promote(world.nodes[OM]), f"{R} is a replica, and these nodes are masters: {OM}"),
     ],
     ids=["silent", "not reached", "leads", "lost", "the old master is one"],

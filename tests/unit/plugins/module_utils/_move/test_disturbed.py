@@ -61,7 +61,7 @@ def test_a_second_master_that_had_the_replid_of_the_new_master_already_is_no_str
 
 
 def without_replid(world: World, address: Address) -> None:
-    """Let a replica need a full synchronisation, which does not come as long as the replica is stuck."""
+    """Let a replica need a full synchronization, which does not come as long as the replica is stuck."""
     world.nodes[address].data = [("history-of-its-own", 5.0)]
     world.nodes[address].linked, world.nodes[address].stuck = False, True
 

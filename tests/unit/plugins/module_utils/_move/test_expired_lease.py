@@ -68,7 +68,7 @@ def test_a_host_that_is_too_far_for_the_lease_stops_no_write(check_mode: bool) -
     world.latency_s = 0.3
     result = run(world, check_mode)
     assert (result["outcome"], result["error"], result["fenced_at"]) == ("refused", "too_far", None)
-    assert "needs 1200 ms from the fence to the demotion, and the pause of writes leaves it 1125 ms" in result["msg"]
+    assert "needs 1200 ms from pausing writes to the demotion, and the write pause allows 1125 ms" in result["msg"]
 
 
 def test_a_few_slow_answers_are_no_distance() -> None:
@@ -132,7 +132,7 @@ def test_a_master_that_does_not_say_what_it_has_kept_is_not_moved() -> None:
     world.faults.append(Fault("run", "REPLICAOF NO ONE", OM, alone=True, action=lambda: world.faults.append(silence)))
     result = run(world)
     assert (result["error"], result["lossless"]) == ("writes_lost", False)
-    assert "does not say" in result["msg"]
+    assert "not known whether" in result["msg"]
 
 
 def test_a_master_that_is_loading_the_copy_cannot_be_rolled_back_and_the_loss_is_told() -> None:

@@ -115,7 +115,7 @@ def test_a_master_that_stays_and_does_not_answer_is_named() -> None:
     result = run(world, target=OM)
     assert result["outcome"] == "unchanged"
     assert result["notes"][-1] == (
-        f"warning: The master {OM} cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 hears it."
+        f"warning: The master {OM} cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 reaches it."
     )
 
 
@@ -1124,7 +1124,7 @@ def test_priorities_are_restored_where_a_run_ends_in_doubt_after_the_move() -> N
 
 
 def test_clients_of_the_old_master_do_not_wait_for_a_replica_that_needs_a_copy_of_everything() -> None:
-    """Some clients stay at the old master, which refuses them, until their connection is closed. The full synchronisation may take minutes."""
+    """Some clients stay at the old master, which refuses them, until their connection is closed. The full synchronization may take minutes."""
     world = World(1)
     straggler = world.nodes[S]
     straggler.data = [("history-of-its-own", 5.0)]
@@ -1137,7 +1137,7 @@ def test_clients_of_the_old_master_do_not_wait_for_a_replica_that_needs_a_copy_o
 
 
 def test_all_replicas_together_are_waited_for_no_longer_than_timeout() -> None:
-    """Replicas get their full synchronisation one after the other. If each of the four had the whole timeout, it would take five times as long."""
+    """Replicas get their full synchronization one after the other. If each of the four had the whole timeout, it would take five times as long."""
     slow = (S, S2, Address("10.0.0.5", 6379), Address("10.0.0.6", 6379))
     world = World(1, replicas=(R, *slow))
     for address in slow:
@@ -1291,7 +1291,7 @@ def test_a_named_node_that_is_silent_for_a_moment_is_still_made_a_master_again()
         (lambda world: world.follow(world.nodes[S], R), f"{S} is a replica, so clients"),
         (lambda world: world.faults.append(Fault("refuse", "REPLICAOF", R)), f"{R} is still a master, too"),
         (lambda world: world.cut_off.add(R), f"{R} does not answer, and may still be a master"),
-        (lambda world: world.cut_off.add(S), f"{S} does not say whether it is a master"),
+        (lambda world: world.cut_off.add(S), f"{S} did not report whether it is a master"),
     ],
     ids=["the named node is a replica", "two masters", "the replaced one is silent", "the named one is silent"],
 )
@@ -1385,7 +1385,7 @@ def test_a_failover_of_a_later_epoch_while_the_sentinels_agree_is_told_and_not_w
     ids=["went on where it ended", "had more", "got a copy of everything"],
 )
 def test_an_old_master_that_follows_already_may_have_had_more(link: dict[str, Any], everything: bool) -> None:
-    """Somebody who moved the master by hand may have lost writes. After a full synchronisation of the old master, nobody can see that."""
+    """Somebody who moved the master by hand may have lost writes. After a full synchronization of the old master, nobody can see that."""
     new = replication(role="master", master=None, replid="b" * 40, replid2="a" * 40, second_offset=1001, offset=2000)
     old = replication(master=R, replid="b" * 40, offset=2000, **link)
     assert _has_everything(new, old) is everything
@@ -1424,7 +1424,7 @@ def test_a_pause_of_somebody_else_is_noted_before_the_move_ends_it() -> None:
     world.nodes[OM].held.append("publish")
     result = run(world)
     assert result["outcome"] == "switched"
-    assert any("a pause that this run did not ask for" in note for note in result["notes"])
+    assert any("another client has paused writes" in note for note in result["notes"])
 
 
 def test_only_clients_that_came_during_the_run_are_waited_for_before_connections_are_closed() -> None:
@@ -1524,7 +1524,7 @@ def test_a_sentinel_that_has_begun_to_promote_the_replica_gets_no_second_order()
     world.faults.append(Fault("run", "INFO replication", OM, alone=True, action=begin))
     result = run(world, target=R)
     assert (result["outcome"], result["error"]) == ("unknown", "promotion_in_doubt")
-    assert f"Sentinel {L1} has begun a failover of its own" in result["msg"]
+    assert f"Sentinel {L1} has started its own failover" in result["msg"]
     give_up(world.sentinels[L1])
     assert not world.sent(TRIGGER)
     assert run(world, target=R)["error"] == "late_writes"
@@ -1691,7 +1691,7 @@ def test_a_fence_that_stands_while_a_joined_failover_goes_on_is_named() -> None:
     killed_with_a_stuck_leader(world, "kill_after", FENCE, OM)
     result = run(world, target=R, timeout_s=5.0)
     assert (result["outcome"], result["error"]) == ("unknown", "joined_failover_unfinished")
-    assert f"{OM} refuses writes until what an interrupted run left is restored" in result["msg"]
+    assert f"{OM} refuses writes until the settings left by an interrupted run are restored" in result["msg"]
     assert world.nodes[OM].fenced
 
 
@@ -1839,7 +1839,7 @@ def test_nobody_is_told_while_an_old_master_does_not_say_what_it_is() -> None:
     after_the_demotion(world, stand_still)
     result = run(world, target=R)
     assert (result["outcome"], result["error"]) == ("unknown", "promotion_in_doubt")
-    assert f"{OM} does not say whether it is still a replica" in result["msg"]
+    assert f"{OM} did not report whether it is still a replica" in result["msg"]
     assert not world.sent(TRIGGER)
     world.cut_off.clear()
     assert run(world, target=R)["lossless"]
@@ -1948,7 +1948,7 @@ def test_what_the_leader_may_not_promote_is_promoted_for_it(lost_orders: int) ->
         sentinel.powerless = True
     result = run(world, target=R, promotion="sentinel")
     assert (result["outcome"], result["lossless"]) == ("switched", True), result
-    assert any("so this run did: look at the permissions" in note for note in result["notes"])
+    assert any("so this run did: check the permissions" in note for note in result["notes"])
     assert world.nodes[R].rewritten_master is None, "it stays a master after a restart"
     assert masters(world) == [R]
     assert world.writes_refused_s < 6 + 3 * lost_orders
@@ -1970,7 +1970,7 @@ def test_no_replica_is_promoted_for_the_leader_while_the_old_master_may_be_a_mas
 
 
 def test_a_far_away_host_that_may_not_raise_priorities_promotes_all_the_same() -> None:
-    """Sentinel could not be made to choose the target. The module may come too late, and then the master is moved on."""
+    """Sentinel could not be made to choose the target. The module may come too late, and then it is moved again."""
     world = far_away(0.040)
     world.faults.append(Fault("refuse", "CONFIG SET replica-priority", error="NOPERM no permission", times=99))
     result = run(world, target=R)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Both kinds of fence in the model: writes stop, the offset is the one of this instant, and writes go on again."""
+"""Both kinds of fence in the model: writes stop, the offset is the one of this instant, and writes continue again."""
 
 from __future__ import annotations
 

@@ -120,7 +120,7 @@ def test_it_stays_on_a_host_to_leave_where_no_other_is_eligible() -> None:
     killed(world, target=R)
     result = run(world, avoid=(R.host, OM.host, S.host))
     assert (result["outcome"], result["error"]) == ("incomplete", "master_elsewhere")
-    assert f"the master is {R}, on a host to leave" in result["msg"]
+    assert f"the master is {R}, on a host to avoid" in result["msg"]
     assert masters(world) == [R]
 
 
@@ -176,7 +176,7 @@ def test_a_move_on_that_is_refused_is_told() -> None:
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "master_elsewhere", True)
     assert result["new_master"] == S.as_result()
     assert f"the master is {S}, not {R}" in result["msg"]
-    assert [note for note in result["notes"] if note.startswith("the master was not moved on: ") and "NOPERM" in note]
+    assert [note for note in result["notes"] if note.startswith("the second move was not made: ") and "NOPERM" in note]
     assert steps(result).count("fence") == 1
     assert_never_split(world)
 
@@ -212,7 +212,7 @@ def test_what_a_move_on_that_came_to_nothing_has_left_is_told() -> None:
     result = run_told(world, lambda _entry: None, lambda: bool(cut), target=R, promotion="sentinel")
     assert (result["outcome"], result["new_master"]) == ("incomplete", S.as_result())
     assert world.nodes[OM].settings["replica-priority"] == "1000000100"
-    assert "the master was not moved on: the run was asked to end" in result["notes"]
+    assert "the second move was not made: the run was cancelled" in result["notes"]
     assert [note for note in result["notes"] if note.startswith(f"{OM}: set replica-priority back to 100")]
 
 
@@ -246,7 +246,7 @@ def test_where_it_is_not_known_how_long_writes_were_paused_no_time_is_told(kind:
     assert lost.struck
     assert result["outcome"] == ("unknown" if kind == "unknown" else "incomplete")
     assert result["write_gap_ms"] is None
-    assert [note for note in result["notes"] if note.endswith("ms and a time that is not known")]
+    assert [note for note in result["notes"] if note.endswith("ms and an unknown time")]
 
 
 def test_how_long_writes_were_paused_before_an_interrupted_run_was_finished_is_not_known() -> None:
@@ -257,7 +257,7 @@ def test_how_long_writes_were_paused_before_an_interrupted_run_was_finished_is_n
     result = run(world, target=R)
     assert (result["outcome"], result["write_gap_ms"]) == ("switched", None)
     assert result["fenced_at"] is not None
-    assert [note for note in result["notes"] if "writes were paused twice: a time that is not known and " in note]
+    assert [note for note in result["notes"] if "writes were paused twice: an unknown time and " in note]
 
 
 def test_a_master_that_somebody_moved_while_it_was_to_be_moved_on_is_named() -> None:
@@ -342,7 +342,7 @@ def test_it_does_not_move_on_to_a_target_on_a_host_to_leave() -> None:
         "master_elsewhere",
         S.as_result(),
     )
-    assert f"{R} is on a host to leave: name a target on another host" in result["msg"]
+    assert f"{R} is on a host to avoid: name a target on another host" in result["msg"]
     assert masters(world) == [S]
 
 
@@ -395,7 +395,7 @@ def test_a_coordinated_failover_of_somebody_else_is_not_moved_on() -> None:
 
 
 def test_a_failover_of_somebody_else_is_not_moved_on_though_sentinel_has_demoted_the_old_master() -> None:
-    """The leader waits for a slow full synchronisation. Another Sentinel reports the new master already, and has made the old one a replica."""
+    """The leader waits for a slow full synchronization. Another Sentinel reports the new master already, and has made the old one a replica."""
     world = World(1, replicas=(R, S, S2))
     prefer(world, S)
     slow = world.nodes[S2]
@@ -451,7 +451,7 @@ def test_a_failover_of_a_run_that_is_alive_is_not_joined() -> None:
 
 
 def test_a_run_that_is_alive_is_seen_at_the_new_master_until_it_has_ended() -> None:
-    """The first run still waits for a full synchronisation. The priority that it has raised was not left by an interrupted run."""
+    """The first run still waits for a full synchronization. The priority that it has raised was not left by an interrupted run."""
     world = World(1, replicas=(R, S, S2))
     slow = world.nodes[S2]
     slow.data = [("history-of-its-own", 5.0)]
@@ -498,7 +498,7 @@ def test_a_run_that_is_asked_to_end_does_not_go_on() -> None:
     result = fail_over(Run(pool, Request(NAME, target=R), clock, Timeline(clock), lambda: bool(asked)))
     pool.close()
     assert (result["outcome"], result["new_master"]) == ("incomplete", S.as_result())
-    assert "the master was not moved on: the run was asked to end" in result["notes"]
+    assert "the second move was not made: the run was cancelled" in result["notes"]
 
 
 def test_a_move_that_was_interrupted_is_finished_and_moved_on() -> None:

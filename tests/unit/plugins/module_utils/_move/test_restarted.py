@@ -428,7 +428,7 @@ def test_where_the_leader_dies_before_it_has_told_the_others_they_are_told_in_it
     world.faults.append(Fault("run", TRIGGER, action=die_once_the_replica_is_a_master))
     result = run(world, promotion="sentinel", target=R)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
-    assert any("fell silent; this run told" in note for note in result["notes"])
+    assert any("stopped responding; this run told" in note for note in result["notes"])
     assert world.writes_refused_s < 4
     assert_never_split(world)
     assert masters(world) == [R]

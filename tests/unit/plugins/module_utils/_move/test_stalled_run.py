@@ -163,7 +163,7 @@ def test_a_link_from_before_the_promotion_does_not_count_as_following() -> None:
     after_the_demotion(world, Fault("run", "REPLICAOF NO ONE", R, action=cut))
     result = run(world, target=R, timeout_s=5.0)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
-    assert f"{OM}: it reports its link to {NM} as up, but it has not connected" in result["msg"]
+    assert f"{OM}: it reports its link to {R} as up, but it has not connected" in result["msg"]
 
 
 def test_a_master_that_has_restarted_before_the_roll_back_does_not_pass_for_unharmed() -> None:

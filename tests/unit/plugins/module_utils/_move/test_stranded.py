@@ -93,7 +93,7 @@ def test_nobody_is_closed_if_no_writer_stays(node: OldMaster) -> None:
 
 def test_the_writers_of_a_master_are_never_closed() -> None:
     node = OldMaster(9, is_master=True)
-    assert (node.send_away(), node.closed) == (f"{OM} was a master again while its clients were sent away", [])
+    assert (node.send_away(), node.closed) == (f"{OM} was a master again while its clients were being disconnected", [])
 
 
 def test_a_run_that_is_asked_to_end_does_not_wait() -> None:

@@ -117,7 +117,7 @@ REFUSALS: dict[str, tuple[str, Callable[[], Snapshot], dict[str, Any]]] = {
     "no address": ("master_unknown", lambda: views(lambda view: replace(view, current=None)), {}),
     "another master than expected": ("expected_master_mismatch", snapshot, {"expected_master": R}),
     "unknown target": ("target_unknown", snapshot, {"target": ELSEWHERE}),
-    "target on a host to leave": ("target_avoided", snapshot, {"target": R, "avoid": (OM.host, R.host)}),
+    "target on a host to avoid": ("target_avoided", snapshot, {"target": R, "avoid": (OM.host, R.host)}),
     "all on hosts to leave": ("avoid_leaves_nobody", snapshot, {"avoid": (OM.host, R.host, S.host)}),
     "target down": ("target_down", lambda: entries(flags=frozenset({"slave", "s_down"})), {"target": R}),
     "target silent": ("target_down", lambda: entries(last_ok_ping_ms=5001), {"target": R}),

@@ -56,7 +56,7 @@ PASSED_OVER: dict[str, tuple[NodeView, dict[str, Any], str]] = {
         {},
         "as a master it would have too few",
     ),
-    "avoided": (replica_node(S), {"avoid": (OM.host, S.host)}, "it is on a host that is to get no master"),
+    "avoided": (replica_node(S), {"avoid": (OM.host, S.host)}, "it is on an excluded host"),
     "another target": (replica_node(S), {"target": R}, f"the target is {R}"),
 }
 

@@ -49,7 +49,7 @@ STATES: list[tuple[str, NodeView, NodeView | None, str, tuple[int | None, int | 
         "unreachable",
         unreachable(R),
         None,
-        "cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 hears it",
+        "cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 reaches it",
         (None, None, None),
     ),
     ("is_master", master_node(R), None, "is a second master", (None, None, None)),
@@ -71,21 +71,21 @@ STATES: list[tuple[str, NodeView, NodeView | None, str, tuple[int | None, int | 
         "full_sync",
         replica_node(R, link={**SYNCING, "sync_read_bytes": 600, "sync_total_bytes": 800}),
         None,
-        "is in a full synchronisation: 600 of 800 bytes (75 %) received",
+        "is in a full synchronization: 600 of 800 bytes (75 %) received",
         (600, 800, 75.0),
     ),
     (
         "full_sync",
         replica_node(R, link={**SYNCING, "sync_read_bytes": 600, "sync_total_bytes": 0}),
         None,
-        "is in a full synchronisation: 600 bytes received",
+        "is in a full synchronization: 600 bytes received",
         (600, None, None),
     ),
     (
         "full_sync",
         replica_node(R, link={**SYNCING, "sync_read_bytes": 0, "sync_total_bytes": -1, "sync_left_bytes": 5000}),
         None,
-        "is in a full synchronisation: 5,000 bytes left",
+        "is in a full synchronization: 5,000 bytes left",
         (None, None, None),
     ),
     (
@@ -106,14 +106,14 @@ STATES: list[tuple[str, NodeView, NodeView | None, str, tuple[int | None, int | 
         "full_sync",
         replica_node(R, link={**SYNCING, "sync_read_bytes": 5000, "sync_total_bytes": 0}),
         saving_for(R, current_save_keys_processed="3", current_save_keys_total="12"),
-        "is in a full synchronisation: 5,000 bytes received, 3 of 12 keys (25 %)",
+        "is in a full synchronization: 5,000 bytes received, 3 of 12 keys (25 %)",
         (5000, None, None),
     ),
     (
         "full_sync",
         replica_node(R, link={**SYNCING, "sync_read_bytes": 5000, "sync_total_bytes": 0}),
         saving_for(R),
-        "is in a full synchronisation: 5,000 bytes received",
+        "is in a full synchronization: 5,000 bytes received",
         (5000, None, None),
     ),
     (
@@ -141,7 +141,7 @@ STATES: list[tuple[str, NodeView, NodeView | None, str, tuple[int | None, int | 
         "follows_another",
         replica_node(R, link={**SYNCING, "master": S, "sync_read_bytes": 1, "sync_total_bytes": 4}),
         None,
-        f"follows {S}, not the master, and is in a full synchronisation: 1 of 4 bytes (25 %) received",
+        f"follows {S}, not the master, and is in a full synchronization: 1 of 4 bytes (25 %) received",
         (1, 4, 25.0),
     ),
 ]
@@ -187,7 +187,7 @@ def test_an_excused_replica_is_reported_and_not_waited_for() -> None:
             None,
             unreachable(OM),
             "master_settled",
-            f"The master {OM} cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 hears it",
+            f"The master {OM} cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 reaches it",
         ),
         (
             None,
@@ -208,7 +208,7 @@ def test_an_excused_replica_is_reported_and_not_waited_for() -> None:
             ],
             master_node(),
             "sentinel_agrees",
-            f"Sentinel {L0}: its failover is not over (reconf_slaves)",
+            f"Sentinel {L0}: its failover has not finished (reconf_slaves)",
         ),
         (
             [sentinel_view(L0), sentinel_view(L1, master=None, current=None), sentinel_view(L2)],
@@ -304,8 +304,8 @@ def test_giving_up_says_what_is_left_and_what_to_do() -> None:
     said = gave_up(Verdict.STALLED, look(unreachable(R)), 12.3)
     assert (said["failed"], said["error"]) == (True, "replicas_stalled")
     assert said["msg"] == (
-        f"Gave up after 12 s: nothing has changed for too long. Still missing: replica {R}"
-        f" cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 hears it. {said['remedy']}"
+        f"Gave up after 12 s: no progress within stall_timeout. Still missing: replica {R}"
+        f" cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 reaches it. {said['remedy']}"
     )
     assert said["remedy"].startswith("Make it reachable;")
     assert gave_up(Verdict.TIMED_OUT, look(unreachable(R)), 12.3)["error"] == "replicas_timeout"

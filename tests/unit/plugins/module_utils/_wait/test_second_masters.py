@@ -57,7 +57,7 @@ class Node:
 
     def query(self, *_command: object) -> str:
         if self._statistics is None:
-            raise LinkError(str(R), "it does not answer in time")
+            raise LinkError(str(R), "the reply timed out")
         return self._statistics
 
     def execute_many_once(self, commands: list[tuple[object, ...]]) -> None:

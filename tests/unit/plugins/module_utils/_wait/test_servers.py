@@ -77,7 +77,7 @@ CASES: dict[str, tuple[Snapshot, str]] = {
     "the master is none": (with_node(replica_node(OM)), f"{OM} is reported as master but is a replica"),
     "it follows another": (with_node(replica_node(S, link={"master": R})), f"{S} follows {R}"),
     "its link is down": (with_node(replica_node(S, link={"link_up": False})), f"{S} has no link to {OM}"),
-    "it is in a full synchronisation": (
+    "it is in a full synchronization": (
         with_node(replica_node(S, link={"link_up": False, "sync_in_progress": True, "sync_read_bytes": 2048})),
         "2,048 bytes received",
     ),
@@ -139,7 +139,7 @@ def test_a_lag_that_is_allowed_is_none() -> None:
     assert missing(with_node(replica_node(S, link={"applied_offset": 100})), ALL, 900) == []
 
 
-def test_the_mark_changes_when_a_synchronisation_goes_on() -> None:
+def test_the_mark_changes_when_a_synchronization_goes_on() -> None:
     def at(received: int) -> str:
         link = {"link_up": False, "sync_in_progress": True, "sync_read_bytes": received}
         seen = with_node(replica_node(S, link=link))
@@ -205,7 +205,7 @@ def test_what_is_left_is_said_the_first_of_it_and_how_much_more() -> None:
     assert told["error"] == "servers_stalled"
     assert (
         told["msg"]
-        == "Gave up after 30 s: nothing has changed for too long. Still missing: m0: a:1 down; m1: a:1 down; m2: a:1 down; and 2 more. Start it."
+        == "Gave up after 30 s: no progress within stall_timeout. Still missing: m0: a:1 down; m1: a:1 down; m2: a:1 down; and 2 more. Start it."
     )
     assert gave_up(Verdict.TIMED_OUT, {"missing": rows}, 30.0)["error"] == "servers_timeout"
 

@@ -43,7 +43,7 @@ def as_sentinel(named: Address | None) -> Answer:
 
 def stopped(_command: object) -> Any:
     """Takes a question and does not answer it, as a process that is stopped."""
-    raise LinkError(str(OM), "it does not answer in time", sent=True)
+    raise LinkError(str(OM), "the reply timed out", sent=True)
 
 
 class WatchedPool(ScriptedFleet):

@@ -120,7 +120,7 @@ def test_the_last_answer_is_the_one_before_the_silence() -> None:
 
 
 def test_an_old_master_that_falls_silent_again_as_a_replica_did_not_stop_later() -> None:
-    """A replica that drops its old data for a full synchronisation may be silent for seconds."""
+    """A replica that drops its old data for a full synchronization may be silent for seconds."""
     again = (*BACK_AFTERWARDS.states[OLD], NodeState(17.0, False))
     assert stopped_s(replace(BACK_AFTERWARDS, states={**BACK_AFTERWARDS.states, OLD: again})) == 10.0
 

@@ -119,7 +119,7 @@ def test_where_the_module_cannot_be_started_nothing_is_left(local_tmp: Path) -> 
     [
         (SWITCHED, "switched: the master is 192.0.2.22:6379"),
         ({"outcome": "refused", "msg": "no quorum. Start them."}, "refused: no quorum. Start them."),
-        ({"msg": "MODULE FAILURE"}, "and how is not known: MODULE FAILURE"),
+        ({"msg": "MODULE FAILURE"}, "with an unknown outcome: MODULE FAILURE"),
     ],
     ids=["switched", "refused", "killed"],
 )
@@ -133,7 +133,7 @@ def test_of_a_run_on_another_host_the_beginning_and_the_end_are_told(result: dic
     started = Started(Failover, {}, work, transport="ssh", delegate_to=None, environment=None)
     started.run(inventory_hostname="sentinel1")
     assert started.terminal.lines == [
-        "The run is on sentinel1. Its steps cannot be shown before it has ended.",
+        "The run is on sentinel1. Its steps are shown when it has finished.",
         f"The run on sentinel1 has ended, {end}",
     ]
     assert environments == [None], "a file of the controller is of no use there"
@@ -188,7 +188,9 @@ def test_each_move_of_a_drain_is_told_when_it_has_ended() -> None:
 
 
 @pytest.mark.parametrize(
-    ("result", "end"), [({"msg": "2 of 3 moved"}, "2 of 3 moved"), ({}, "and how is not known")], ids=["told", "killed"]
+    ("result", "end"),
+    [({"msg": "2 of 3 moved"}, "2 of 3 moved"), ({}, "with an unknown outcome")],
+    ids=["told", "killed"],
 )
 def test_the_end_of_a_drain_on_another_host_is_told(result: dict[str, Any], end: str) -> None:
     started = Started(Drain, {}, lambda _task: result, transport="ssh")

@@ -71,7 +71,7 @@ def test_a_wait_says_what_it_waits_for() -> None:
 
 def test_an_entry_without_words_of_its_own_has_those_of_its_kind() -> None:
     line = MoveFormatter().line(said(4000, EntryKind.SETTLED, "settle", str(R)))
-    assert line == f"    4.000 s  settle      everybody follows {R}"
+    assert line == f"    4.000 s  settle      every replica follows {R}"
 
 
 def test_what_sentinels_publish_and_what_is_told_in_sum_has_no_line() -> None:
@@ -141,7 +141,7 @@ def test_a_silent_run_is_said_to_be_at_work(tmp_path: Path, monkeypatch: pytest.
         telling.poll()
         shown.append(len(lines))
         now_s += 0.25
-    assert lines[1] == "      3.0 s  fence       still at work"
+    assert lines[1] == "      3.0 s  fence       still running"
     assert (len(lines) - 1) == int(39 * 0.25 / LONGEST_SILENCE_S)
 
 
@@ -152,7 +152,7 @@ def test_before_the_first_entry_it_says_where_the_work_is(monkeypatch: pytest.Mo
     telling = ProgressPrinter(lines.append, "sentinel1", None, MoveFormatter())
     now_s += LONGEST_SILENCE_S
     telling.poll()
-    assert lines == ["      2.5 s  at work on sentinel1"]
+    assert lines == ["      2.5 s  running on sentinel1"]
 
 
 @pytest.mark.parametrize("content", ["no json\n", "[]\n", "{}\n", None])
@@ -164,4 +164,4 @@ def test_a_file_that_cannot_be_read_is_told_once_and_fails_nothing(tmp_path: Pat
     with ProgressPrinter(lines.append, "localhost", path, MoveFormatter()) as telling:
         telling.poll()
     assert len(lines) == 1
-    assert lines[0].startswith("The steps cannot be shown while they are taken: ")
+    assert lines[0].startswith("Live progress cannot be shown: ")

@@ -72,7 +72,7 @@ def test_one_record_gives_verdict_report_history_and_artifacts():
         *("redis_ha.sentinel.move_back", "-e", "sentinels=s:26379", "-e", f"history_file={Path.cwd()}/moves.jsonl"),
         *("-e", '{"move_back_targets": {"a|b": "a:1"}}'),
     ]
-    assert f"way back  {command}" in ended["msg"]
+    assert f"failback  {command}" in ended["msg"]
     page = Path(ended["files"]["markdown"]).read_text()
     assert f"\n{command}\n" in page
     assert ended["ansible_stats"]["data"]["redis_ha_report"]["markdown"] == page

@@ -49,7 +49,7 @@ def options(playbook="failover", inventory=None, **extra):
 def refusal(playbook="failover", inventory=None, **extra):
     with pytest.raises(GuardError) as refused:
         admitted(playbook, inventory, **extra)
-    assert str(refused.value).startswith("Nothing was asked of any server: ")
+    assert str(refused.value).startswith("No server was contacted: ")
     return f"{refused.value.code} {refused.value}"
 
 
@@ -112,7 +112,7 @@ def test_the_checks_follow_the_move():
         ({"confirm": "maybe"}, "option_invalid confirm='maybe': write true or false"),
         ({"promotion": "me"}, "option_invalid promotion='me': write one of auto, program, sentinel"),
         ({"tls": "maybe"}, "option_invalid tls='maybe': write true or false"),
-        ({"renamed_commands": "hidden"}, "option_invalid server: renamed_commands: write a mapping"),
+        ({"renamed_commands": "hidden"}, "option_invalid contacted: renamed_commands: write a mapping"),
         ({"min_sentinels": "two"}, "option_invalid min_sentinels='two': write a whole number"),
         ({"avoid": "a", "failover_avoid": "b"}, "option_invalid avoid and failover_avoid are one option"),
         (
@@ -128,7 +128,7 @@ def test_the_checks_follow_the_move():
         ({"redis_ha_avoid": "a"}, "name_unknown redis_ha_avoid is unknown"),
         (
             {"dry_run": "true"},
-            "option_unsupported dry_run does not keep this playbook from changing anything; use --check",
+            "option_unsupported dry_run does not make this playbook a dry run; use --check",
         ),
         ({"drain_hosts": "a"}, "option_unsupported drain_hosts is not an option of the playbook failover"),
         ({"drain_not_after": 5}, "option_unsupported which has not_after and failover_not_after"),

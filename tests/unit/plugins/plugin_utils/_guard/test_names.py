@@ -184,6 +184,4 @@ def test_a_list_may_be_a_text(value: object, expected: tuple[str, ...]) -> None:
 
 def test_the_refusal_says_that_nothing_was_asked_and_what_to_do() -> None:
     said = refusal(["avoidd is unknown; did you mean avoid?"])
-    assert said.startswith(
-        "Nothing was asked of any server: avoidd is unknown; did you mean avoid? If a name belongs to"
-    )
+    assert said.startswith("No server was contacted: avoidd is unknown; did you mean avoid? If a name belongs to")

@@ -83,8 +83,8 @@ def test_a_certificate_that_cannot_be_used_is_named(tmp_path: Path) -> None:
     ("error", "said"),
     [
         (
-            LinkError("192.0.2.11:26379", "it does not answer in time"),
-            "192.0.2.11:26379: it does not answer in time. Check",
+            LinkError("192.0.2.11:26379", "the reply timed out"),
+            "192.0.2.11:26379: the reply timed out. Check",
         ),
         (ReplyError("192.0.2.11:26379", "NOPERM", "no permission"), "NOPERM no permission. Check this server"),
         (failure("sentinels_missing", "no Sentinel answers"), "no Sentinel answers"),

@@ -211,7 +211,7 @@ def test_an_old_result_has_a_report_too() -> None:
 
 
 @pytest.mark.parametrize("made", [pages(PLAIN).html, pages(PLAIN).markdown], ids=["html", "markdown"])
-def test_a_full_resynchronisation_after_a_loss_is_discarded_history(made: str) -> None:
+def test_a_full_resynchronization_after_a_loss_is_discarded_history(made: str) -> None:
     assert made.count("its own history was discarded") == 2
 
 

@@ -55,7 +55,7 @@ HEADLINES = {
     ),
     "plain": (
         "bad",
-        f"Acknowledged writes may be lost: {OLD} went on taking writes for 10.1 s after {NEW} had become the master, "
+        f"Acknowledged writes may be lost: {OLD} kept accepting writes for 10.1 s after {NEW} had become the master, "
         f"and all those writes are lost. orders was moved from {OLD} to {NEW}.",
     ),
     "coordinated": (
@@ -65,17 +65,17 @@ HEADLINES = {
     ),
     "joined": (
         "bad",
-        f"Acknowledged writes may be lost: {OLD} went on taking writes for 10.1 s after {NEW} had become the master, "
-        f"and all those writes are lost. orders was moved from {OLD} to {NEW} by a failover that somebody else had begun.",
+        f"Acknowledged writes may be lost: {OLD} kept accepting writes for 10.1 s after {NEW} had become the master, "
+        f"and all those writes are lost. orders was moved from {OLD} to {NEW} by a failover that this run did not start.",
     ),
     "incomplete": ("bad", f"orders was moved from {OLD} to {NEW}, and something is left to do."),
-    "aborted": ("attention", f"Moving orders from {OLD} to {NEW} was tried and given up; it was not moved."),
+    "aborted": ("attention", f"Moving orders from {OLD} to {NEW} was attempted and aborted; it was not moved."),
     "unheard": ("bad", f"orders was moved from {OLD} to {NEW}, and something is left to do."),
-    "rolled_back": ("attention", f"Moving orders from {OLD} to {NEW} was tried and given up; it was not moved."),
+    "rolled_back": ("attention", f"Moving orders from {OLD} to {NEW} was attempted and aborted; it was not moved."),
     "in_doubt": ("bad", "It is not known whether orders was moved. The move may still happen."),
     "planned": (
         "neutral",
-        f"Only planned, nothing was changed. A run would move orders from {OLD} to {NEW}; "
+        f"Dry run, nothing was changed. A run would move orders from {OLD} to {NEW}; "
         "the write pause would be about 15 ms.",
     ),
     "refused": (
@@ -86,7 +86,7 @@ HEADLINES = {
     "unchanged": ("neutral", f"There was nothing to do: orders was not moved, its master is {OLD}."),
     "repaired": (
         "neutral",
-        f"orders was not moved, its master is {OLD}. What an interrupted run had left was restored.",
+        f"orders was not moved, its master is {OLD}. The settings left by an interrupted run were restored.",
     ),
     "module_broke": ("bad", "It is not known whether orders was moved. The move may still happen."),
     "not_run": ("neutral", "No failover of orders was run."),
@@ -109,7 +109,7 @@ def test_shapes_differ_where_colours_do() -> None:
 def test_no_headline_praises_what_the_checks_afterwards_found_wrong() -> None:
     said = summary(SWITCHED, checks(), checks("replica_fit", "quorum"))
     assert said.tone == "attention"
-    assert said.headline.endswith("The checks afterwards found 2 problems.")
+    assert said.headline.endswith("The post-check found 2 problems.")
     assert [todo.remedy for todo in said.todos] == ["Fix quorum.", "Fix replica_fit."]
 
 
@@ -123,14 +123,14 @@ def test_a_check_that_was_waived_is_no_problem_and_is_counted_as_waived() -> Non
 def test_checks_afterwards_that_could_not_be_made_are_no_good_news() -> None:
     said = summary(SWITCHED, checks(), {"failed": True, "msg": "no Sentinel answers"})
     assert said.tone == "attention"
-    assert "could not be made" in said.headline
+    assert "could not run" in said.headline
     assert "no Sentinel answers" in said.todos[0].what
 
 
 def test_checks_afterwards_can_be_better_news_than_the_run() -> None:
     said = summary(INCOMPLETE, checks(), checks())
     assert (said.tone, said.word) == ("attention", "Incomplete")
-    assert said.headline.endswith("The checks afterwards found nothing wrong.")
+    assert said.headline.endswith("The post-check found nothing wrong.")
 
 
 def test_a_loss_is_said_first_and_in_red() -> None:
@@ -147,11 +147,11 @@ def test_a_loss_is_said_of_what_is_incomplete_too() -> None:
     assert said.headline.startswith("Acknowledged writes may be lost. orders was moved")
 
 
-def test_full_resynchronisations_are_discarded_history_where_a_healthy_master_was_left() -> None:
+def test_full_resynchronizations_are_discarded_history_where_a_healthy_master_was_left() -> None:
     assert summary(PLAIN).writes_discarded
     assert (
         fact(summary(PLAIN), "Replicas").explanation
-        == "2 full resynchronisations: writes that only they had were discarded"
+        == "2 full resynchronizations: writes that only they had were discarded"
     )
     assert not summary(SWITCHED).writes_discarded
     dead = {**PLAIN, "timeline": [], "replicas": [replica(OTHER, "full"), replica(OLD, following=False, excused=True)]}
@@ -174,15 +174,15 @@ def test_a_repair_without_a_fence_has_no_figure_for_writes() -> None:
         (plan(strategy="plain", expected_write_stop_ms=11000), "attention", "acknowledged writes may be lost"),
         (plan(action="finish"), "attention", "which finishes what an interrupted run began"),
         (no_plan("join"), "attention", "is in progress already"),
-        (no_plan("repair"), "neutral", "would restore what an interrupted run left"),
-        (no_plan("nothing", repairs=["x"]), "neutral", "would restore what an interrupted run left"),
+        (no_plan("repair"), "neutral", "would restore the settings left by an interrupted run"),
+        (no_plan("nothing", repairs=["x"]), "neutral", "would restore the settings left by an interrupted run"),
     ],
 )
 def test_plans(the_plan: dict[str, Any], tone: str, said: str) -> None:
     planned = summary({**PLANNED, "plan": the_plan})
     assert planned.tone == tone
     assert said in planned.headline
-    assert planned.headline.startswith("Only planned, nothing was changed.")
+    assert planned.headline.startswith("Dry run, nothing was changed.")
 
 
 def test_several_reasons_are_counted_and_all_listed() -> None:
@@ -194,12 +194,12 @@ def test_several_reasons_are_counted_and_all_listed() -> None:
 
 def test_a_refusal_after_a_repair_is_not_nothing() -> None:
     said = summary({**REFUSED, "repaired": ["put back on x: replica-priority 100"]})
-    assert said.headline == "orders was not moved. Only what an interrupted run had left was restored."
+    assert said.headline == "orders was not moved. Only the settings left by an interrupted run were restored."
 
 
 def test_where_nothing_was_run_the_checks_before_say_why() -> None:
     said = summary(NOT_RUN, checks("quorum"), master_name="orders")
-    assert said.headline == "orders was not touched: the checks before found 1 problem."
+    assert said.headline == "orders was not touched: the pre-check found 1 problem."
     assert [todo.remedy for todo in said.todos] == ["Fix quorum."]
     vetoed = summary(NOT_RUN, checks(), master_name="orders", failure="the freeze has begun")
     assert vetoed.headline == "orders was not touched: the freeze has begun."
@@ -209,7 +209,7 @@ def test_what_the_role_failover_makes_of_checks_that_fail_before() -> None:
     told = "orders is not ready for a switchover: 1 of 6 checks failed. quorum: Fix quorum."
     stopped = {**REFUSED, "error": "precheck_failed", "msg": told, "seen": {}, "remedy": "Fix what has failed."}
     said = summary(stopped, checks("quorum"), failure=told)
-    assert said.headline == "orders was not moved; nothing was tried: the checks before found 1 problem."
+    assert said.headline == "orders was not moved; nothing was tried: the pre-check found 1 problem."
     assert said.why == ""
     assert [todo.remedy for todo in said.todos] == ["Fix quorum.", "Fix what has failed."]
 
@@ -227,19 +227,19 @@ def test_what_the_role_failover_makes_of_checks_that_fail_afterwards() -> None:
     told = "2 checks failed: one, and the other"
     unsettled = {**INCOMPLETE, "error": "postcheck_failed", "msg": told, "remedy": "Run the checks again."}
     said = summary(unsettled, checks(), checks("quorum"), failure=told)
-    assert said.headline.endswith("and something is left to do. The checks afterwards found 1 problem.")
+    assert said.headline.endswith("and something is left to do. The post-check found 1 problem.")
     assert [(todo.what, todo.remedy) for todo in said.todos] == [
         ("quorum was looked at", "Fix quorum."),
         ("", "Run the checks again."),
     ]
     unchanged = summary(UNCHANGED, checks(), checks("quorum"), failure=told)
-    assert unchanged.headline.endswith("The checks afterwards found 1 problem.")
+    assert unchanged.headline.endswith("The post-check found 1 problem.")
 
 
 def test_what_fails_around_a_good_run_is_said() -> None:
     said = summary(SWITCHED, failure="the monitoring could not be told")
     assert said.tone == "attention"
-    assert said.headline.endswith("A task around the move failed.")
+    assert said.headline.endswith("A hook task failed.")
     assert said.why == "the monitoring could not be told"
 
 
@@ -253,7 +253,7 @@ def test_the_master_after() -> None:
 
 def test_why_and_what_to_do() -> None:
     aborted = summary(ABORTED)
-    assert aborted.why == f"not caught up within 1000 ms: {OTHER}: it does not answer in time."
+    assert aborted.why == f"not caught up within 1000 ms: {OTHER}: the reply timed out."
     assert aborted.todos[0].remedy.startswith("Nothing was moved")
     incomplete = summary(INCOMPLETE)
     assert "left to do" in incomplete.todos[0].what
@@ -306,7 +306,7 @@ def test_a_replica_that_was_down_before_is_not_passed_over() -> None:
     told = fact(summary(down), "Replicas")
     assert (told.value, told.explanation, told.tone) == (
         "1 of 2 follow",
-        "1 partial resynchronisation, 1 down before",
+        "1 partial resynchronization, 1 down before",
         "attention",
     )
 

@@ -294,7 +294,7 @@ def test_messages_of_a_fenced_switch_in_their_order() -> None:
         "this run → master before: CONFIG REWRITE, CLIENT KILL",
         "master before → clients: connections closed",
         "this run → replica: CONFIG SET replica-priority: as it was",
-        "master after: everybody follows it",
+        "master after: every replica follows it",
     ]
 
 
@@ -308,7 +308,10 @@ def test_a_failover_that_was_given_up() -> None:
     told = lines(ROLLED_BACK_RUN)
     assert any(line.startswith("Sentinel, leads → this run: refused: ") for line in told)
     assert told[-2] == "this run → master before: REPLICAOF NO ONE: the master again"
-    assert lines(ABORTED)[-2:] == ["this run → master before: CLIENT UNPAUSE", "master before → clients: writes go on"]
+    assert lines(ABORTED)[-2:] == [
+        "this run → master before: CLIENT UNPAUSE",
+        "master before → clients: writes continue",
+    ]
 
 
 def test_sentinels_that_demote_the_old_master_themselves() -> None:

@@ -84,7 +84,7 @@ def test_a_plan_without_a_new_master_says_what_would_be_done() -> None:
     rows = [{"name": "a", "action": "join"}, {"name": "b", "action": "repair"}]
     assert drain_lines(result(joined, repaired, plan=rows))[1:3] == [
         f"a  {A}:6379 -> wait for the failover in progress",
-        f"b  {A}:6379 -> restore what was left",
+        f"b  {A}:6379 -> restore leftover settings",
     ]
 
 
@@ -141,14 +141,14 @@ RUN_AGAIN = "Run it again: the run finishes what was begun, and moves the rest."
             PLANNED,
             MOVED,
             PLANNED,
-            "These masters are still, or again, on the hosts to leave: a. Check with topology_info and run again.",
+            "These masters are still, or again, on the hosts to drain: a. Check with topology_info and run again.",
         ),
         # Sentinel has moved it back, and no replica is left that could take over.
         (
             PLANNED,
             MOVED,
             result(master("a", "refused"), error="masters_left"),
-            "These masters are still, or again, on the hosts to leave: a. Check with topology_info and run again.",
+            "These masters are still, or again, on the hosts to drain: a. Check with topology_info and run again.",
         ),
         # A master on another host that cannot be moved now is in nobody's way.
         (PLANNED, MOVED, result(master("a", "refused", old_master=f"{B}:6379"), error="masters_left"), ""),

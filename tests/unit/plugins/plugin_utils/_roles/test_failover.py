@@ -242,7 +242,7 @@ def test_nothing_is_put_back_where_the_master_cannot_be_named() -> None:
 def test_a_way_back_that_is_masked_is_not_shown() -> None:
     found = run(move={**SWITCHED, "way_back": f"ansible localhost -a target={MASK}"})["result"]
     assert found["way_back"] is None
-    assert "way back" in found["notes"][-1]
+    assert "failback" in found["notes"][-1]
     assert run(move={**SWITCHED, "way_back": "ansible"})["result"]["way_back"] == "ansible"
 
 
@@ -487,9 +487,9 @@ def test_the_headline_comes_first_and_loss_before_all_else() -> None:
         "It was moved.",
         "loss      NOT RULED OUT: plain loses writes",
         "writes    paused for 12 ms",
-        "when      started 2026-10-05T03:12:45Z, fenced 2026-10-05T03:12:46Z",
+        "when      started 2026-10-05T03:12:45Z, writes paused 2026-10-05T03:12:46Z",
         "note      look here",
-        "way back  ansible-playbook redis_ha.sentinel.failover -e target=192.0.2.21:6379",
+        "failback  ansible-playbook redis_ha.sentinel.failover -e target=192.0.2.21:6379",
         "report    /r.html",
     ]
     assert failover_lines(result, "mymaster", "", {})[0] == f"mymaster: switched: {OLD_TEXT} to {NEW_TEXT}"

@@ -83,7 +83,7 @@ LINE = json.dumps(MOVE)
 def test_a_line_that_is_no_move_is_named_and_the_others_are_shown(line: str) -> None:
     *shown, warning = table(f"{LINE}\n{line}\n{LINE}\n")
     assert shown == table(f"{LINE}\n{LINE}")
-    assert warning == "Warning: line 2 is torn, or no record of a move. The table may lack a move."
+    assert warning == "Warning: line 2 is truncated, or not a record of a move. The table may lack a move."
 
 
 def test_a_record_right_behind_a_torn_one_is_found_wherever_that_was_cut() -> None:

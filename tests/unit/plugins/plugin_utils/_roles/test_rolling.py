@@ -160,7 +160,7 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
     ),
     "every replica would be away": (
         asked({"shop": master(6379, (1, 2))}),
-        "redis-1 cannot be taken down: 0 replicas of shop in sync would be left, and 1 is wanted (rolling_min_replicas)",
+        "redis-1 cannot be taken down: 0 replicas of shop in sync would be left, and 1 is required (rolling_min_replicas)",
     ),
     "the other replica is not in sync": (
         asked({"shop": master(6379, (1, 2, 3), state="link_down")}),
@@ -185,7 +185,7 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
     "a file of something else": (asked(MIXED, state="[]"), "was not written by this role"),
     "a file that another user owns": (
         asked(MIXED, state="unreadable"),
-        "The state file exists and cannot be read, so nobody knows what is done already.",
+        "The state file exists and cannot be read, so the finished hosts are not known.",
     ),
     "two hosts with one address": (
         asked(MIXED, hosts={**HOSTS, "cache-2": ["192.0.2.2", "cache-2"]}),
@@ -295,13 +295,13 @@ def test_where_only_the_masters_are_left_to_be_given_back_no_host_is_maintained_
 
 def test_a_file_of_other_hosts_that_is_not_done_is_refused() -> None:
     found = plan(asked(MIXED, state=state([], ["db-1", "db-2"])))
-    assert f"of a maintenance of db-1, db-2 that was begun at {NOW}" in found["refusal"]
+    assert f"a maintenance of db-1, db-2 that was begun at {NOW}" in found["refusal"]
 
 
 def test_a_file_of_another_maintenance_that_is_not_done_is_refused() -> None:
     found = plan(asked(MIXED, maintenance="reboot", state=state(["redis-3"])))
     assert found["refusal"] == (
-        f"The file rolling_state_file is of a maintenance of {', '.join(HOSTS)} that was begun at {NOW} with rolling_maintenance_tasks=restart "
+        f"rolling_state_file belongs to a maintenance of {', '.join(HOSTS)} that was begun at {NOW} with rolling_maintenance_tasks=restart "
         "and is not done. Finish it, name another file, or remove this one. Nothing was done."
     )
     assert plan(asked(MIXED, maintenance="reboot"))["state"]["maintenance"] == "reboot"
@@ -596,10 +596,7 @@ def test_the_state_file_is_understood_where_ansible_has_made_a_dictionary_of_its
 
 def test_an_old_state_file_needs_a_word_and_an_empty_one_is_named():
     half = {"state": state(["redis-3"]), "now": "2027-04-05T02:00:00Z"}
-    assert (
-        "last worked on 182 days ago. To go on with it, set rolling_resume=true"
-        in plan(asked(MIXED, **half))["refusal"]
-    )
+    assert "last worked on 182 days ago. To resume it, set rolling_resume=true" in plan(asked(MIXED, **half))["refusal"]
     assert plan(asked(MIXED, **half, resume=True))["order"]
     assert (
         plan(asked(MIXED, state="\n", has_state_file=True))["lines"][0]
