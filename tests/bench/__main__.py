@@ -16,7 +16,7 @@ from pathlib import Path
 
 from bench import clients_haproxy
 from bench.busy import busy
-from bench.cases import BASELINE, CASES, schedule
+from bench.cases import CASES, schedule
 from bench.measure import Move, collections_folder, moves, session
 from bench.report import BEGIN, END, Record, aims, filled_in, tables
 from lab import LabError
@@ -51,7 +51,8 @@ def _measure(options: argparse.Namespace, command: Sequence[str]) -> Record:
         for case in CASES
         if case.name in options.cases
     ]
-    turns = schedule(cases)
+    has_baseline = options.baseline is not None
+    turns = [turn for turn in schedule(cases) if has_baseline or not turn.baseline]
     options.out.parent.mkdir(parents=True, exist_ok=True)
     made: list[Move] = []
     with (
@@ -66,7 +67,7 @@ def _measure(options: argparse.Namespace, command: Sequence[str]) -> Record:
             what = move.turn.case.name + " (baseline)" * move.turn.baseline
             said = move.failure or f"{1000 * (move.pause_s or 0):.1f} ms, {move.lost} lost"
             print(f"[{len(made)}/{len(turns)}] {what}: {said}", file=sys.stderr, flush=True)
-        record = Record(session(version, command), baseline_version, made)
+        record = Record(session(version, command), baseline_version if has_baseline else "", made)
         return _with_haproxy(record, options.runs or _HAPROXY_MOVES) if _HAPROXY in options.cases else record
 
 
@@ -101,10 +102,8 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("--server", help="for all cases but haproxy (each has its own)")
     parser.add_argument("--load", type=int, default=0, help="processes that keep the machine busy meanwhile (0)")
     parser.add_argument("--commit", help="measure the plugins of this commit (the working tree)")
-    parser.add_argument(
-        "--baseline", default=BASELINE, help="compare with this commit; if empty, with the working tree (%(default)s)"
-    )
-    parser.add_argument("--page", type=Path, help="write the tables into this page")
+    parser.add_argument("--baseline", help="compare with this commit; if empty, with the working tree (no comparison)")
+    parser.add_argument("--page", type=Path, help="write the tables into this page, without the baseline")
     parser.add_argument(
         "--out", type=Path, default=Path(".cache/bench.jsonl"), help="a line for each move (%(default)s)"
     )

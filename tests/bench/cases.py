@@ -8,8 +8,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-BASELINE = "1d81442"
-"""The commit against which the ratios are taken."""
 IDLE_CLIENTS, BLOCKED_CLIENTS = 5000, 500
 
 
@@ -22,7 +20,7 @@ class Case:
         title: What the page calls it.
         runs: How many moves are made of it, with each version of the collection.
         strategy: One of `strategies.STRATEGIES`.
-        compared: Whether the baseline is measured, too.
+        compared: Whether the baseline is measured, too, if the run has one.
         round_trip_ms: The round trip of a proxy between the module and the servers; `None` for no proxy.
         idle_clients: How many further clients are connected to the old master.
         blocked_clients: How many further clients wait there in `BLPOP`.

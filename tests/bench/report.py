@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 import statistics
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from bench.cases import CASES
@@ -18,7 +18,7 @@ from bench.tables import markdown, seconds
 
 BEGIN, END = "<!-- make bench writes from here -->", "<!-- to here -->"
 _LIMITS = {"proxy-0": 0.6, "proxy-10": 0.65, "cluster": 0.4, "module": 1.1}
-"""The ratios that the project has set itself."""
+"""The ratios that the project has set itself. All but that of the cluster are meant against commit 1d81442."""
 
 
 @dataclass(frozen=True)
@@ -27,7 +27,7 @@ class Record:
 
     Attributes:
         session: The machine, the version and the command.
-        baseline: The name of the version with which it is compared.
+        baseline: The name of the version with which it is compared; empty if there is none.
         haproxy_s: The pause of an application behind HAProxy, for each move; infinite if it never wrote again.
         haproxy_failure: Why that could not be measured.
     """
@@ -73,12 +73,13 @@ def tables(record: Record) -> str:
 
 
 def filled_in(page: str, record: Record) -> str:
-    """Return the page with new tables between its two marks.
+    """Return the page with new tables between its two marks. The page describes one version, so the baseline is left out.
 
     Raises:
         ValueError: The page lacks a mark.
     """
-    return f"{page[: page.index(BEGIN)]}{BEGIN}\n\n{tables(record)}\n\n{page[page.index(END) :]}"
+    own = replace(record, baseline="", moves=[move for move in record.moves if not move.turn.baseline])
+    return f"{page[: page.index(BEGIN)]}{BEGIN}\n\n{tables(own)}\n\n{page[page.index(END) :]}"
 
 
 def aims(record: Record) -> list[str]:
@@ -99,9 +100,8 @@ def aims(record: Record) -> list[str]:
 
 def _circumstances(record: Record) -> str:
     return (
-        "Measured with `{command}` at commit {version}, on {cores} cores of {processor} ({system}, Python {python}, redis-py {redis_py}). "
-        "The baseline is commit {baseline}."
-    ).format(**record.session, baseline=record.baseline)
+        "Measured with `{command}` at commit {version}, on {cores} cores of {processor} ({system}, Python {python}, redis-py {redis_py})."
+    ).format(**record.session) + (f" The baseline is commit {record.baseline}." if record.baseline else "")
 
 
 def _section(title: str, *blocks: Sequence[str]) -> list[str]:
@@ -120,7 +120,13 @@ def _pauses(record: Record) -> list[str]:
         ]
         for case in sorted(cases, key=lambda case: -1 if case.round_trip_ms is None else case.round_trip_ms)
     ]
-    return markdown(("setting", *_HEAD, "pause of the baseline", "ratio"), rows, left=2) if rows else []
+    return _compared(record, ("setting", *_HEAD, "pause of the baseline", "ratio"), rows, left=2)
+
+
+def _compared(record: Record, head: Sequence[str], rows: Sequence[Sequence[str]], left: int) -> list[str]:
+    """A table whose last two columns are about the baseline. Without one they are left out."""
+    end = None if record.baseline else -2
+    return markdown(head[:end], [row[:end] for row in rows], left=left) if rows else []
 
 
 def _haproxy(record: Record) -> list[str]:
@@ -177,7 +183,7 @@ def _costs(record: Record) -> list[str]:
         for title, name, figure, form in figures
         if record.of(name)
     ]
-    return markdown(("figure", "median", "baseline", "ratio"), rows, left=1) if rows else []
+    return _compared(record, ("figure", "median", "baseline", "ratio"), rows, left=1)
 
 
 def _ratio(value: float | None, base: float | None) -> float | None:

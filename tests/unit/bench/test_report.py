@@ -92,3 +92,9 @@ def test_only_the_tables_of_the_page_are_replaced() -> None:
     assert "cores of Z80" in second
     assert ("77.7 ms" in first, "77.7 ms" in second, "88.8 ms" in second) == (True, False, True)
     assert (second.partition(BEGIN)[0], second.partition(END)[2]) == (page.partition(BEGIN)[0], page.partition(END)[2])
+
+
+def test_the_page_compares_with_no_other_version():
+    page = filled_in(BEGIN + END, record(*moves("direct", 12), *moves("direct", 24, baseline=True)))
+    assert row(page, "no proxy") == ["server", "1", "12.0 ms", "12.0 ms", "0 of 500", "0", "0"]
+    assert "baseline" not in page
