@@ -446,7 +446,7 @@ def test_a_late_hello_and_an_operators_failover(word: str, preferred: Address) -
         world = rival_at(DEMOTED + 1, preferred, preferred)
         world.faults.append(Fault("stall", word, R if word == PROMOTE else L0, delay_s=delay_s, alone=word == PROMOTE))
         result = run(world)
-        assert result["outcome"] in ("switched", "incomplete"), (delay_s, result)
+        assert (result["outcome"], result["error"]) == ("switched", None), (delay_s, result)
         assert_never_split(world)
         assert named(world) == set(masters(world)), delay_s
         assert world.lost() == 0
@@ -734,8 +734,10 @@ def run_again_after_a_kill(number: int, preferred: Address = R) -> float:
     killed(world)
     world.advance(0.1)
     began_s = world.now_s
+    # The move was made, and only the other replica still has to follow.
+    only_restores = named(world) == set(masters(world)) == {R} and world.nodes[S].master == OM
     result = run(world, expected_master=OM) if masters(world) == [OM] else run(world)
-    assert result["outcome"] in ("switched", "unchanged"), (number, result)
+    assert result["outcome"] == ("unchanged" if only_restores else "switched"), (number, result)
     assert_truthful(world, result)
     assert named(world) == set(masters(world))
     assert not world.violations
