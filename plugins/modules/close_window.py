@@ -27,7 +27,7 @@ options:
       - C(title) is the title of the report, C(run_once) the variable of the role, and C(task_files) are its hooks.
       - C(results) are results of M(redis_ha.sentinel.drain), or results in the form of M(redis_ha.sentinel.failover).
       - C(failure) is a message, or the result of the task that has failed.
-      - C(summary) and C(postscript) stand before and after the count of moves. C(steps) are listed in the report.
+      - C(summary) and C(postscript) stand before and after the count of moves, and C(notes) at the end. C(steps) are listed in the report.
       - C(changed), C(has_plan) and C(is_unfinished) decide the outcome where the moves do not. With C(is_one_way) no failback is offered.
       - C(artifact) is exported as C(redis_ha_ROLE). C(lines) replace the lines for the terminal; C(has_shown_masters) shortens them.
       - With C(result), the report is the detailed one on one master. It shows the checks C(before) and C(after), and a C(drill). C(checks) are

@@ -39,6 +39,7 @@ class Window:
     failure: str = ""
     summary: str = ""
     postscript: str = ""
+    notes: tuple[str, ...] = ()
     steps: tuple[str, ...] = ()
     changed: bool | None = None
     has_plan: bool = False
@@ -102,6 +103,7 @@ def read_window(said: Result, master_name: str = "", check_mode: bool = False) -
         failure=failure_of(said.get("failure")),
         summary=str(said.get("summary") or ""),
         postscript=str(said.get("postscript") or ""),
+        notes=tuple(map(str, said.get("notes") or ())),
         steps=tuple(map(str, said.get("steps") or ())),
         changed=said.get("changed"),
         has_plan=bool(said.get("has_plan")),
@@ -148,6 +150,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
         _count(moves, window),
         *cost(moves, window.is_open_ended),
         window.postscript,
+        *(f"Note: {note.removesuffix('.')}." for note in window.notes),
     )
     return Verdict(window, _outcome(own, window), " ".join(filter(None, sentences)), tuple(earlier), tuple(own))
 
@@ -180,7 +183,8 @@ def _count(moves: Sequence[Move], window: Window) -> str:
     parts += [f"{number} {outcome.replace('_', ' ')}" for outcome, number in sorted(counts.items())]
     if not parts:
         return "No switchover was recorded." if window.failure else "No master was moved."
-    return f"{', '.join(parts)}."
+    # Beside a number of moves, "1 refused" is clear. Alone it needs its noun.
+    return f"{'' if moved or planned else 'Masters: '}{', '.join(parts)}."
 
 
 def history_of(verdict: Verdict, has_one_master: bool) -> list[Move]:

@@ -15,7 +15,7 @@ __cordon_window:
   run_once: "{{ cordon_run_once }}"
   failure: "{{ __cordon_failure }}"
   summary: "{{ '' if __cordon_failure else cordon_result.msg }}"
-  postscript: "{{ cordon_result.notes | default([]) | map('regex_replace', '^(.*?)[.]?$', 'Note: \\\\1.') | join(' ') }}"
+  notes: "{{ cordon_result.notes | default([]) }}"
   changed: "{{ cordon_result.changed | default(false) and not __cordon_guard.check_mode }}"
   has_plan: "{{ __cordon_servers | length > 0 }}"
   # Up to ansible-core 2.18, null survives only inside an expression.

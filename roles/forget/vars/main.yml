@@ -15,7 +15,7 @@ __forget_window:
   run_once: "{{ forget_run_once }}"
   failure: "{{ __forget_failure }}"
   summary: "{{ '' if __forget_failure else forget_result.msg }}"
-  postscript: "{{ forget_result.notes | default([]) | map('regex_replace', '^(.*?)[.]?$', 'Note: \\\\1.') | join(' ') }}"
+  notes: "{{ forget_result.notes | default([]) }}"
   changed: "{{ forget_result.changed | default(false) and not __forget_guard.check_mode }}"
   has_plan: "{{ __forget_servers | length > 0 }}"
   # Up to ansible-core 2.18, null survives only inside an expression.

@@ -60,6 +60,14 @@ def test_every_node_of_a_host_is_cordoned_and_that_is_on_record(
     assert (line["role"], line["outcome"], line["by"]) == ("cordon", "done", "operator")
 
 
+def test_the_notes_of_the_module_are_on_the_screen_and_in_the_report(deployment, workspace):
+    master = deployment.master("shop")
+    run = job(workspace, deployment, "cordon", cordon_hosts=master.host, master_name="shop")
+    assert run.succeeded, run.stdout
+    assert f"Note: {master.address} stays the master of shop" in run.stdout
+    assert "stays the master of shop" in Path(run.artifacts["redis_ha_cordon"]["report_files"]["markdown"]).read_text()
+
+
 @pytest.mark.exhaustive
 def test_the_cordon_of_one_master_is_lifted(deployment: Deployment, workspace: Workspace) -> None:
     for node in (node for name in ("shop", "mail") for node in deployment.nodes(name) if node.host == HOST):

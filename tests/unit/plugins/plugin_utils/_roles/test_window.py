@@ -43,7 +43,7 @@ PAUSE = "The longest write pause was 9.5 ms."
             f"1 move, 1 unknown. No acknowledged write was lost where the master was switched. {PAUSE}",
         ),
         ([move("x", outcome="planned", changed=True)], {"check_mode": True}, "planned", "1 move planned."),
-        ([move("x", outcome="planned", changed=True)], {"failure": "no"}, "refused", "1 not begun."),
+        ([move("x", outcome="planned", changed=True)], {"failure": "no"}, "refused", "Masters: 1 not begun."),
         ([], {"failure": "killed", "results": [{"rc": -9}]}, "stopped", "No switchover was recorded."),
         ([], {}, "unchanged", "No master was moved."),
         (
