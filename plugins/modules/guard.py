@@ -85,5 +85,5 @@ msg:
   description: The request in one line, or why it is refused.
   returned: when there is something to say
   type: str
-  sample: "mymaster: target any; away from no host; expected any"
+  sample: "Options for mymaster: target not set; avoid not set; expected_master not set"
 """

@@ -19,6 +19,7 @@ COLLECTION = "redis_ha.sentinel"
 _PLAIN = re.compile(r"[\w.:/@+,=~\[\]-]*")
 """Text that Ansible reads unchanged as the value of ``name=value``."""
 _TEMPLATE = re.compile(r"\{[{%#]")
+_MODULE_COMMAND = re.compile(rf" ?(ansible localhost -m {re.escape(COLLECTION)}\.\w+ -a '[^']*') ?")
 
 
 class Expression(str):
@@ -29,6 +30,11 @@ def module_command(module: str, options: Mapping[str, object]) -> str:
     """An ad-hoc call of a module of this collection."""
     words = " ".join(f"{name}={_ad_hoc(value)}" for name, value in options.items())
     return f"ansible localhost -m {COLLECTION}.{module} -a {shlex.quote(words)}"
+
+
+def split_at_commands(text: str) -> list[tuple[str, bool]]:
+    """The parts of a text, and for each whether :func:`module_command` has built it."""
+    return [(part, bool(number % 2)) for number, part in enumerate(_MODULE_COMMAND.split(text)) if part]
 
 
 def playbook_command(playbook: str, variables: Mapping[str, object], arguments: Sequence[str] = ()) -> str:

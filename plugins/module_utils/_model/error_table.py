@@ -484,7 +484,8 @@ SECTIONS = (
                 "Sentinels of one epoch report two masters, and will never agree.",
                 "Find the true master. Copy the other Sentinels' `sentinel.conf` for its settings, then follow `remedy`.",
                 "Sentinels that disagree within one epoch never converge. Check with topology_info which of these nodes is the master{hint}. On each"
-                " Sentinel that reports another node: SENTINEL REMOVE {name}. Only then, on each of them: SENTINEL MONITOR {name} with the address of the master, and"
+                " Sentinel that reports another node: SENTINEL REMOVE {name}."
+                " Only then, on each of them: SENTINEL MONITOR {name} with the address of the master, and"
                 " SENTINEL SET for its settings.",
             ),
             "joined_failover_unfinished": Row(

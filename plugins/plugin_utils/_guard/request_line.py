@@ -24,20 +24,17 @@ def understood(request: Mapping[str, Any], defaults: Mapping[str, Any]) -> str:
         request: The options that the run will use.
         defaults: The default of each option. An option with another value is named in the line, too.
     """
-    if "hosts" in request:
-        about, said = "drain", [f"away from {', '.join(listed(request['hosts'])) or 'no host'}"]
-    else:
-        about = str(request.get("master_name", ""))
-        said = [
-            f"target {request.get('target') or 'any'}",
-            f"away from {', '.join(listed(request.get('avoid'))) or 'no host'}",
-            f"expected {request.get('expected_master') or 'any'}",
-        ]
-    always = {"master_name", "target", "expected_master", "hosts" if "hosts" in request else "avoid"}
-    for name, value in request.items():
-        if name not in always and not name.endswith(NOT_OF_THE_REQUEST) and _text(value) != _text(defaults.get(name)):
-            said.append(f"{'preferably to' if name == 'prefer' else name} {_text(value)}")
-    return f"{about}: {'; '.join(said)}"
+    is_drain = "hosts" in request
+    always = ("hosts",) if is_drain else ("target", "avoid", "expected_master")
+    unusual = [
+        name
+        for name, value in request.items()
+        if name not in ("master_name", *always)
+        and not name.endswith(NOT_OF_THE_REQUEST)
+        and _text(value) != _text(defaults.get(name))
+    ]
+    said = "; ".join(f"{name} {_text(request.get(name)) or 'not set'}" for name in (*always, *unusual))
+    return f"Options for {'the drain' if is_drain else request.get('master_name', '')}: {said}"
 
 
 def _text(value: Any) -> str:

@@ -13,6 +13,8 @@ from typing import Any
 
 from .._common.text import address
 
+_RANKING = "by settings that match the master's, then replica-priority, version, and Sentinel's own order"
+
 
 def candidate_lines(planned: Mapping[str, Any], checks: Sequence[Mapping[str, str]]) -> list[str]:
     """The lines: which replica would be promoted, how long the write pause would be, and why each other replica would not be promoted."""
@@ -21,14 +23,17 @@ def candidate_lines(planned: Mapping[str, Any], checks: Sequence[Mapping[str, st
     for check in checks:
         words = check["detail"].split(" ", 2)
         if check["name"] == "replica" and len(words) == 3 and words[1] != chosen:
-            lines.append(f"{words[1]} was passed over: {_why_not(words[2])}")
+            lines.append(f"{words[1]} was passed over: {_why_not(words[2], bool(chosen))}")
     return lines + [f"note: {note}" for note in planned.get("notes") or ()]
 
 
-def _why_not(said: str) -> str:
+def _why_not(said: str, is_another_chosen: bool) -> str:
     if said.startswith("is not eligible: "):
         return said[len("is not eligible: ") :]
-    return f"it {said}; replicas are ranked by settings that match the master's, then replica-priority, the master's version, and Sentinel's own order"
+    if not is_another_chosen:
+        return f"the move is not possible, although it {said}"
+    reservations = said.partition("is eligible, but: ")[2]
+    return f"it is eligible, but ranks lower ({_RANKING})" + (f"; {reservations}" if reservations else "")
 
 
 def _write_stop(planned: Mapping[str, Any]) -> str:

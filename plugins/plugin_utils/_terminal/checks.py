@@ -12,6 +12,7 @@ import textwrap
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ...module_utils._model.command_line import split_at_commands
 from .table import table
 
 WIDTH = 110
@@ -27,7 +28,7 @@ def check_lines(checks: Sequence[Mapping[str, Any]], waivers: Iterable[str] = ()
     groups: dict[str, list[Mapping[str, Any]]] = {"failed": [], "waived": [], "warning": [], "fine": []}
     for check in checks:
         groups[_group(check, waived)].append(check)
-    lines = [line for group in _LABELS for check in groups[group] for line in _check(_LABELS[group], check)]
+    lines = _findings((label, check) for group, label in _LABELS.items() for check in groups[group])
     fine = list(dict.fromkeys(check["name"] for check in groups["fine"]))
     if fine:
         lines += _wrapped("ok", f"{len(fine)} checks" + (" passed" if is_brief else f": {', '.join(fine)}"))
@@ -43,12 +44,28 @@ def _group(check: Mapping[str, str], waived: set[str]) -> str:
     return "warning" if check["status"] == "warning" else "fine"
 
 
+def _findings(labelled: Iterable[tuple[str, Mapping[str, Any]]]) -> list[str]:
+    """Each finding with its remedy. One cause can fail many checks, so a remedy is not printed twice in a row."""
+    lines, last = [], ""
+    for label, check in labelled:
+        lines += _check(label, check)
+        if remedy := check["remedy"]:
+            lines += _remedy("as above." if remedy == last else remedy)
+            last = remedy
+    return lines
+
+
+def _remedy(text: str) -> list[str]:
+    """A command gets a line of its own, however long, so that it can be pasted."""
+    parts = split_at_commands(f"What to do: {text}")
+    return [line for part, is_command in parts for line in ([" " * 11 + part] if is_command else _wrapped("", part))]
+
+
 def _check(label: str, check: Mapping[str, Any]) -> list[str]:
     rows = check.get("differences")
     # The detail of such a check begins with the replica, and then says what the table says.
     detail = f"{check['detail'].partition(' ')[0]} differs from the master" if rows else check["detail"]
-    lines = _wrapped(label, f"{check['name']}: {detail}") + (_table(rows) if rows else [])
-    return lines + (_wrapped("", f"What to do: {check['remedy']}") if check["remedy"] else [])
+    return _wrapped(label, f"{check['name']}: {detail}") + (_table(rows) if rows else [])
 
 
 def _table(rows: Sequence[Mapping[str, str]]) -> list[str]:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ...module_utils._model.command_line import split_at_commands
 from .._common.host_match import host_part
 from .._common.results import Result
 from .clients import client_lines, read_clients
@@ -51,7 +52,8 @@ def master_lines(master: Result, action: str = "") -> list[str]:
     if master["outcome"] == "switched":
         return [f"{way}  {_write_stop_and_loss(master)}"]
     lines = [f"{master['name']}  {master['outcome'].upper()}  {_cause(master)}"]
-    return lines + ([f"  What to do: {master['remedy']}"] if master["remedy"] else [])
+    parts = split_at_commands(f"What to do: {master['remedy']}") if master["remedy"] else []
+    return lines + [f"{'    ' if is_command else '  '}{part}" for part, is_command in parts]
 
 
 def _cause(master: Result) -> str:

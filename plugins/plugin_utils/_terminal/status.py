@@ -49,13 +49,16 @@ def _row(name: str, row: Mapping[str, Any]) -> tuple[str, ...]:
 
 
 def _details(name: str, details: Mapping[str, Any]) -> list[str]:
-    plan = details["plan"] or {}
+    plan, refusal = details["plan"] or {}, details["refusal"] or ""
+    # The checks below show their remedies.
+    for check in details["checks"]:
+        refusal = refusal.removesuffix(f" {check['remedy']}")
     planned = {
         "outcome": "planned" if plan.get("action") == "move" else "",
         "new_master": plan.get("new_master"),
         "plan": plan,
         "notes": plan.get("notes"),
-        "msg": details["refusal"] or f"a run would {plan.get('action')} first",
+        "msg": refusal or f"a run would {plan.get('action')} first",
     }
     said = [*candidate_lines(planned, details["checks"]), *check_lines(details["checks"])]
     return [*topology_lines({name: details["topology"]}), *(f"  {line}" for line in said)]

@@ -20,7 +20,7 @@ def topology_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
     for name, view in masters.items():
         replicas = sum(1 for node in view["nodes"] if node["role"] == "replica")
         named = view["master"] or "not agreed on"
-        lines.append(f"{name}: master {named}, replicas {replicas}, Sentinels {len(view['sentinels'])}")
+        lines.append(f"{name}: master {named}, reachable replicas {replicas}, Sentinels {len(view['sentinels'])}")
         lines += table(
             ("NODE", "ROLE", "FOLLOWS", "LINK", "LAG BYTES", "PRIORITY", "VERSION", "USED MEMORY BYTES"),
             [_node(node) for node in view["nodes"]],

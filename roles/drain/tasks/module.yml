@@ -3,7 +3,7 @@
 
 ---
 # This task never fails. The role decides by the module's result what comes next, and reports a failure once, at the end.
-- name: "{{ (__drain_guard.check_mode or __drain_plan_only) | ternary('Plan the moves', 'Move the masters') }}"
+- name: "{{ (__drain_guard.check_mode or __drain_plan_only) | ternary(__drain_task | default('Plan the moves'), 'Move the masters') }}"
   redis_ha.sentinel.drain:
     hosts: "{{ __drain_options.hosts }}"
     avoid: "{{ __drain_options.avoid }}"

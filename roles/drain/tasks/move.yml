@@ -28,8 +28,9 @@
   ansible.builtin.import_tasks: module.yml
   vars:
     __drain_plan_only: true
+    __drain_task: Verify that the hosts have no master
 
-- name: Save the verification
+- name: Save the result of the verification
   redis_ha.sentinel.keep:
     value: "{{ __drain_module }}"
   register: __drain_after

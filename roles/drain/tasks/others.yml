@@ -7,6 +7,7 @@
   vars:
     __drain_plan_only: true
     __drain_all: true
+    __drain_task: List all masters on the hosts
 
 - name: Save the plan for all masters
   redis_ha.sentinel.keep:

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.limits import MOST_REPLICAS
 
-from lab import Deployment
+from lab import Deployment, broken
 from lab.adhoc import ad_hoc_command, read_results
 from lab.modules import run_module
 from lab.playbooks import Workspace
@@ -62,6 +62,25 @@ def test_healthy_masters_get_a_row_each_and_no_more(deployment: Deployment) -> N
         assert (master, in_sync, sentinels, status) == (deployment.master(name).address, "2 of 2", "3 of 3", "ok")
         assert promoted in [replica.address for replica in deployment.replicas(name)]
     assert len(output.splitlines()) <= len(NAMES) + 25, output
+
+
+def test_the_command_for_a_dead_master_is_printed_once_and_its_line_can_be_pasted():
+    with broken.patient_deployment() as sick, Workspace() as workspace:
+        state = broken.master_and_two_sentinels_are_dead(sick)
+        sentinels = ",".join(sick.sentinel_addresses)
+        sick.wait_for(
+            lambda: (
+                "recover" in run_module("status_info", sentinels=sentinels)["masters"]["mymaster"]["state"]["remedy"]
+            ),
+            30,
+            "the master to count as dead",
+        )
+        _code, output = workspace.type(f"ansible-playbook redis_ha.sentinel.status -e sentinels={sentinels}")
+        (line,) = [it for it in output.splitlines() if "redis_ha.sentinel.recover" in it]
+        code, output = workspace.type(line)
+        assert code == 0, output
+        assert broken.reported(sick.sentinels[0]) == state.master.address
+        assert broken.keys_of(state.master) == state.keys
 
 
 @pytest.mark.exhaustive

@@ -125,7 +125,7 @@ def test_a_bad_reply_is_refused_with_its_cause(case: str) -> None:
 def test_the_reply_to_the_login_has_a_deadline_too() -> None:
     with serving(lambda: drips(b"+")) as (address, _asked):
         options = {"sentinel_password": "secret-word", "connect_timeout": 0.5}
-        assert_refused(run_module("topology_info", sentinels=[address], master_name="mymaster", **options), "in time")
+        assert_refused(run_module("topology_info", sentinels=[address], master_name="mymaster", **options), "timed out")
 
 
 @pytest.mark.parametrize("case", ["a text drips", "a list of texts never ends"])

@@ -68,7 +68,7 @@ def test_guards_that_are_made_of_hostvars_hold(site, workspace, tmp_path):
     }
     given = extra(tmp_path, master_name="shop", **QUICK)
     status, output = play(workspace, "failover", inventory(workspace, tmp_path, **guards), given)
-    assert f"shop: target {host(wanted)}; away from {host(avoided)}; expected {wanted.address}" in output
+    assert f"shop: target {host(wanted)}; avoid {host(avoided)}; expected_master {wanted.address}" in output
     assert status == 2, output
     assert old.address in output, "the refusal names the real master"
     assert site.master("shop") is old

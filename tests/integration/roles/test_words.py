@@ -66,7 +66,7 @@ def test_a_pasted_list_of_hosts_is_left_by_playbook_and_drain(three_hosts, works
     run = workspace.run("failover.yml", given(three_hosts, avoid=f"{second}, {own}\r, 127.0.0.9", **QUICK))
     assert run.succeeded, run.stdout
     assert host(three_hosts.master()) == third
-    assert f"mymaster: target any; away from {second}, {own}, 127.0.0.9; expected any" in run.stdout
+    assert f"mymaster: target not set; avoid {second}, {own}, 127.0.0.9; expected_master not set" in run.stdout
     assert "no server of mymaster is on 127.0.0.9" in run.stdout
 
     hosts = f"{own}, {three_hosts.master().address} 127.0.0.9"
@@ -122,7 +122,7 @@ def test_a_value_that_ansible_has_cut_is_refused_with_a_way_to_quote_it(workspac
     status, output = workspace.type(f'{start} -e "avoid=one, two"')
     assert status != 0
     assert "Ansible has split a value of -e at a space, and 'two' belongs to no variable" in output
-    assert "away from one, two;" in workspace.type(f"{start} -e \"avoid='one, two'\"")[1]
+    assert "avoid one, two;" in workspace.type(f"{start} -e \"avoid='one, two'\"")[1]
 
 
 def test_a_data_node_among_the_sentinels_and_a_line_break_in_a_password_are_named(three_hosts):

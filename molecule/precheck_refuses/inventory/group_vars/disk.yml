@@ -34,11 +34,11 @@ states:
       FAILED known_sentinels: Sentinel {{ sentinels[0] }} does not reach Sentinel {{ sentinels[2] }} (s_down), which answers here
       What to do: {{ remedies.known_sentinels }}
       FAILED known_sentinels: Sentinel {{ sentinels[1] }} does not reach Sentinel {{ sentinels[2] }} (s_down), which answers here
-      What to do: {{ remedies.known_sentinels }}
+      What to do: as above.
       FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[0] }} (s_down), which answers here
-      What to do: {{ remedies.known_sentinels }}
+      What to do: as above.
       FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[1] }} (s_down), which answers here
-      What to do: {{ remedies.known_sentinels }}
+      What to do: as above.
   - name: the way from a replica's host to the master is closed
     broken:
       disk-3: "{{ dropped | format(peer=hostvars['disk-1'].address, only='-p tcp -m multiport --ports 6379') }} redis-cli CLIENT KILL TYPE master"

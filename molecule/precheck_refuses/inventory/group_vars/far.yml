@@ -35,11 +35,11 @@ states:
       FAILED known_sentinels: Sentinel {{ sentinels[0] }} does not reach Sentinel {{ sentinels[2] }} (s_down), which answers here
       What to do: {{ remedies.known_sentinels }}
       FAILED known_sentinels: Sentinel {{ sentinels[1] }} does not reach Sentinel {{ sentinels[2] }} (s_down), which answers here
-      What to do: {{ remedies.known_sentinels }}
+      What to do: as above.
       FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[0] }} (s_down), which answers here
-      What to do: {{ remedies.known_sentinels }}
+      What to do: as above.
       FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[1] }} (s_down), which answers here
-      What to do: {{ remedies.known_sentinels }}
+      What to do: as above.
       FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is required
       ({{ nodes[1] }}: Sentinel {{ sentinels[2] }} sees it down (s_down,slave);
       {{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave))

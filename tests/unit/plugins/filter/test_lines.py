@@ -56,7 +56,7 @@ def test_a_topology_is_two_tables_for_each_master() -> None:
         [master_node(), replica_node(R, link={"link_up": False}), unreachable(S, error="the reply timed out")],
     )
     lines = topology_lines({"mymaster": deployment_view(seen)})
-    assert lines[0] == f"mymaster: master {OM}, replicas 1, Sentinels 3"
+    assert lines[0] == f"mymaster: master {OM}, reachable replicas 1, Sentinels 3"
     header, *rows = lines[1:5]
     assert [row.split()[:4] for row in rows] == [
         [str(OM), "master", "-", "-"],
@@ -75,5 +75,5 @@ def test_a_master_on_which_nobody_agrees() -> None:
     seen = snapshot([sentinel_view(L0), sentinel_view(L1, current=R)])
     assert (
         topology_lines({"mymaster": deployment_view(seen)})[0]
-        == "mymaster: master not agreed on, replicas 2, Sentinels 2"
+        == "mymaster: master not agreed on, reachable replicas 2, Sentinels 2"
     )

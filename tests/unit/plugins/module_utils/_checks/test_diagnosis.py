@@ -40,7 +40,7 @@ SICK: dict[str, tuple[Snapshot, str]] = {
     ),
     "dead with two Sentinels": (
         dead_master(2),
-        f"{RECOVER} 'sentinels={L2} master_name=mymaster min_sentinels=1 accept_loss=true' First make sure",
+        f"{RECOVER} 'sentinels={L2} master_name=mymaster min_sentinels=1 accept_loss=true' Before that, make sure",
     ),
     "no replica is listed": (
         snapshot(views(master=SILENT, replicas=()), [unreachable(OM)]),

@@ -252,14 +252,19 @@ def test_unchecked_certificates_of_the_inventory_get_a_warning():
 
 def test_one_line_says_what_was_understood():
     defaults = options(master_name="mymaster")
-    assert understood(defaults, defaults) == "mymaster: target any; away from no host; expected any"
+    assert (
+        understood(defaults, defaults) == "Options for mymaster: target not set; avoid not set; expected_master not set"
+    )
     full = options(
         master_name="m", target="c:1", avoid="a b", expected_master="a:1", accept_loss="y", failover_timeout="9"
     )
-    assert understood(full, defaults) == "m: target c:1; away from a, b; expected a:1; accept_loss yes; timeout 9"
-    assert understood({**defaults, "prefer": ["a", "b"]}, defaults).endswith("; preferably to a, b")
+    assert (
+        understood(full, defaults)
+        == "Options for m: target c:1; avoid a, b; expected_master a:1; accept_loss yes; timeout 9"
+    )
+    assert understood({**defaults, "prefer": ["a", "b"]}, defaults).endswith("; prefer a, b")
     drain = options("drain", drain_hosts="b, a", drain_targets={"m": "c:1"})
-    assert understood(drain, options("drain", drain_hosts="a")) == "drain: away from b, a; targets m=c:1"
+    assert understood(drain, options("drain", drain_hosts="a")) == "Options for the drain: hosts b, a; targets m=c:1"
 
 
 def test_only_the_playbook_recover_minds_the_name_nodes():

@@ -24,7 +24,8 @@ def test_the_chosen_one_comes_first_then_why_not_each_other() -> None:
     }
     first, fit, unfit, note = candidate_lines(planned, CHECKS)
     assert first == "would be promoted: 192.0.2.22:6379; the write pause would be about 12 ms, 1100 ms at most"
-    assert fit.startswith("192.0.2.23:6379 was passed over: it is eligible, but: an older version; ")
+    assert fit.startswith("192.0.2.23:6379 was passed over: it is eligible, but ranks lower")
+    assert fit.endswith("; an older version")
     assert unfit == "192.0.2.24:6379 was passed over: priority 0"
     assert note == "note: look here"
 
@@ -33,4 +34,5 @@ def test_a_refusal_says_why_nobody_is_promoted() -> None:
     lines = candidate_lines({"outcome": "refused", "new_master": None, "msg": "no quorum"}, CHECKS)
     assert lines[0] == "no replica would be promoted: no quorum"
     assert len(lines) == 4
+    assert "ranks lower" not in " ".join(lines)
     assert candidate_lines({"outcome": "unchanged"}, [])[0] == "no replica would be promoted: nothing would be moved"
