@@ -21,7 +21,7 @@
 - name: Move every master back
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
-  run_once: true
+  run_once: "{{ move_back_run_once | redis_ha.sentinel.switch }}"
   vars:
     ansible_python_interpreter: "{{ move_back_python_interpreter }}"
   block:

@@ -20,6 +20,7 @@ __move_back_run:
   role: move_back
   title: Move back
   guard: "{{ __move_back_guard }}"
+  run_once: "{{ move_back_run_once }}"
 __move_back_window:
   results: "{{ move_back_result.results | default([]) }}"
   topology: "{{ __move_back_topology }}"

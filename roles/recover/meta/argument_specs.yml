@@ -73,6 +73,12 @@ argument_specs:
           - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
         type: str
         default: "localhost"
+      recover_run_once:
+        description:
+          - Whether the role runs once for all hosts of the play.
+          - Defaults to C(redis_ha_run_once). Set it to V(false) where each host of the play represents a separate deployment.
+        type: bool
+        default: true
       recover_python_interpreter:
         description:
           - Python interpreter for the modules. It needs redis-py.

@@ -22,7 +22,7 @@
 - name: Recover every master that needs it
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
-  run_once: true
+  run_once: "{{ recover_run_once | redis_ha.sentinel.switch }}"
   vars:
     ansible_python_interpreter: "{{ recover_python_interpreter }}"
   block:

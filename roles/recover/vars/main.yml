@@ -17,3 +17,4 @@ __recover_run:
   role: recover
   title: Recovery
   guard: "{{ __recover_guard }}"
+  run_once: "{{ recover_run_once }}"

@@ -68,3 +68,24 @@ def test_a_refusal_a_dry_run_and_a_missing_confirmation_change_nothing(
     assert planned.artifacts["redis_ha_recover"]["masters"][NAME]["outcome"] == "planned"
     assert "nobody can answer" in workspace.run("recover.yml", {**named, "confirm": True}).message
     assert replica.command("ROLE")[0] == "slave"
+
+
+@pytest.mark.parametrize("role", ["recover", "move_back"])
+def test_each_host_may_stand_for_a_deployment_of_its_own(role, workspace, tmp_path):
+    with patient_deployment(replicas=1, host=HOSTS) as one, patient_deployment(replicas=1, host=HOSTS) as two:
+        hosts = {}
+        for name, it in (("one", one), ("two", two)):
+            master, replica = it.nodes()
+            write(it, master, "key", [replica])
+            hosts[name] = {"redis_ha_sentinels": it.sentinel_addresses}
+            if role == "recover":
+                master.kill()
+            else:
+                hosts[name]["move_back_targets"] = {NAME: replica.address}
+        play = {"hosts": "all", "gather_facts": False, "roles": [f"redis_ha.sentinel.{role}"]}
+        (tmp_path / "play.yml").write_text(json.dumps([play]))
+        inventory = json.dumps({"all": {"hosts": hosts, "vars": {"redis_ha_run_once": False}}})
+        run = workspace.run("play.yml", {}, project=tmp_path, inventory=inventory)
+        assert run.succeeded, run.stdout
+        for it in (one, two):
+            assert {reported(sentinel) for sentinel in it.sentinels} == {it.nodes()[1].address}
