@@ -130,7 +130,7 @@
           - nothing_to_do.diff == dict(before=dict(master=master), after=dict(master=master))
           - rehearsed.stdout_lines | select('match', '- .*master.*' ~ master) | length == 1
           - rehearsed.stdout_lines | select('match', '[+] .*master.*' ~ target) | length == 1
-          - rehearsed.stdout is search('Only planned')
+          - rehearsed.stdout is search('Dry run')
           - rehearsed.stdout is search('failed=0')
           - reports.files | map(attribute='path') | map('splitext') | map('last') | sort == ['.html', '.md']
         fail_msg: "{{ rehearsed.stdout }}"

@@ -89,7 +89,7 @@
       register: refused
       failed_when: >-
         refused.outcome | default('') != 'refused' or refused.changed or refused.error != item.who ~ '_auth' or
-        refused.msg.split('; ') | sort != expected.split('; ') | sort
+        not refused.msg.endswith(ending) or refused.msg.removesuffix(ending).split('; ') | sort != each.split('; ') | sort
       when: deployment in item.where
       loop: "{{ cases }}"
       loop_control:
@@ -101,8 +101,8 @@
         noun: "{{ 'Sentinel ' if item.who == 'sentinel' else 'node ' }}"
         servers: "{{ sentinels if item.who == 'sentinel' else nodes }}"
         each: "{{ noun ~ servers | join(said ~ '; ' ~ noun) ~ said }}"
-        expected: >-
-          {{ each ~ ('' if each.endswith('?') else '.') ~ ' ' ~ (set_sentinel if item.who == 'sentinel' else set_node) }}
+        ending: >-
+          {{ ('' if each.endswith('?') else '.') ~ ' ' ~ (set_sentinel if item.who == 'sentinel' else set_node) }}
 
     - name: Name a user where Sentinel knows a password only
       redis_ha.sentinel.failover:
@@ -163,7 +163,7 @@
       register: misled_move
       failed_when: >-
         misled_move.outcome | default('') != 'refused' or misled_move.changed or misled_move.error != 'replication_login' or
-        not misled_move.msg.startswith(second ~ ' (the master) could not follow a new master, with its masteruser and masterauth (' ~ nodes[0] ~ ': ')
+        not misled_move.msg.startswith(second ~ ' (the master) would fail to log in to a new master with its masteruser and masterauth (' ~ nodes[0] ~ ': ')
       vars: *local
 
     - name: Check before a move
@@ -185,7 +185,7 @@
       vars:
         said: "it refuses the login: invalid username-password pair{{ '' if deployment == 'old' else ' or user is disabled' }}"
         expected: >-
-          {{ second }} (the master) could not follow a new master, with its masteruser and masterauth
+          {{ second }} (the master) would fail to log in to a new master with its masteruser and masterauth
           ({{ nodes[0] }}: {{ said }}; {{ nodes[2] }}: {{ said }})
 
     - name: Give it back

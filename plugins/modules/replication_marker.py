@@ -179,11 +179,14 @@ def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     result = {**found, "changed": True, "key": key, "replicas": rows, "error": None, "remedy": None}
     missing = [f"{row['host']}:{row['port']} ({row['detail']})" for row in rows if not row["arrived"]]
     if missing:
-        text = f"The key {key} did not arrive within {params['timeout']:g} s on {', '.join(missing)}"
-        return {
-            **result,
-            **_failed("marker_not_arrived", text, "Check the links of these replicas with wait_for_replicas."),
-        }
+        text = f"The key {key} was not seen within {params['timeout']:g} s on {', '.join(missing)}"
+        remedies = dict.fromkeys(
+            "Give the collection's user +get on this key (docs/permissions.md)."
+            if "NOPERM" in it
+            else "Check the links of these replicas with wait_for_replicas."
+            for it in missing
+        )
+        return {**result, **_failed("marker_not_arrived", text, " ".join(remedies))}
     return {**result, "arrived": True}
 
 

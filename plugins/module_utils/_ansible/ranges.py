@@ -44,4 +44,4 @@ def check_ranges(params: Mapping[str, Any]) -> None:
     for name, (least, most) in RANGES.items():
         value = params.get(name)
         if value is not None and not least <= value <= most:
-            raise invalid(f"{name}={value} is out of range: it must be from {least:g} to {most:g}")
+            raise invalid(f"{name}={value} is out of range: it must be from {least:g} to {most}")

@@ -22,7 +22,7 @@ from .deployment_state import DeploymentState, Situation, deployment_state
 from .eligibility import assess_replicas
 from .master import has_restarted_as_replica
 from .next_commands import failover_command, recover_command
-from .node_remedies import FIX_THE_DISK, has_own_writes, node_remedy
+from .node_remedies import FIX_THE_DISK, has_own_writes, node_remedy, save_before_demotion
 from .node_state import NodeState, node_state, why_cannot_save
 from .result import CRITICAL, OK, Check
 from .stuck_leader import stuck_leader_in
@@ -137,10 +137,10 @@ def _if_two_masters(snapshot: Snapshot, state: DeploymentState) -> str:
         epochs = {view.master.config_epoch for view in snapshot.monitoring_sentinels if view.master}
         is_split = len(state.reported) > 1 and len(epochs) == 1
         return f"Sentinels that disagree within one epoch never converge. {choose}" if is_split else choose
-    written = [it for it in others if it is not None and has_own_writes(snapshot, it)]
-    worst = (written or [it for it in others if it is not None])[0]
-    remedy = node_remedy(snapshot, NodeState(worst.address, Condition.SECOND_MASTER, ""))
-    return f"{remedy} {choose}" if written else remedy
+    if written := [it.address for it in others if it is not None and has_own_writes(snapshot, it)]:
+        return f"{save_before_demotion(written)} {choose}"
+    second = next(it for it in others if it is not None)
+    return node_remedy(snapshot, NodeState(second.address, Condition.SECOND_MASTER, ""))
 
 
 def _without_master(snapshot: Snapshot, state: DeploymentState, request: Request) -> str:

@@ -89,10 +89,12 @@ def described(differences: Sequence[Difference]) -> str:
 def as_check(replica: Address, differences: Sequence[Difference], status: Status, override: str = "") -> Check:
     """The check for differences of one replica that belong to one check. ``override`` says how to move all the same."""
     remedies = dict.fromkeys(it.remedy for it in differences[:MOST_NAMED])
+    # A setting can also be wrong on both nodes.
+    verb = "has a problem with" if all(it.master == it.replica for it in differences) else "differs in"
     return Check(
         differences[0].check,
         status,
-        f"{replica} differs in {described(differences)}",
+        f"{replica} {verb} {described(differences)}",
         " ".join([*remedies, override]).strip(),
         tuple(
             {"setting": it.setting, "master": it.master, "replica": it.replica, "consequence": it.consequence}

@@ -123,7 +123,7 @@ def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
     return [
         refusal(
             "foreign_node",
-            f"the Sentinels list nodes under {snapshot.master_name} (master {snapshot.master_address}{ours}) that belong to another deployment: "
+            f"the Sentinels list nodes under {snapshot.master_name} (master {snapshot.master_address}{ours}) that seem to belong to another deployment: "
             f"{'; '.join(details)}",
             "If the data of such a node matter, act now: Sentinel makes it a replica of our master, which empties it: a master 10 to 20 s after it was listed, "
             f"a replica after failover-timeout. Run redis_ha.sentinel.forget with master_name={snapshot.master_name} and the node in servers. It resets one "

@@ -8,11 +8,15 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from .._model.address import Address
 from .._model.condition import Condition
 from .._model.identity import holds_data, written_apart
 from .._model.snapshot import NodeView, Snapshot
 from .access import node_check
 from .node_state import SILENT, NodeState
+from .result import joined
 
 FIX_THE_DISK = "Fix its disk (its log has the error), and send it BGSAVE."
 _NO_LINK = "Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is blocked."
@@ -46,15 +50,21 @@ def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
                 "Leave it running: it may be the only master. The playbook status says what to do about the Sentinels."
             )
         if has_own_writes(snapshot, node):
-            return (
-                f"Sentinel makes it a replica within about 20 s, and then the writes that only {node.address} has are lost. If they may matter, stop"
-                " it now and save its data."
-            )
+            return save_before_demotion([node.address])
         return (
             f"Wait: Sentinel demotes {node.address} within about 20 s. It has no writes of its own, so nothing is lost."
         )
     master = snapshot.master_address
     return _REMEDIES.get(state.condition, "").format(master=f"{master.host} {master.port}" if master else "HOST PORT")
+
+
+def save_before_demotion(masters: Sequence[Address]) -> str:
+    """What to do about further masters that have writes of their own."""
+    which = f"each of {joined(masters)}" if masters[1:] else masters[0]
+    return (
+        f"Sentinel makes {which} a replica within about 20 s, and then the writes that only it has are lost. If they may matter, stop"
+        " it now and save its data."
+    )
 
 
 def has_own_writes(snapshot: Snapshot, second: NodeView) -> bool:

@@ -103,7 +103,7 @@ def _unlisted(context: CheckContext, entries: Mapping[Address, object]) -> list[
         finding(
             WARNING,
             f"{attached.address} is attached to the master, and no Sentinel lists it",
-            "If it is new, wait ten seconds. Otherwise it has replica-announced no: Sentinel could promote it, but does not show it.",
+            "If it is new, wait ten seconds. Otherwise it has replica-announced no: Sentinel could promote it, but does not list it.",
         )
         for attached in master.replication.attached
         # A program that only reads the stream of changes attaches with port 0.
@@ -132,7 +132,7 @@ def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]
                 "no unlisted replica that is behind could be promoted",
             )
         ]
-    return [hidden_check(behind, "may lack writes, and Sentinel could promote it although it does not show it")]
+    return [hidden_check(behind, "may lack writes, and Sentinel could promote it although SENTINEL REPLICAS omits it")]
 
 
 def hidden_check(replicas: Iterable[Eligibility], what: str) -> Check:

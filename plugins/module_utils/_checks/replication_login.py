@@ -71,10 +71,10 @@ def _login_check(snapshot: Snapshot, follower: Address, texts: Mapping[Address, 
     node = snapshot.node(follower)
     part = "the master" if snapshot.same(follower, snapshot.master_address) else "a replica"
     without = node is not None and node.master_auth_set is False
-    lacks = "it has no masterauth" if without else "with its masteruser and masterauth"
+    lacks = "because it has no masterauth" if without else "with its masteruser and masterauth"
     errors = "; ".join(f"{leader}: {text}" for leader, text in texts.items())
     return refusal(
         "replication_login",
-        f"{follower} ({part}) could not follow a new master, {lacks} ({errors})",
+        f"{follower} ({part}) would fail to log in to a new master {lacks} ({errors})",
         "CONFIG SET masterauth (and masteruser) to what a replica needs, on every node, the master too, and CONFIG REWRITE.",
     )

@@ -48,7 +48,7 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
             "replica-serve-stale-data",
             shown(serves[0]),
             shown(serves[1]),
-            "before Redis 7.0 a node with this setting at no refuses its replicas during the move, and they may need full synchronizations",
+            "before Redis 7.0 it must be yes on both, or the replicas may need a full sync after the move",
             " ".join(
                 f"On {it}, for the duration of the move: CONFIG SET replica-serve-stale-data yes." for it in strict
             ),

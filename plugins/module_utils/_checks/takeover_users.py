@@ -43,15 +43,17 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
     connections = pair.of_master.clients.by_user.get(name, 0) if pair.of_master.clients else 0
     user = shown(name)
     consequence = (
-        "its permissions might differ" if what in ("keys", "channels", "commands", "rules") else "it could not log in"
+        "that user might have other permissions"
+        if what in ("keys", "channels", "commands", "rules")
+        else "that user could not log in"
     )
     if what == "passwords":
-        consequence = "it could not log in with every password that the master takes"
+        consequence = "that user could not log in with every password that the master takes"
     weight = Weight.HARMFUL
     if not less:
-        weight, consequence = Weight.SLIGHT, "it would have more permissions than now"
+        weight, consequence = Weight.SLIGHT, "that user would have more permissions than now"
     elif connections:
-        weight, consequence = Weight.CRITICAL, f"{consequence}, and it is connected to the master"
+        weight, consequence = Weight.CRITICAL, f"{consequence}, and has connections to the master now"
     remedy = (
         f"On {pair.replica.address}: ACL SETUSER {user} reset, followed by the rules that ACL LIST shows for it on the master"
         if master != "missing"

@@ -275,7 +275,7 @@ SECTIONS = (
             "takeover_settings": Row("A limit of the replica is below the master's load.", _EQUALISE),
             "loss_not_accepted": Row(
                 "`strategy: plain` or `recover` would lose writes.",
-                "Use `strategy: fenced`, or set `accept_loss`.",
+                "With `failover`, use `strategy: fenced`. Or set `accept_loss`.",
             ),
             "master_not_down": Row(
                 "`strategy: plain` was asked for, and the master may be alive.",

@@ -30,7 +30,7 @@
     __drain_plan_only: true
     __drain_task: Verify that the hosts have no master
 
-- name: Save the result of the verification
+- name: Save the verification result
   redis_ha.sentinel.keep:
     value: "{{ __drain_module }}"
   register: __drain_after

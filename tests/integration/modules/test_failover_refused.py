@@ -231,7 +231,7 @@ def test_a_password_for_replication_that_was_never_tried() -> None:
             node.command("CONFIG", "SET", "masterauth", "of-yesterday")
             result = refused(passwords, redis_password="of-the-nodes", target=target.address)
             assert result["error"] == "replication_login"
-            assert f"{node.address} ({part}) could not follow a new master" in result["msg"]
+            assert f"{node.address} ({part}) would fail to log in to a new master" in result["msg"]
             assert f"({target.address}: " in result["msg"]
             assert not re.search("of-the-nodes|of-yesterday", str(result))
             node.command("CONFIG", "SET", "masterauth", "of-the-nodes")

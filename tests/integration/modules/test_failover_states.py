@@ -345,7 +345,7 @@ def test_redis_py_missing_and_too_old(tmp_path: Path) -> None:
     result = run_module("failover", master_name="mymaster", python=python, environment=environment)
     if sys.version_info < (3, 12):
         assert (result["error"], result["outcome"]) == ("library_too_old", "refused"), str(result)
-        assert "3.4.1 is too old, 3.5 is the oldest" in result["msg"]
+        assert "3.4.1 is too old, 3.5 or later" in result["msg"]
     else:
         # redis-py 3.4 needs distutils, which Python 3.12 no longer has. So it cannot be imported, and does not tell its version.
         assert (result["error"], result["outcome"]) == ("library_missing", "refused"), str(result)

@@ -384,7 +384,9 @@ def test_a_replica_cannot_log_in_to_the_master(sick: Deployment) -> None:
         assert {"replica", "fit_replicas", "replication_login"} <= wrong(result).keys()
         assert "it has no link to" in told(result, "replica")
         assert "masterauth" in told(result, "replica")
-        assert f"{replica.address} (a replica) could not follow a new master" in told(result, "replication_login")
+        assert f"{replica.address} (a replica) would fail to log in to a new master" in told(
+            result, "replication_login"
+        )
         result = look_at(sick, "after")
         assert wrong(result)["replica_follows"] == "critical"
         assert f"{replica.address} has no link to" in told(result, "replica_follows")
@@ -547,7 +549,9 @@ def test_the_master_could_not_follow_a_new_one(sick: Deployment) -> None:
         result = look_at(sick)
         assert wrong(result) == {"replication_login": "critical", "takeover_settings": "warning"}
         text = told(result, "replication_login")
-        assert f"{master.address} (the master) could not follow a new master, it has no masterauth" in text
+        assert (
+            f"{master.address} (the master) would fail to log in to a new master because it has no masterauth" in text
+        )
         assert "CONFIG SET masterauth" in text
 
 

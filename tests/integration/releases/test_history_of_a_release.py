@@ -33,7 +33,7 @@ def test_a_torn_line_hides_no_other_and_does_not_swallow_the_next(workspace: Wor
         ("unchanged", "ann"),
         ("switched", "ann"),
     ]
-    assert warning.startswith("Warning: line 3 is torn")
+    assert warning.startswith("Warning: line 3 is truncated")
 
 
 @pytest.mark.exhaustive

@@ -74,6 +74,8 @@ def test_the_result_of_a_marker_shows_which_replica_lacks_the_key(deployment: De
     assert {row["port"]: row["arrived"] for row in result["replicas"]} == {lacks.port: False, has.port: True}
     assert result["master"]["port"] == deployment.master().port
     assert deployment.master().command("EXISTS", result["key"])
+    assert "+get" in result["remedy"]
+    assert run_module("replication_marker", sentinels=deployment.sentinel_addresses, master_name="mymaster")["arrived"]
 
 
 def test_a_replica_that_has_not_come_in_time_is_named_with_what_to_do(
@@ -99,7 +101,8 @@ def test_a_replica_that_has_not_come_in_time_is_named_with_what_to_do(
         )
         told = " ".join(run.message.split())
         assert f"FAILED replica_in_sync: replica {away.address} does not answer (Connection refused)" in told
-        assert f"FAILED nodes_reachable: node {away.address}: Connection refused What to do: Start it" in told
+        assert f"FAILED nodes_reachable: node {away.address}: Connection refused What to do: as above" in told
+        assert told.count("What to do: Start it") == 1
     finally:
         away.start()
         deployment.wait_ready(60)

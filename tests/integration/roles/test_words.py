@@ -253,7 +253,7 @@ def test_each_option_that_a_playbook_does_not_follow_is_refused(workspace, playb
     run = workspace.run(f"{playbook}.yml", {**answers, **needed(playbook, fleet_role)}, inventory=DEPLOYMENTS)
     assert run.message.startswith("No server was contacted: "), run.message
     assert {
-        name for name in foreign if not re.search(rf"[:;?] {name} (is not an option|does not keep)", run.message)
+        name for name in foreign if not re.search(rf"[:;?] {name} (is not an option|does not make)", run.message)
     } == set()
 
 

@@ -37,7 +37,9 @@ def let_follow_anew(run: Run, plan: Plan, address: Address, master: Address) -> 
     try:
         now = replication(run, address, timeout_s=FAST_ANSWER_S)
     except ServerError as error:
-        run.note(f"{address} could not be told to follow {master} ({error.message}); Sentinel does it")
+        run.note(
+            f"{address} could not be told to follow {master} ({error.message}); Sentinel will reconfigure it later"
+        )
         return False
     if left_alone := not_to_follow(run, plan, master, {address: now}):
         run.note(f"{address} was not told to follow {master}: {left_alone[address]}")
@@ -57,7 +59,9 @@ def let_follow(run: Run, address: Address, before: Replication, master: Address)
         else:
             client.execute_once("REPLICAOF", master.host, master.port)
     except ServerError as error:
-        run.note(f"{address} could not be told to follow {master} ({error.message}); Sentinel does it")
+        run.note(
+            f"{address} could not be told to follow {master} ({error.message}); Sentinel will reconfigure it later"
+        )
         return
     save_role(run, address)
     run.timeline.add(EntryKind.FOLLOWING, address, f"{address} was told to follow {master}")

@@ -48,7 +48,9 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
         known = {address: it for address, it in before.items() if isinstance(it, Replication)}
         for address, it in before.items():
             if not isinstance(it, Replication):
-                run.note(f"{address} could not be told to follow {promotion.master} ({it.message}); Sentinel does it")
+                run.note(
+                    f"{address} could not be told to follow {promotion.master} ({it.message}); Sentinel will reconfigure it later"
+                )
         for address, text in not_to_follow(run, plan, promotion.master, known).items():
             run.note(f"{address} was not told to follow {promotion.master}: {text}")
             del known[address]

@@ -146,3 +146,11 @@ def test_a_path_with_a_blank_stays_one_option_of_the_command() -> None:
     found = diagnose(replace(dead_master(), connection={"ca_certs": "/my ca"}))
     assert found is not None
     assert found.remedy.endswith("""ca_certs={{ "L215IGNh" | b64decode | string }}'""")
+
+
+def test_every_further_master_with_writes_of_its_own_is_named_in_the_remedy():
+    second = SITUATIONS["split"][0].node(R)
+    third = replace(master_node(S), replication=second.replication, info=second.info)
+    found = diagnose(snapshot_with(second, third))
+    assert found.headline.startswith("3 nodes take writes")
+    assert f"each of {R}, {S} a replica" in found.remedy

@@ -28,7 +28,7 @@ TOOK_OVER = master_node(link={"replid": "b" * 40, "replid2": "a" * 40, "second_o
 
 
 SAVE_IT = (
-    "Sentinel makes it a replica within about 20 s, and then the writes that only 10.0.0.3:6379 has are lost. If they may matter, stop it now and"
+    "Sentinel makes 10.0.0.3:6379 a replica within about 20 s, and then the writes that only it has are lost. If they may matter, stop it now and"
     " save its data."
 )
 

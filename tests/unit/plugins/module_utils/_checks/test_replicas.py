@@ -55,7 +55,7 @@ CASES = [
         ),
         "warning",
         ("10.0.0.9:6379 is attached to the master, and no Sentinel lists it",),
-        "If it is new, wait ten seconds. Otherwise it has replica-announced no: Sentinel could promote it, but does not show it.",
+        "If it is new, wait ten seconds. Otherwise it has replica-announced no: Sentinel could promote it, but does not list it.",
     ),
     Case(
         "a program that reads the stream of changes is no replica",
@@ -77,7 +77,7 @@ CASES = [
         ),
         "critical",
         (
-            "10.0.0.9:6379 may lack writes, and Sentinel could promote it although it does not show it (it cannot be queried: Connection refused)",
+            "10.0.0.9:6379 may lack writes, and Sentinel could promote it although SENTINEL REPLICAS omits it (it cannot be queried: Connection refused)",
         ),
     ),
     Case(

@@ -24,7 +24,7 @@ CASES = [
         before(logins={(OM, R): "it refuses the login: Authentication required.", (OM, S): "", (R, S): "", (S, R): ""}),
         "critical",
         (
-            "10.0.0.1:6379 (the master) could not follow a new master, it has no masterauth (10.0.0.2:6379: it refuses the login: Authentication "
+            "10.0.0.1:6379 (the master) would fail to log in to a new master because it has no masterauth (10.0.0.2:6379: it refuses the login: Authentication "
             "required.)",
         ),
         "CONFIG SET masterauth (and masteruser) to what a replica needs, on every node, the master too, and CONFIG REWRITE.",
@@ -38,7 +38,7 @@ CASES = [
         ),
         "critical",
         (
-            "10.0.0.3:6379 (a replica) could not follow a new master, with its masteruser and masterauth (10.0.0.2:6379: it refuses the login: invalid "
+            "10.0.0.3:6379 (a replica) would fail to log in to a new master with its masteruser and masterauth (10.0.0.2:6379: it refuses the login: invalid "
             "username-password pair or user is disabled.)",
         ),
     ),

@@ -114,7 +114,7 @@ CASES = [
         "the replicas have the same ACL users as the master",
         {"users": ["user app on #a"], "clients": APP},
         {},
-        "user app (master: on, replica: missing): it could not log in, and it is connected to the master",
+        "user app (master: on, replica: missing): that user could not log in, and has connections to the master now",
         f"On {R}: ACL SETUSER app reset, followed by the rules that ACL LIST shows for it on the master; then ACL SAVE or CONFIG REWRITE.",
     ),
     *cases(
