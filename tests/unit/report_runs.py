@@ -510,7 +510,7 @@ ROLLED_BACK_RUN = failed(
     "aborted",
     "trigger_refused",
     f"Sentinel {LEADER} refused the failover: NOGOODSLAVE No suitable replica to promote; {OLD} is the master again",
-    "Nothing was moved. Check the Sentinels with topology_info. A Sentinel that had begun a failover begins none by itself for twice failover-timeout.",
+    "Nothing was moved. Check the Sentinels with topology_info. After a failed failover, that Sentinel starts no automatic one for twice failover-timeout.",
     phase="trigger",
     timeline=(
         fenced(Script().begin(0.1, DISCOVER).begin(20.1, FENCE), 20.3)

@@ -118,9 +118,11 @@ def _health(result: Result, params: Result) -> str:
         for status in ("critical", "warning", "ok")
     }
     found = "; ".join(f"{status}: {_some(names[status])}" for status in ("critical", "warning") if names[status])
-    state = "healthy" if result["healthy"] else "not healthy"
     first = f"{result['state']['detail']}. " if result["state"]["detail"] else ""
-    return f"{first}{params['master_name']} is {state}; {found or _counted(len(names['ok']), 'check') + ' passed'}"
+    # Before a move, the fence of an interrupted run is only a warning. A master that refuses writes is not healthy all the same.
+    passed = "has no critical finding" if first else "is healthy"
+    state = passed if result["healthy"] else "is not healthy"
+    return f"{first}{params['master_name']} {state}; {found or _counted(len(names['ok']), 'check') + ' passed'}"
 
 
 def _brief_health(result: Result) -> dict[str, Any]:

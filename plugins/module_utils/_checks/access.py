@@ -20,6 +20,7 @@ from .spec import CheckSpec
 
 NONE_GIVEN = "no Sentinel was given, and this is the default address"
 IS_A_DATA_NODE = "this is a data node, not a Sentinel"
+IS_A_SENTINEL = "this is a Sentinel, not a data node"
 BREAKS_RFC_5280 = "Python 3.13 and later reject its certificate chain, which does not follow RFC 5280"
 EXPIRED = "its certificate has expired"
 NOT_YET_VALID = "its certificate is not valid yet"
@@ -81,6 +82,8 @@ def access_check(kind: str, address: Address, error: str, error_code: str) -> Ch
     """
     remedy = _UNREACHABLE_REMEDIES.get(error_code, _UNREACHABLE_REMEDIES["unreachable"])
     remedy = next((text for cause, text in _TLS_REMEDIES.items() if cause in error), remedy)
+    if _is_another_service(error):
+        remedy = "Another service seems to answer there: check the host, the port and address_map."
     if IS_A_DATA_NODE in error:
         remedy = "Name a Sentinel in sentinels, not a data node. A Sentinel usually listens on port 26379."
     if NONE_GIVEN in error:
@@ -101,6 +104,11 @@ def access_check(kind: str, address: Address, error: str, error_code: str) -> Ch
     )
 
 
+def _is_another_service(error: str) -> bool:
+    """Whether something answers, but not as the expected server does. The client begins every complaint about a reply with these words."""
+    return error.startswith("its reply ") or IS_A_SENTINEL in error
+
+
 def may_be_master(snapshot: Snapshot, address: Address) -> bool:
     """Whether a node that does not answer may be the master: the Sentinels report it, or do not report one master."""
     return snapshot.master_address is None or snapshot.same(address, snapshot.master_address)
@@ -113,6 +121,8 @@ def node_check(snapshot: Snapshot, address: Address, error: str, error_code: str
         return check
     if may_be_master(snapshot, address):
         return replace(check, remedy=f"{_REACH_IT} {DEAD_MASTER}")
+    if _is_another_service(error):
+        return check
     return replace(check, remedy=_REACH_IT if heard_by(snapshot, address) else _START_IT)
 
 

@@ -68,6 +68,9 @@ class Diagnosis(NamedTuple):
             f"master {server} " in self.headline and f"({error})" in self.headline
         ):
             return self.headline
+        first, stop, rest = text.partition(". ")
+        if self.headline.endswith(first):
+            return f"{self.headline}{stop}{rest}"
         return text if text.lower().startswith(self.headline.lower()) else f"{self.headline}; {text}"
 
 

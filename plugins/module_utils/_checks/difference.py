@@ -90,7 +90,7 @@ def as_check(replica: Address, differences: Sequence[Difference], status: Status
     """The check for differences of one replica that belong to one check. ``override`` says how to move all the same."""
     remedies = dict.fromkeys(it.remedy for it in differences[:MOST_NAMED])
     # A setting can also be wrong on both nodes.
-    verb = "has a problem with" if all(it.master == it.replica for it in differences) else "differs in"
+    verb = "has a problem with" if all(it.master == it.replica for it in differences) else "differs from the master in"
     return Check(
         differences[0].check,
         status,

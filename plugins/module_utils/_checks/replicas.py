@@ -141,6 +141,6 @@ def hidden_check(replicas: Iterable[Eligibility], what: str) -> Check:
     return refusal(
         "hidden_replica",
         "; ".join(f"{it.address} {what}" + (f" ({it.why_not})" if it.why_not else "") for it in listed),
-        "Sentinel lists a new replica within ten seconds: wait. If it does not, CONFIG SET replica-announced yes on the replica, and wait until every Sentinel "
-        "lists it (at most ten seconds). Or CONFIG SET replica-priority 0 on it, so that Sentinel never promotes it, and wait ten seconds. Then run again.",
+        "Check that it is reachable. If Sentinel does not list it within ten seconds, send it CONFIG SET replica-announced yes, "
+        "or CONFIG SET replica-priority 0 so that it is never promoted. Then wait ten seconds, and run again.",
     )

@@ -59,7 +59,7 @@ class Listener:
             self._connection.read_response()
         except (redis_errors.RedisError, OSError) as error:
             self._connection.disconnect()
-            raise LinkError(str(self.address), f"it sends no events: {error}") from error
+            raise LinkError(str(self.address), f"subscribing to its events failed: {error}") from error
         self._bell, self._rung = socket.socketpair()
         self._selector = selectors.DefaultSelector()
         self._selector.register(self._connection._sock, selectors.EVENT_READ)

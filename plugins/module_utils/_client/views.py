@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from .._checks.access import IS_A_DATA_NODE
+from .._checks.access import IS_A_DATA_NODE, IS_A_SENTINEL
 from .._model.address import Address
 from .._model.errors import LinkError, ReplyError, ServerError
 from .._model.replies import (
@@ -195,7 +195,7 @@ def ask_node(client: Client) -> NodeView:
             raise reply
     info = parse_info(info_reply)
     if "sentinel_masters" in info:
-        raise LinkError(str(client.address), "this is a Sentinel, not a data node", sent=False)
+        raise LinkError(str(client.address), IS_A_SENTINEL, sent=False)
     return node_of(client.address, info, role)
 
 

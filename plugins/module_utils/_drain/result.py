@@ -118,7 +118,7 @@ def headline(counts: Mapping[str, int], hosts: Sequence[str]) -> str:
 
 
 def _failure(msg: str, failed: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
-    first = "; ".join(f"{master['name']}: {master['msg']}" for master in failed[:3])
+    first = " ".join(f"{master['name']}: {master['msg']}" for master in failed[:3])
     more = f" And {len(failed) - 3} more, see masters." if len(failed) > 3 else ""
     return {
         "failed": True,

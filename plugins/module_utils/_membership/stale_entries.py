@@ -228,7 +228,9 @@ def _refuse_servers_in_use(snapshot: Snapshot, selection: Selection) -> None:
     ]
     for address, what, remedy in in_use:
         if selection.names(snapshot, address) and snapshot.identity(address) not in spared:
-            raise failure("server_in_use", f"{address} {what}, and would be listed again at once", remedy=remedy)
+            raise failure(
+                "server_in_use", f"{address} {what}, so the Sentinels would rediscover it at once", remedy=remedy
+            )
 
 
 def _refuse_to_forget_more(plan: ResetPlan) -> None:

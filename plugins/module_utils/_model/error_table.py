@@ -379,7 +379,7 @@ SECTIONS = (
             "trigger_refused": Row(
                 "No Sentinel promoted the replica.",
                 "Check the Sentinels with `topology_info`.",
-                "Nothing was moved. Check the Sentinels with topology_info. A Sentinel that had begun a failover begins none by itself for twice"
+                "Nothing was moved. Check the Sentinels with topology_info. After a failed failover, that Sentinel starts no automatic one for twice"
                 " failover-timeout.",
             ),
             "joined_failover_failed": Row(

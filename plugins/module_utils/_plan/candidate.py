@@ -146,7 +146,9 @@ def _warning_of(snapshot: Snapshot, target: Address) -> tuple[str, ...]:
 
 def _notes_on(target: Comparison) -> list[str]:
     """How the replica to promote differs from the master, and what could not be compared."""
-    differs = [f"{target.address} differs in {described(target.differences)}"] if target.differences else []
+    differs = (
+        [f"{target.address} differs from the master in {described(target.differences)}"] if target.differences else []
+    )
     return differs + [why for _check, why in target.unread]
 
 

@@ -64,7 +64,7 @@ def best_suited(
         *notes,
         *by_zone,
         *(
-            f"{best.address} is preferred to {it.address}, which differs in {described(it.differences)}"
+            f"{best.address} is preferred to {it.address}, which differs from the master in {described(it.differences)}"
             for it in passed_over
         ),
     )

@@ -225,7 +225,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
     snapshot, target, promoter = move.snapshot, move.target, move.promoter
     node = _known(snapshot.node(move.old_master))
     not_waited = (
-        f"Sentinel could choose {it.address}, and the run does not wait for it: {it.why_not}"
+        f"the run does not wait for {it.address} to catch up, although Sentinel could still choose it: {it.why_not}"
         for it in move.electable
         if not it.in_sync
     )

@@ -70,7 +70,7 @@ def _recover(job: Job, request: RecoverRequest, found: dict[str, Any]) -> str:
     master = choice.master.address
     if not is_needed(snapshot, choice):
         found.update(outcome=str(Outcome.UNCHANGED), **_with_master(members, master))
-        apart = f"; the notes say why {joined(members.strangers)} is left alone" if members.strangers else ""
+        apart = f"; the notes say why the run ignores {joined(members.strangers)}" if members.strangers else ""
         return f"{name} needs no recovery: {master} is its only master, and the Sentinels report it{apart}."
     require_safe(snapshot, members, choice, request)
     require_commands(choice, job.rewrite_config)
@@ -122,7 +122,11 @@ def _require_hellos(job: Job, snapshot: Snapshot, choice: Choice) -> None:
         return
     for view in snapshot.monitoring_sentinels:
         if view.hello_refused:
-            raise failure("sentinel_not_permitted", f"Sentinel {view.address} refuses PUBLISH: {view.hello_refused}")
+            raise failure(
+                "sentinel_not_permitted",
+                f"Sentinel {view.address} refuses PUBLISH: {view.hello_refused}",
+                remedy="Give the collection's user +publish and allchannels on the Sentinels (docs/permissions.md).",
+            )
         if speaker_for(snapshot, view) is None:
             try:
                 job.pool.sentinel(view.address).query("SENTINEL", "RESET", NO_SUCH_MASTER)

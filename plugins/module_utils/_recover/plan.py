@@ -182,7 +182,7 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> st
     if choice.lacking:
         return overwriting(choice.lacking)
     if choice.given_up:
-        return f"{joined(sorted(choice.given_up))} counts as lost, and writes that only it has are lost"
+        return f"{joined(sorted(choice.given_up))} is given up, and writes that only it has are lost"
     if members.silent:
         return f"{joined(it.address for it in members.silent)} does not answer, and writes that only it has are lost"
     if len(snapshot.monitoring_sentinels) <= len(snapshot.present_sentinels) // 2:

@@ -116,7 +116,7 @@ class Recovery:
                     self.job.say("hold", f"{node.address} is loading its data, and will refuse writes")
                 except ServerError as error:
                     # Servers before 7.0 take no CONFIG SET while they load.
-                    self.job.note(f"{node.address} could not be fenced while it loads: {error.message}")
+                    self.job.note(f"{node.address} could not be made to refuse writes while it loads: {error.message}")
 
     def _fence(self) -> None:
         """Stop writes on every master, unless the only one stays. A pause would expire after a kill, and the next run would find new writes."""

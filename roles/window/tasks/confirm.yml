@@ -6,7 +6,7 @@
 - name: Fail if the run is not interactive
   ansible.builtin.fail:
     msg: >-
-      confirm asks a person, and nobody can answer where AWX or ansible-runner runs the playbook. Nothing was changed.
+      confirm needs an interactive terminal, and there is none where AWX or ansible-runner runs the playbook. Nothing was changed.
       Leave confirm out. In AWX, put an approval node before the job.
   # AWX and ansible-runner have a pseudo-terminal, too. So a terminal does not show that somebody can answer.
   when: awx_job_id is defined or tower_job_id is defined or lookup('ansible.builtin.env', 'AWX_ISOLATED_DATA_DIR') | length > 0

@@ -120,6 +120,7 @@ def test_a_bad_reply_is_refused_with_its_cause(case: str) -> None:
         timeout_s = 0.5 if "drips" in case else 30
         result = run_module("failover", sentinels=[address], master_name="mymaster", connect_timeout=timeout_s)
     assert_refused(result, why)
+    assert ("check the host, the port" in result["remedy"]) == ("drips" not in case)
 
 
 def test_the_reply_to_the_login_has_a_deadline_too() -> None:

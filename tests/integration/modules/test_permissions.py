@@ -145,7 +145,7 @@ def test_without_a_way_for_the_news_sentinel_promotes(deployment: Deployment, mi
     result = fail_over(deployment)
     assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "sentinel"), str(result)
     assert any(sentinel.address in result["promotion_reason"] for sentinel in deployment.sentinels)
-    without_events = [note for note in result["notes"] if "it sends no events" in note]
+    without_events = [note for note in result["notes"] if "subscribing to its events failed" in note]
     assert len(without_events) == (0 if missing == "+publish" else 3)
     # A Sentinel that has just heard of the new master first has to connect to the replicas again.
     deployment.wait_ready()

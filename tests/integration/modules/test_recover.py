@@ -290,6 +290,7 @@ def test_the_documented_permissions_are_enough_and_are_tried_first() -> None:
             result = attempt(missing)
             assert result["error"] == ("sentinel" if missing == "+publish" else "node") + "_not_permitted", result
             assert missing.rpartition("|")[2].strip("+") in result["msg"].lower()
+        assert "+publish" in attempt("+publish")["remedy"]
         assert orders(deployment) == before
         assert attempt("")["outcome"] == "switched"
         assert_recovered(deployment, state)

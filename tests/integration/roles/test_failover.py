@@ -602,5 +602,5 @@ class TestConfirmation:
             "failover.yml", answers(deployment, confirm="true", failover_precheck=False, failover_report=False)
         )
         assert run.status == "failed"
-        assert "nobody can answer where AWX or ansible-runner runs the playbook" in run.message
+        assert "there is none where AWX or ansible-runner runs the playbook" in run.message
         assert deployment.master() is old

@@ -29,7 +29,10 @@ def test_a_failed_hook_after_the_move_fails_the_run_and_the_move_stands(deployme
     run = workspace.run("failover.yml", given)
     assert deployment.master() is not old
     assert run.status == "failed", run.stdout
-    assert run.message == "The failover is switched; failover_after_tasks have failed: the router does not answer"
+    assert (
+        run.message
+        == "The outcome of the move is switched; failover_after_tasks have failed: the router does not answer"
+    )
     exported = run.artifacts["redis_ha_failover"]
     assert (exported["outcome"], exported["error"]) == ("switched", "after_tasks_failed")
     assert not run.results("Call somebody")

@@ -66,7 +66,7 @@ def test_a_refusal_a_dry_run_and_a_missing_confirmation_change_nothing(
     planned = workspace.run("recover.yml", named, check=True)
     assert planned.succeeded, planned.stdout
     assert planned.artifacts["redis_ha_recover"]["masters"][NAME]["outcome"] == "planned"
-    assert "nobody can answer" in workspace.run("recover.yml", {**named, "confirm": True}).message
+    assert "needs an interactive terminal" in workspace.run("recover.yml", {**named, "confirm": True}).message
     assert replica.command("ROLE")[0] == "slave"
 
 

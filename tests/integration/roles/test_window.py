@@ -132,7 +132,7 @@ def asking_for_a_change(playbook, deployment, tmp_path):
 
 
 LATE = {"not_after": LONG_AGO}, "past not_after"
-UNCONFIRMED = {"confirm": "y"}, "nobody can answer"
+UNCONFIRMED = {"confirm": "y"}, "needs an interactive terminal"
 
 
 @pytest.mark.parametrize(
@@ -204,7 +204,7 @@ def test_a_rolling_maintenance_finishes_the_host_in_hand_at_its_deadline_and_goe
     }
     answers |= {"rolling_maintenance_tasks": str(tmp_path / "work.yml"), "rolling_postcheck": False}
     late = workspace.run("rolling_maintenance.yml", {**answers, "not_after": "2h"}, inventory=inventory(workspace))
-    assert "because not_after has passed" in late.message
+    assert "it is past not_after" in late.message
     assert len(log.read_text().split()) == 1
     assert "1 of 3 hosts are done" in report_text(workspace, "rolling")
 

@@ -73,7 +73,7 @@ def _demotion_in_sync(run: Run, plan: Plan, poll: SentinelPoll, final: Replicati
     """The demotion, if the candidate has all that the old master has now. That is a proof only if the old master has kept all that it had."""
     candidate = plan.replica_to_promote
     if why := _why_end_is_unknown(run, plan, final):
-        run.note(f"{plan.old_master} does not show where it had ended as a master: {why}")
+        run.note(f"{plan.old_master} no longer shows its final offset as master: {why}")
     if behind := _preferred_and_behind(run, plan, found, final.position):
         raise _roll_back_for_lagging(run, plan, behind, final.position)
     if why:

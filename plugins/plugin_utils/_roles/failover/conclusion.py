@@ -90,7 +90,7 @@ def _messages(results: TaskResults, result: Result, failed: bool) -> list[str]:
 def message_of(cause: Result, results: TaskResults) -> str:
     text = str(cause.get("msg") or NOT_KNOWN_WHY)
     if results.hook_failed:
-        return f"The failover is {module_result(results).get('outcome')}; failover_after_tasks have failed: {text}"
+        return f"The outcome of the move is {module_result(results).get('outcome')}; failover_after_tasks have failed: {text}"
     return text
 
 

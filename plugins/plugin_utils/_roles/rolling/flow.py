@@ -84,7 +84,7 @@ def _to(target: str | None) -> str:
 
 
 STAGES = {
-    "late": "because not_after has passed",
+    "late": "at the end of the maintenance window",
     "look": "before anything was changed",
     "lost": "because a host is unreachable",
     "before": "in rolling_before_tasks",

@@ -55,6 +55,11 @@ LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief"
         ),
         (
             answers.OF_HEALTH,
+            {"healthy": True, "state": {"detail": "The master refuses writes"}, "checks": [FINE]},
+            "The master refuses writes. m has no critical finding; 1 check passed.",
+        ),
+        (
+            answers.OF_HEALTH,
             {"healthy": False, "state": {"detail": "Two nodes take writes"}, "checks": [FINE, WARNED, BAD]},
             "Two nodes take writes. m is not healthy; critical: c; warning: w.",
         ),

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import diagnose
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import Diagnosis, diagnose
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import critical
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access, ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import Tls
@@ -154,3 +154,8 @@ def test_every_further_master_with_writes_of_its_own_is_named_in_the_remedy():
     found = diagnose(snapshot_with(second, third))
     assert found.headline.startswith("3 nodes take writes")
     assert f"each of {R}, {S} a replica" in found.remedy
+
+
+def test_a_finding_that_begins_with_the_cause_does_not_repeat_it():
+    found = Diagnosis("No node takes writes: A is a replica")
+    assert found.before("A is a replica. It has restarted") == "No node takes writes: A is a replica. It has restarted"

@@ -85,6 +85,12 @@ CASES = [
         **seen_by_sentinel(link_up=False, link_down_ms=60_000),
     ),
     ineligible(
+        "never linked",
+        "its link to the master has been down since it started",
+        "Fix its replication: check masterauth, the network and its log.",
+        **seen_by_sentinel(link_up=False, link_down_ms=1_798_413_214_000),
+    ),
+    ineligible(
         "chained",
         "it follows 10.0.0.3:6379, not the master",
         "Sentinel repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: "

@@ -90,7 +90,7 @@ def context(master: Node, first: Node, second: Node) -> CheckContext:
 
 def cases(name: str, alike: str, master: Node, replica: Node, differs: str, remedy: str) -> Iterator[Case]:
     """No replica differs, one does, and the only one that may be promoted does."""
-    detail = f"{R} differs in {differs}"
+    detail = f"{R} differs from the master in {differs}"
     never = {**master, "replication": replica_node(S, link={"priority": 0}).replication}
     override = f"To move anyway, add {name} to waivers."
     if name == "takeover_data":

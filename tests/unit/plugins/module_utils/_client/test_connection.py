@@ -757,7 +757,7 @@ def test_a_sentinel_that_refuses_events() -> None:
     with serving(b"-NOPERM no\r\n") as server:
         pool = ConnectionPool(ConnectionOptions((server.address,)))
         try:
-            with pytest.raises(LinkError, match="sends no events"):
+            with pytest.raises(LinkError, match="subscribing to its events failed"):
                 pool.listen(server.address, lambda *_: None)
         finally:
             pool.close()

@@ -198,7 +198,7 @@ class Stations(ConnectionPool):
 
     def listen(self, address: Address, on_event: Callable[[Address, float, Event], None]) -> None:
         if address in self.unsubscribed:
-            raise LinkError(str(address), "it sends no events: no")
+            raise LinkError(str(address), "subscribing to its events failed: no")
         self.on_event.append(on_event)
 
     def send(self, channel: str, master_name: str) -> None:
@@ -237,7 +237,7 @@ def test_each_sentinel_is_listened_to_once_and_again_when_it_has_gone() -> None:
 def test_a_sentinel_that_sends_no_events_is_asked_once_and_every_run_is_told() -> None:
     events = Events(Stations(L0))
     for name in ("m-0", "m-1"):
-        with pytest.raises(LinkError, match="it sends no events"):
+        with pytest.raises(LinkError, match="subscribing to its events failed"):
             events.subscribe(name, L0, lambda *_event: None)
 
 

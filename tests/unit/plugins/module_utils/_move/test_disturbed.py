@@ -104,14 +104,14 @@ def test_a_sentinel_that_sends_no_events_is_named_and_does_not_stop_the_run(
 
     def refuse(pool: FakePool, address: Address, on_event: Callable[[Address, float, Event], None]) -> None:
         if address == deaf:
-            raise LinkError(str(address), "it sends no events: NOPERM")
+            raise LinkError(str(address), "subscribing to its events failed: NOPERM")
         listen(pool, address, on_event)
 
     monkeypatch.setattr(FakePool, "listen", refuse)
     world = World(1)
     result = run(world)
     assert (result["outcome"], result["lossless"]) == ("switched", True)
-    assert f"{deaf}: it sends no events: NOPERM; the run continues without its events" in result["notes"]
+    assert f"{deaf}: subscribing to its events failed: NOPERM; the run continues without its events" in result["notes"]
     assert EntryKind.EVENTS_LOST in kinds(result)
     assert result["leader"] != str(deaf), "without its events nobody knows the epoch that it takes"
     assert_never_split(world)

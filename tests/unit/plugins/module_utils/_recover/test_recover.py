@@ -134,7 +134,7 @@ def test_a_write_that_the_restarted_master_accepted_is_reported():
     model.events.append((model.time_s + 5, lambda: model.write(0, "late")))
     result = model.recover()
     assert result["outcome"] == "switched"
-    assert "could not be fenced" in result["notes"][0]
+    assert "could not be made to refuse writes" in result["notes"][0]
     assert result["notes"][1:] == [
         f"warning: {A} accepted 1 write after its restart, which the new master does not have"
     ]

@@ -362,7 +362,7 @@ CAUSE = {"msg": "it is bad"}
             "switched",
             "after_tasks_failed",
             "after",
-            "The failover is switched; failover_after_tasks have failed: it is bad",
+            "The outcome of the move is switched; failover_after_tasks have failed: it is bad",
         ),
         ({"first": KILLED, "move": KILLED}, "unknown", "module_failed", "failover", KILLED["msg"]),
         (
