@@ -84,3 +84,9 @@ def test_every_supported_ansible_core_is_tested_with_each_change() -> None:
     assert {case.core for case in run} == {case.core for case in CASES}
     assert all(any(versions in noxfile.tags_of(case) for case in run) for versions in tested)
     assert {case.python for case in run} <= set(SUITES)
+
+
+def test_ansible_test_can_load_every_unit_test(tmp_path):
+    """It has markers of its own, and lets tests of module_utils import nothing of the controller."""
+    in_use, log = f"{sys.version_info.major}.{sys.version_info.minor}", tmp_path / "log"
+    assert run_units(in_use, Path(sys.prefix), log, "--collect-only") == 0, log.read_text()[-3000:]

@@ -9,12 +9,12 @@ import re
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.action.status_info import status_lines
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.answers import OF_STATUS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import CheckContext, ProbeResults
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine, planned
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._status.rows import Examined, status_result
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.status import status_lines
 from unit.builders import L0, L1, L2, OM, R, S, master_node, replica_node, sentinel_view, snapshot
 
 

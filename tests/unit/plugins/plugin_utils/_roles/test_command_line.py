@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A value in a printed command reaches Ansible unchanged."""
+"""A value in a printed command reaches Ansible unchanged. It is tested here because ansible-test hides the controller from tests of module_utils."""
 
 import shlex
 
