@@ -9,3 +9,4 @@ minor_changes:
   - health_check, status_info - the check ``master_writable`` is critical for a master that cannot save. A move away from it is allowed.
   - failover - refuses a master that has restarted and is loading with ``master_loading``, and replaces it with ``strategy=plain``.
   - failover - a replica that only the controller cannot reach is left to Sentinel, with a note.
+  - topology_info - returns each node's ``state`` and ``in_sync``.

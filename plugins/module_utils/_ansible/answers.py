@@ -119,6 +119,10 @@ def _health(result: Result, params: Result) -> str:
     }
     found = "; ".join(f"{status}: {_some(names[status])}" for status in ("critical", "warning") if names[status])
     first = f"{result['state']['detail']}. " if result["state"]["detail"] else ""
+    if found and not first:
+        # The name of a check says neither where nor why.
+        worst = next(it for status in ("critical", "warning") for it in result["checks"] if it["status"] == status)
+        found += f". Worst finding: {worst['detail'].rstrip('.')}"
     # Before a move, the fence of an interrupted run is only a warning. A master that refuses writes is not healthy all the same.
     passed = "has no critical finding" if first else "is healthy"
     state = passed if result["healthy"] else "is not healthy"
@@ -175,7 +179,8 @@ def _servers(result: Result, _params: Result) -> str:
     if result["settled"]:
         return "Every server is up, in sync, and seen by every Sentinel"
     first = next((f"{it['detail']}. " for it in result["missing"] if it["master_name"] and not it["server"]), "")
-    return f"{first}Not every server is back: {_counted(len(result['missing']), 'finding')} under missing"
+    servers = list(dict.fromkeys(f"{it['server']} {it['detail']}" for it in result["missing"] if it["server"]))
+    return f"{first}Not every server is back" + (f": {_some(servers)}" if servers else "")
 
 
 def _watched(result: Result, params: Result) -> str:

@@ -17,7 +17,7 @@ LOSSY = {**MOVED, "lossless": False, "lossless_reason": "no fence"}
 STAYS = {**MOVED, "outcome": "unchanged", "new_master": ONE, "lossless": None}
 PLANNED = {**MOVED, "outcome": "planned"}
 MOVE = {"action": "move", "strategy": "fenced", "expected_write_stop_ms": 50}
-FINE, WARNED, BAD = ({"name": it[0], "status": it} for it in ("ok", "warning", "critical"))
+FINE, WARNED, BAD = ({"name": it[0], "status": it, "detail": f"a:1 is {it}"} for it in ("ok", "warning", "critical"))
 WORKING = {"name": "working", "detail": "", "remedy": ""}
 LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief": True}
 
@@ -87,7 +87,20 @@ LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief"
         (
             answers.OF_SERVERS,
             {"settled": False, "missing": [{"master_name": "m", "server": None, "detail": "Dead"}]},
-            "Dead. Not every server is back: 1 finding under missing.",
+            "Dead. Not every server is back.",
+        ),
+        (
+            answers.OF_SERVERS,
+            {
+                "settled": False,
+                "missing": [{"master_name": it, "server": "a:1", "detail": "is loading"} for it in "mn"],
+            },
+            "Not every server is back: a:1 is loading.",
+        ),
+        (
+            answers.OF_HEALTH,
+            {"healthy": False, "state": WORKING, "checks": [FINE, WARNED, BAD]},
+            "m is not healthy; critical: c; warning: w. Worst finding: a:1 is critical.",
         ),
         (
             answers.OF_WATCH,
