@@ -220,7 +220,8 @@ def assert_events_tell_everything(run: PlaybookRun) -> None:
     kinds = {event["event"] for event in run.events}
     assert {"playbook_on_start", "runner_on_ok", "playbook_on_stats"} <= kinds
     invocation = run.result("Move the master")["invocation"]["module_args"]
-    assert invocation["redis_password"] in ("VALUE_SPECIFIED_IN_NO_LOG_PARAMETER", None)
+    # ansible-core 2.22 has a mask of its own.
+    assert invocation["redis_password"] in ("VALUE_SPECIFIED_IN_NO_LOG_PARAMETER", "$REDACTED$", None)
     assert run.result("Move the master")["timeline"]
     assert not any("censored" in str(event.get("event_data", {}).get("res")) for event in run.events)
 

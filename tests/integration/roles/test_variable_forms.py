@@ -8,10 +8,10 @@ The play has the variables of the playbook `failover`. Its tasks are the first o
 
 from __future__ import annotations
 
-import base64
 import functools
 import itertools
 import json
+import string
 
 import pytest
 import yaml
@@ -47,6 +47,9 @@ WRITTEN = {
 SHARED = (*CONNECTION, "master_name", "min_sentinels", "max_lag_bytes")
 LONG = {name: f"{'redis_ha' if name in SHARED else 'failover'}_{name}" for name in WRITTEN}
 PASSWORD = "of-the-vault"
+PLAIN = string.ascii_letters + string.digits
+SHIFTED = "".join(chr(0x400 + ord(it)) for it in PLAIN)
+"""From ansible-core 2.22 on, the output hides every value of a vault, even a single digit. So the probe prints other characters."""
 
 
 @functools.cache
@@ -84,10 +87,10 @@ def run(workspace, folder, playbook, hosts, options=""):
         "connection": "{{ lookup('redis_ha.sentinel.connection_options') }}",
         "hook": {name: f"{{{{ {variable} }}}}" for name, variable in LONG.items()},
     }
+    shown = f"seen {{{{ (seen | to_json).translate(''.maketrans('{PLAIN}', '{SHIFTED}')) }}}}"
     tasks = [
         {"redis_ha.sentinel.guard": {"role": "failover", "playbook": "failover"}, "register": "guard"},
-        # From ansible-core 2.22 on, the output hides every value of a vault.
-        {"name": "Seen", "ansible.builtin.debug": {"msg": "{{ seen | to_json | b64encode }}"}, "vars": {"seen": seen}},
+        {"name": "Seen", "ansible.builtin.debug": {"msg": shown}, "vars": {"seen": seen}},
     ]
     kept = {**real["vars"], "__redis_ha_on_the_controller": False}
     probe = {"hosts": "{{ probed }}", "gather_facts": False, "vars": kept, "tasks": tasks}
@@ -108,7 +111,8 @@ def run(workspace, folder, playbook, hosts, options=""):
         environment={f"GIVEN_{name}": value for name, value in WRITTEN.items()},
         options=f"--vault-password-file {folder}/password {options}",
     )
-    return done, [json.loads(base64.b64decode(result["msg"])) for result in done.results("Seen")]
+    back = str.maketrans(SHIFTED, PLAIN)
+    return done, [json.loads(result["msg"].removeprefix("seen ").translate(back)) for result in done.results("Seen")]
 
 
 def imported(probed, more="{}"):
