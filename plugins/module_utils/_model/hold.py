@@ -1,0 +1,64 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The hold: how ``recover`` keeps a node from copying any master, and how everybody recognises that.
+
+A held node has a ``masteruser`` that no server knows, so it cannot log in, whomever Sentinel tells it to follow. That name carries what the end of
+the hold restores. It is a stored format, since it outlasts the run in the node's configuration file::
+
+    redis_ha.sentinel:hold:FORMAT:PRIORITY:USER
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from urllib.parse import quote, unquote
+
+from .snapshot import NodeView
+
+HOLD_PREFIX = "redis_ha.sentinel:hold:"
+HOLD_FORMAT = 1
+PLACEHOLDER_AUTH = "redis_ha.sentinel:hold"
+"""The ``masterauth`` of a held node that had none. Without one a replica does not log in, and ignores its ``masteruser``."""
+
+_MARKER = re.compile(rf"{re.escape(HOLD_PREFIX)}{HOLD_FORMAT}:([0-9]*):([^:]*)")
+
+
+@dataclass(frozen=True)
+class Hold:
+    """What the end of a hold restores.
+
+    Attributes:
+        user: The node's own ``masteruser``; empty if it had none.
+        priority: Its own ``replica-priority``, if it is kept beside a chosen master. It then has priority 0, so that Sentinel never promotes it.
+    """
+
+    user: str = ""
+    priority: int | None = None
+
+    @property
+    def is_kept(self) -> bool:
+        """Whether a master was chosen, and this node keeps its own data beside it."""
+        return self.priority is not None
+
+    @property
+    def marker(self) -> str:
+        """The ``masteruser`` of the held node."""
+        priority = "" if self.priority is None else self.priority
+        return f"{HOLD_PREFIX}{HOLD_FORMAT}:{priority}:{quote(self.user, safe='', errors='surrogateescape')}"
+
+
+def is_held(node: NodeView | None) -> bool:
+    """Whether a node is held, by this release or a later one. False if its settings were not read."""
+    return node is not None and node.config.get("masteruser", "").startswith(HOLD_PREFIX)
+
+
+def hold_of(node: NodeView) -> Hold | None:
+    """The hold of a node; ``None`` if it has none, or one in the format of a later release."""
+    found = _MARKER.fullmatch(node.config.get("masteruser", ""))
+    if found is None:
+        return None
+    return Hold(unquote(found[2], errors="surrogateescape"), int(found[1]) if found[1] else None)
