@@ -18,7 +18,7 @@ from ..module_utils._input.secrets import printable
 from ..plugin_utils._action.report import artifact_of, save, wanted_name
 from ..plugin_utils._action.window import WindowAction
 from ..plugin_utils._common.display import show_lines
-from ..plugin_utils._common.text import listed
+from ..plugin_utils._common.text import inert, listed
 from ..plugin_utils._guard.approval import PlannedMove, artifacts
 from ..plugin_utils._guard.catalog import own_specs
 from ..plugin_utils._guard.variables import evaluate
@@ -50,11 +50,10 @@ class ActionModule(WindowAction):
         verdict = judge(window, [move for moves, _left in found for move in moves])
         verdict = replace(verdict, failback=self._failback(verdict))
         result = self._result(verdict)
-        pages, files, no_report = self._report(verdict, result)
+        given = self._report_options(verdict, result)
+        pages, files, no_report = self._report(verdict, result, given)
         # A play that has not asked for a report does not fail for the lack of one.
-        is_wanted = (
-            self._has_one_master or self._report_option("directory") != own_specs("report")["directory"]["default"]
-        )
+        is_wanted = self._has_one_master or given["directory"] != own_specs("report")["directory"]["default"]
         problems = [no_report * is_wanted, self._write_history(verdict, found, files), self._write_final_state()]
         headline = pages.get("headline", "")
         lines = [
@@ -102,24 +101,45 @@ class ActionModule(WindowAction):
         earlier = shared_notes(verdict.earlier)
         return {**result, "way_back": verdict.failback or None, "notes": [*result.get("notes", ()), *earlier]}
 
-    def _report_option(self, name: str, result: Mapping[str, Any] | None = None) -> Any:
-        """A variable of the role report. It is read this late because a title may be made of the result."""
+    def _report_option(self, name: str, scope: Mapping[str, Any]) -> Any:
+        """A variable of the role report. It is read this late because it may be made of the variables in ``scope``."""
         if name in self.guard.get("report", {}):
             return self.guard["report"][name]
-        variables = {**self.variables, "failover_result": result} if self.author.role == "failover" else self.variables
-        value = evaluate(
-            self._templar.copy_with_new_env(available_variables=variables), variables.get(f"report_{name}")
-        )
+        variables = {**self.variables, **scope}
+        try:
+            value = evaluate(
+                self._templar.copy_with_new_env(available_variables=variables), variables.get(f"report_{name}")
+            )
+        except AnsibleError as error:
+            self._display.warning(
+                printable(f"report_{name} cannot be evaluated, so its default is used: {error.message}")
+            )
+            value = None
         return own_specs("report")[name]["default"] if value in (None, "") else value
 
-    def _report(self, verdict: Verdict, result: Mapping[str, Any]) -> tuple[dict[str, str], dict[str, str], str]:
+    def _report_options(self, verdict: Verdict, result: Mapping[str, Any]) -> dict[str, Any]:
+        """The options of the report. Their templates see the variables that the role report would be given."""
+        defaults = {f"report_{name}": rules["default"] for name, rules in own_specs("report").items()}
+        scope = {
+            **{name: value for name, value in defaults.items() if name not in self.variables},
+            **{f"report_{name}": self.said.get(name) or {} for name in ("before", "after", "drill")},
+            **({"failover_result": result} if self.author.role == "failover" else {}),
+            "report_master_name": self.options.get("master_name") or "",
+            "report_result": result,
+            "report_failure": inert(verdict.window.failure),
+            "report_run_once": not self.author.deployment,
+        }
+        return {name: self._report_option(name, scope) for name in REPORT_OPTIONS}
+
+    def _report(
+        self, verdict: Verdict, result: Mapping[str, Any], given: Mapping[str, Any]
+    ) -> tuple[dict[str, str], dict[str, str], str]:
         """The pages, their files, and why they could not be written."""
         if not self.options.get("report", True) or self.said.get("skips_report"):
             return {}, {}, ""
         pages: dict[str, str] = {}
         now = datetime.now(timezone.utc)
         try:
-            given = {name: self._report_option(name, result) for name in REPORT_OPTIONS}
             pages = self._pages(verdict, result, given, now.strftime("%Y-%m-%d %H:%M:%S UTC"))
             if unknown := set(listed(given["formats"])) - ENDINGS.keys():
                 raise AnsibleError(f"report_formats: {', '.join(sorted(unknown))} is neither html nor markdown.")
@@ -193,8 +213,8 @@ class ActionModule(WindowAction):
 
     def _last_lines(self, verdict: Verdict, note: str, files: Mapping[str, str]) -> list[str]:
         deadlines = ("not_after", f"{self.author.role}_not_after") if self.said.get("is_late") else ()
-        again = resume(self.invocation, deadlines) if self.said.get("can_resume") else ""
-        withheld = self.invocation.withheld if verdict.failback or again else []
+        again = self.command(lambda run: resume(run, deadlines)) if self.said.get("can_resume") else ""
+        withheld = self.invocation.withheld if verdict.failback or again else ()
         facts = [
             ("note", note),
             ("failback", verdict.failback),
@@ -202,7 +222,7 @@ class ActionModule(WindowAction):
             ("note", again and deadlines and "Add not_after for the next window."),
             (
                 "note",
-                withheld and f"Add these variables, which are left out as possible secrets: {', '.join(withheld)}",
+                withheld and f"Add these, which are left out as possible secrets: {', '.join(withheld)}",
             ),
             *(("report", path) for path in files.values()),
         ]

@@ -25,6 +25,9 @@ class Terminal:
         self.lines: list[str] = []
         self.errors: list[str] = []
 
+    def warning(self, line: str) -> None:
+        self.errors.append(line)
+
     def display(self, line: str, *, stderr: bool = False) -> None:
         (self.errors if stderr else self.lines).append(line)
 

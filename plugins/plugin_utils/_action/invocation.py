@@ -10,7 +10,8 @@ from __future__ import annotations
 
 import functools
 import os
-from collections.abc import Iterable, Iterator, Mapping
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any, Callable
 
 from ansible import constants, context
@@ -21,6 +22,7 @@ from ...module_utils._input import addresses
 from ...module_utils._model.command_line import Expression
 from .._common.results import Result
 from .._guard import catalog
+from .._guard.resolver import is_secret
 from .._roles.failback import OF_ONE_REQUEST, Invocation, Names
 
 RUNNER = "AWX_ISOLATED_DATA_DIR"
@@ -35,10 +37,13 @@ _VALUES = {
     "become_password_file": ("--become-password-file", constants.BECOME_PASSWORD_FILE),
     "become_user": ("--become-user", None),
     "become_method": ("--become-method", constants.DEFAULT_BECOME_METHOD),
-    "ssh_common_args": ("--ssh-common-args", None),
-    "ssh_extra_args": ("--ssh-extra-args", None),
 }
 """Key in Ansible's command line -> the option, and the value that it has if it is not given."""
+
+_FREE_TEXT = ("ssh_common_args", "ssh_extra_args", "scp_extra_args", "sftp_extra_args")
+"""Keys in Ansible's command line whose values may hold a password, for example in a ProxyCommand."""
+_REFERENCE = re.compile(r"\{\{ *[A-Za-z_][\w.]* *\}\}")
+_ENCRYPTED = object()
 
 _LIKE_THE_RUN = (
     "waivers",
@@ -73,13 +78,14 @@ def _shared_first(variable: str) -> tuple[bool, str]:
     return not variable.startswith("redis_ha_"), variable
 
 
-def read_invocation(loader: Any, needed: Mapping[str, Any], connection: Result) -> Invocation:
+def read_invocation(loader: Any, needed: Mapping[str, Any], connection: Result, own: Collection[str]) -> Invocation:
     """Read the command line of this run.
 
     Args:
         loader: Ansible's loader, which can decrypt files of variables.
         needed: The options that a failback needs as this run did.
         connection: The options of the connection.
+        own: The variables of this collection. Any other may hold a secret, so only its name is kept.
     """
     line, is_shell = context.CLIARGS, RUNNER not in os.environ
     files: list[str] = []
@@ -93,14 +99,24 @@ def read_invocation(loader: Any, needed: Mapping[str, Any], connection: Result) 
             inline = {name: value for name, value in inline.items() if name not in variables}
         else:
             inline.update(variables if is_shell else _options_of_a_job(variables))
+    passwords = [str(value) for name, value in connection.items() if name.endswith("_password")]
+    kept = {name: value for name, value in inline.items() if name in own and _is_printable(name, value, passwords)}
+    free_text = [f"--{key.replace('_', '-')}" for key in _FREE_TEXT if line.get(key) and is_shell]
     return Invocation(
         playbooks=tuple(map(_absolute, line.get("args") or ())) if is_shell else (),
         arguments=(*_arguments(line), *files) if is_shell else (),
-        in_files=frozenset(in_files),
-        inline=inline,
+        in_files=frozenset(map(str, in_files)),
+        inline=kept,
         needed=needed,
-        secrets=tuple(str(it) for name, it in connection.items() if name.endswith("_password")),
+        withheld=(*(str(name) for name in inline if name not in kept), *free_text),
     )
+
+
+def _is_printable(name: str, value: Any, passwords: Iterable[str]) -> bool:
+    """Whether a variable of this collection holds no secret. A password or a shell command may only refer to another variable."""
+    if is_secret(name) or name.endswith("_command"):
+        return isinstance(value, Expression) and bool(_REFERENCE.fullmatch(value))
+    return value is not _ENCRYPTED and not any(password in str(value) for password in passwords)
 
 
 def _variables(loader: Any, text: str) -> dict[str, Any]:
@@ -110,11 +126,11 @@ def _variables(loader: Any, text: str) -> dict[str, Any]:
         found = loader.load_from_file(text[1:]) if os.path.isfile(os.path.expanduser(text[1:])) else {}
         return dict(found or {})
     found = loader.load(text) if text[0] in "[{" else parse_kv(text)
-    is_literal = "!unsafe" in text or "!vault" in text
+    if "!vault" in text or "__ansible_vault" in text:
+        return dict.fromkeys(found, _ENCRYPTED)
+    is_literal = "!unsafe" in text
     return {
-        name: Expression(value) if isinstance(value, str) and not is_literal else value
-        for name, value in found.items()
-        if "!vault" not in text
+        name: Expression(value) if isinstance(value, str) and not is_literal else value for name, value in found.items()
     }
 
 
@@ -153,8 +169,11 @@ def needed_options(role: str, options: Result, connection: Result, value_of: Cal
     """
     defaults = {name: rules.get("default") for name, rules in catalog.own_specs("failover").items()}
     own = options.keys() - {*OF_ONE_REQUEST, "master_name"} if role == "failover" else _LIKE_THE_RUN
+    delegate = value_of(f"{role}_delegate_to") or "localhost"
+    # Only a module on the controller has the controller's environment.
+    exported = _exported() if delegate == "localhost" else {}
     needed = {
-        **dict(_of_the_connection(connection)),
+        **dict(_of_the_connection({**exported, **connection})),
         **{name: _word(options[name]) for name in options if name in own and options[name] != defaults.get(name)},
     }
     if needed.get("history_file"):
@@ -165,9 +184,14 @@ def needed_options(role: str, options: Result, connection: Result, value_of: Cal
     if role == "failover" and options.get("avoid"):
         # The inventory may name the host that the master is to return to.
         needed["avoid"] = []
-    if (delegate := value_of(f"{role}_delegate_to")) not in (None, "localhost"):
+    if delegate != "localhost":
         needed["delegate_to"] = delegate
     return needed
+
+
+def _exported() -> dict[str, str]:
+    """The options of the connection that the environment sets. The shell into which a command is pasted may have other ones."""
+    return {name: value for name, option in OPTIONS.items() if (value := os.environ.get(option.environment))}
 
 
 def _word(value: Any) -> Any:

@@ -10,7 +10,6 @@ private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Callable
@@ -24,10 +23,6 @@ OF_ONE_REQUEST = (
     *("state_file", "report_name", "report_title"),
 )
 """Options that say what one run is to do. A failback does something else, so it takes none of them over."""
-
-_SECRET_NAME = re.compile(r"pass|pw|secret|token|key(?!_file|_prefix)|credential|auth|vault|webhook|renamed", re.I)
-_SECRET_VALUE = re.compile(r"://[^/\s]*(@|[^\s]*\?|/[^\s]{20})")
-"""A URL with a user, a query or a long path, any of which may be a credential."""
 
 
 @dataclass(frozen=True)
@@ -55,9 +50,9 @@ class Invocation:
         playbooks: The playbooks on the command line. Empty in AWX, whose jobs cannot be repeated from a shell.
         arguments: The words for the inventory, the files of variables, the vault and the connection to hosts.
         in_files: The names of the variables in those files.
-        inline: The other extra variables.
+        inline: The other extra variables, if they belong to this collection and are not secret.
         needed: Option -> value, for the options that a failback needs as this run did.
-        secrets: The passwords of the connection.
+        withheld: The names of the remaining extra variables, and the options of Ansible, whose values may be secret.
     """
 
     playbooks: tuple[str, ...] = ()
@@ -65,27 +60,7 @@ class Invocation:
     in_files: frozenset[str] = frozenset()
     inline: Mapping[str, Any] = field(default_factory=dict)
     needed: Mapping[str, Any] = field(default_factory=dict)
-    secrets: tuple[str, ...] = field(default=(), repr=False)
-
-    @property
-    def withheld(self) -> list[str]:
-        """The extra variables that a printed command leaves out, because they may be secret."""
-        return [name for name, value in self.inline.items() if self._is_secret(name, value)]
-
-    @property
-    def printable(self) -> dict[str, Any]:
-        """The other ones."""
-        return {name: value for name, value in self.inline.items() if not self._is_secret(name, value)}
-
-    def _is_secret(self, name: str, value: Any) -> bool:
-        text = json.dumps(value, ensure_ascii=False, default=str)
-        is_named = bool(_SECRET_NAME.search(name)) and not re.fullmatch(r'"\{\{ *[\w.]+ *\}\}"', text)
-        is_nested = isinstance(value, (Mapping, list)) and bool(_SECRET_NAME.search(text))
-        return is_named or is_nested or bool(_SECRET_VALUE.search(text)) or self.reveals(text)
-
-    def reveals(self, text: str) -> bool:
-        """Whether a text has a password of the connection in it."""
-        return any(secret in text for secret in self.secrets)
+    withheld: tuple[str, ...] = ()
 
 
 def origins(moves: Sequence[Move]) -> dict[str, tuple[str, str]]:
@@ -129,11 +104,12 @@ def _variables(run: Invocation, names: Names, wanted: Mapping[str, Any]) -> dict
 
     # A blank extra variable counts as not given.
     variables: dict[str, Any] = {name: "" for name in sorted(run.in_files) if not applies(name)}
-    variables.update({name: value for name, value in run.printable.items() if applies(name)})
+    variables.update({name: value for name, value in run.inline.items() if applies(name)})
     for option, value in wanted.items():
         spellings = names.spellings.get(option, ())
         in_files = [name for name in spellings if name in run.in_files]
-        if in_files and option not in OF_ONE_REQUEST and not set(spellings) & set(run.inline) and _is_shared(spellings):
+        is_pinned = option in (*OF_ONE_REQUEST, "sentinels", "master_name")
+        if in_files and not is_pinned and not set(spellings) & set(run.inline) and _is_shared(spellings):
             # The file has the value that the run has used, and may be encrypted.
             variables = {name: it for name, it in variables.items() if name not in in_files}
         else:
@@ -150,7 +126,7 @@ def resume(run: Invocation, deadlines: Collection[str] = ()) -> str:
     """The command that repeats a run; empty if it was not started from a shell. ``deadlines`` are the variables to clear, because they have passed."""
     if not run.playbooks:
         return ""
-    variables = {name: value for name, value in run.printable.items() if name not in deadlines}
+    variables = {name: value for name, value in run.inline.items() if name not in deadlines}
     variables.update({name: "" for name in deadlines if name in run.in_files})
     first, *further = run.playbooks
     return playbook_command(first, variables, [*further, *run.arguments])

@@ -44,7 +44,7 @@ def act(kind, role="drain", said=None, *, options=None, run=1, connection=CONNEC
     started.plugin._loader = DataLoader()
     started.plugin._templar = Templar(loader=started.plugin._loader)
     started.plugin.connection_options = connection
-    return started.run(**{"inventory_hostname": "localhost", **(variables or {})})
+    return started.run(**{"inventory_hostname": "localhost", "redis_ha_playbook": "fleet", **(variables or {})})
 
 
 def drain(*rows, **more):
@@ -125,12 +125,12 @@ def test_the_moves_of_a_state_file_enter_the_history_once():
     state, options = {"hosts": ["a"], "done": [], "moves": [moved(id="one")]}, {"state_file": "state"}
     for _twice in range(2):
         act(RecordMoves, "rolling", state=state, options=options)
-    context.CLIARGS["extra_vars"] = ("not_after=1h env=prod",)
+    context.CLIARGS["extra_vars"] = ("not_after=1h env=prod waivers=clocks",)
     said = {"state": state, "failure": "late", "can_resume": True, "is_late": True, "stores_state": True}
     ended = act(CloseWindow, "rolling", said, options=options)
     assert [line[:2] for line in history()] == [("shop", "switched"), (None, "stopped")]
     assert (json.loads(Path("state").read_text()), Path("state").stat().st_mode & 0o777) == (state, 0o600)
-    assert "resume    ansible-playbook redis_ha.sentinel.drain -e env=prod" in ended["msg"]
+    assert "resume    ansible-playbook redis_ha.sentinel.drain -e waivers=clocks" in ended["msg"]
     assert "note      Add not_after for the next window." in ended["msg"]
     assert "cannot be written" in act(RecordMoves, "rolling", state=state, options={"state_file": "no/state"})["msg"]
 
@@ -157,10 +157,17 @@ def test_the_failback_reaches_the_deployment_as_the_run_did_and_asks_for_somethi
         *("--vault-password-file", f"{here}/pw", "--ask-vault-pass", "-e", f"@{here}/window.yml"),
     ]
     assert set(found[11::2]) == {
-        *('{"avoid": []}', "drain_hosts=", "failover_target=a:1", "expected_master=b:1", "env=prod", "tls=true"),
+        *(
+            '{"avoid": []}',
+            "drain_hosts=",
+            "failover_target=a:1",
+            "expected_master=b:1",
+            "sentinels=s:26379",
+            "tls=true",
+        ),
         *("postcheck_marker=true", "waivers=clocks", "rewrite_config=false", '{"master_name": !unsafe "{{x}}"}'),
     }
-    assert any(line.endswith("possible secrets: redis_password, api_token, url, other") for line in ended["msg"])
+    assert any(line.endswith("possible secrets: redis_password, api_token, url, other, env") for line in ended["msg"])
     assert ended["result"]["way_back"] == ended["artifact"]["way_back"]
 
 
@@ -198,3 +205,30 @@ def test_what_could_not_be_written_is_said_after_the_verdict():
     assert (verdict, "report_directory" in report) == ("1 move. No acknowledged write was lost.", True)
     assert no_history.startswith("The history could not be written: ")
     assert "redis_ha_report" in asked["ansible_stats"]["data"]
+
+
+@pytest.mark.parametrize(
+    ("name", "given", "variables"),
+    [
+        ("gitlab_pat", "gitlab_pat=MARKER", {}),
+        ("steps", "{steps: {2026-01-01: MARKER}}", {}),
+        ("sentinel_password", "sentinel_password=MARKER", {}),
+        ("drill_stop_command", "drill_stop_command='redis-cli -a MARKER shutdown'", {}),
+        ("report_job", "report_job=MARKER", {"redis_ha_other_variables": ["report_job"]}),
+        ("confirm", "confirm=MARKER", {"redis_ha_playbook": None}),
+    ],
+)
+def test_what_may_be_secret_is_named_without_its_value(name, given, variables):
+    context.CLIARGS.update(extra_vars=(given,), ssh_common_args="-o ProxyCommand='sshpass -p MARKER ssh jump'")
+    ended = act(CloseWindow, said={"results": [{"masters": [moved()]}], "can_resume": True}, variables=variables)
+    stored = [Path(path).read_text() for path in ("moves.jsonl", *ended["files"].values())]
+    assert "MARKER" not in str([ended, stored])
+    assert any(line.endswith(f": {name}, --ssh-common-args") for line in ended["msg"])
+
+
+def test_a_fault_in_the_failback_does_not_cost_the_record():
+    Path("edited.yml").write_text("changed: [during the run")
+    context.CLIARGS.update(extra_vars=("@edited.yml",))
+    ended = drain(moved())
+    assert (ended["failure"], ended["artifact"]["way_back"], len(ended["files"])) == ("", None, 2)
+    assert history() == [("shop", "switched", B, True)]

@@ -1,0 +1,11 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+security_fixes:
+  - The failback and the command that resumes a run no longer repeat SSH arguments, or extra variables that are not the collection's. Reports,
+    histories and logs of earlier runs may hold secrets that were given in this way.
+bugfixes:
+  - The name and the title of a report can be made of ``report_master_name``, ``report_result`` and ``report_failure`` again. A fault in them, or in
+    the failback, no longer costs the report or the history.
+  - The failback names the Sentinels also if they came from ``REDIS_SENTINELS`` or from a file of variables.
