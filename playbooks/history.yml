@@ -50,5 +50,5 @@
     - name: Show the history
       ansible.builtin.debug:
         msg: >-
-          {{ lookup('redis_ha.sentinel.variable', 'failover_history_file') | redis_ha.sentinel.history_text
+          {{ lookup('redis_ha.sentinel.variable', 'failover_history_file')
              | redis_ha.sentinel.history_lines(lookup('redis_ha.sentinel.variable', 'redis_ha_master_name')) }}

@@ -43,7 +43,7 @@
       always:
         - name: Export the result and the current master
           ansible.builtin.set_stats:
-            data: "{{ (precheck_result | redis_ha.sentinel.precheck_verdict(__precheck_options)).artifacts }}"
+            data: "{{ (precheck_result | redis_ha.sentinel.decide('precheck', __precheck_options)).artifacts }}"
             aggregate: false
           run_once: true
           when: precheck_result.checks is defined

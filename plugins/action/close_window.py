@@ -22,13 +22,13 @@ from ..plugin_utils._common.text import inert, listed
 from ..plugin_utils._guard.approval import PlannedMove, artifacts
 from ..plugin_utils._guard.catalog import own_specs
 from ..plugin_utils._guard.variables import evaluate
+from ..plugin_utils._records.move import BEGUN, Move, shared_notes
 from ..plugin_utils._report.files import ENDINGS, distinct, file_name
 from ..plugin_utils._report.main import report
 from ..plugin_utils._report.moves import moves_report
 from ..plugin_utils._roles import history, pending
 from ..plugin_utils._roles.checks import precheck_artifacts
 from ..plugin_utils._roles.failback import origins, resume
-from ..plugin_utils._roles.move import BEGUN, Move, shared_notes
 from ..plugin_utils._roles.window import Verdict, concerned, history_of, judge, labelled, read_window, verdict_lines
 from ..plugin_utils._terminal.failover import failover_lines
 

@@ -10,8 +10,8 @@ from typing import Any
 
 from ..module_utils._input.times import in_utc
 from ..plugin_utils._action.window import WindowAction
+from ..plugin_utils._records.move import intent, read_move, read_moves
 from ..plugin_utils._roles import pending
-from ..plugin_utils._roles.move import intent, read_move, read_moves
 
 
 class ActionModule(WindowAction):

@@ -17,7 +17,7 @@ DOCUMENTATION:
   options:
     _input:
       description:
-        - Text of the file.
+        - Path of the file on the controller.
       type: str
       required: true
     master_name:
@@ -29,7 +29,7 @@ DOCUMENTATION:
 EXAMPLES: |
   - name: Show what was moved
     ansible.builtin.debug:
-      msg: "{{ lookup('ansible.builtin.file', '/var/log/redis-moves.jsonl') | redis_ha.sentinel.history_lines }}"
+      msg: "{{ '/var/log/redis-moves.jsonl' | redis_ha.sentinel.history_lines }}"
 
 RETURN:
   _value:

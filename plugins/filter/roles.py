@@ -10,10 +10,32 @@ from typing import Any, Callable
 from ansible import context
 
 from ..plugin_utils._common.results import Result
-from ..plugin_utils._roles import checks, drain, drill, fleet, move_back, recover, task_files
+from ..plugin_utils._roles import checks, drain, drill, fleet, move_back, recover, replace_host, task_files
 from ..plugin_utils._roles.failover import flow as failover
 from ..plugin_utils._roles.rolling import flow as rolling
 from ..plugin_utils._roles.rolling import moves, plan
+
+DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
+    "drain": drain.flow,
+    "drill": drill.flow,
+    "failover": failover.flow,
+    "fleet": fleet.fleet_entry,
+    "move_back": move_back.way_back,
+    "postcheck": checks.postcheck,
+    "precheck": checks.precheck,
+    "recover": recover.course,
+    "replace_host": replace_host.outcome,
+    "rolling_connection": plan.connection,
+    "rolling_host": rolling.flow,
+    "rolling_end": rolling.end,
+    "rolling_give_back": moves.give_back,
+    "rolling_plan": plan.plan,
+}
+
+
+def decide(results: Any, role: str, *arguments: Any) -> dict[str, Any]:
+    """What a role does next, given the results of its tasks so far."""
+    return DECISIONS[role](results, *arguments)
 
 
 def find_task_files(options: Result, role: str, search_path: list[str]) -> dict[str, Any]:
@@ -26,19 +48,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """The filters by their names."""
-        return {
-            "drain_course": drain.flow,
-            "drill_course": drill.flow,
-            "failover_course": failover.flow,
-            "fleet_entry": fleet.fleet_entry,
-            "move_back_way": move_back.way_back,
-            "postcheck_verdict": checks.postcheck,
-            "precheck_verdict": checks.precheck,
-            "recover_course": recover.course,
-            "rolling_connection": plan.connection,
-            "rolling_course": rolling.flow,
-            "rolling_end": rolling.end,
-            "rolling_give_back": moves.give_back,
-            "rolling_plan": plan.plan,
-            "task_files": find_task_files,
-        }
+        return {"decide": decide, "task_files": find_task_files}

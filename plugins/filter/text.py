@@ -9,28 +9,25 @@ from typing import Any, Callable
 
 from ansible.errors import AnsibleFilterError
 
+from ..plugin_utils._common.results import Result
 from ..plugin_utils._report.main import report as make_report
 from ..plugin_utils._roles.history import table
 from ..plugin_utils._roles.history_file import read_text
-from ..plugin_utils._terminal.candidates import candidate_lines
 from ..plugin_utils._terminal.checks import check_lines
 from ..plugin_utils._terminal.drain import drain_lines
 from ..plugin_utils._terminal.failover import failover_lines
 from ..plugin_utils._terminal.topology import topology_lines
 
 
-def history_text(path: str) -> str:
-    """The text of the file of the history."""
-    try:
-        return read_text(str(path or ""))
-    except ValueError as error:
-        raise AnsibleFilterError(f"The history cannot be shown: {error}") from None
+def result_lines(result: Result, module: str, master_name: str = "") -> list[str]:
+    """The result of the module ``drain`` or ``failover`` as lines for the terminal."""
+    return drain_lines(result) if module == "drain" else failover_lines(result, master_name)
 
 
-def history_lines(text: str, master_name: str = "") -> list[str]:
-    """A header and a row for each move, the newest first."""
+def history_lines(path: str, master_name: str = "") -> list[str]:
+    """A header and a row for each move in a history file, the newest first."""
     try:
-        return table(str(text), str(master_name or "").strip())
+        return table(read_text(str(path or "")), str(master_name or "").strip())
     except ValueError as error:
         raise AnsibleFilterError(f"The history cannot be shown: {error}") from None
 
@@ -50,12 +47,9 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
         """The filters by their names."""
         return {
-            "candidate_lines": candidate_lines,
             "check_lines": check_lines,
-            "drain_lines": drain_lines,
-            "failover_lines": failover_lines,
             "history_lines": history_lines,
-            "history_text": history_text,
             "report": report,
+            "result_lines": result_lines,
             "topology_lines": topology_lines,
         }

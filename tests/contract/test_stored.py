@@ -13,8 +13,8 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.baseline import parse_baseline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model import formats
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.no_log import MASKS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import Author, record, table
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move import Move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import RefusalError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import (
     read_record,

@@ -30,10 +30,10 @@ from .._common.text import listed
 from .._guard import catalog
 from .._guard.resolver import resolver_of
 from .._guard.variables import Variables, evaluate
+from .._records.move import Move
 from .._roles import history_file
 from .._roles.failback import Invocation, failback
 from .._roles.history import Author, record
-from .._roles.move import Move
 from .invocation import names_of, needed_options, read_invocation, secrets_of_the_host
 
 

@@ -15,7 +15,7 @@ from typing import Any
 from ...module_utils._model.entry_kinds import EntryKind
 from ...module_utils._model.outcome import Outcome
 from .._common.text import clean
-from .._roles.move import read_number
+from .._records.move import read_number
 from .._terminal.drill import PARTS
 from .facts import Fact
 from .parse import ParsedRun

@@ -15,8 +15,8 @@ from typing import Any
 
 from .._common.results import NOT_KNOWN_WHY, Result
 from .._common.text import clean
+from .._records.move import NOTHING_LEFT, Move, cost, loss_warning, read_move
 from .._roles.fleet import LONGEST_MESSAGE
-from .._roles.move import NOTHING_LEFT, Move, cost, loss_warning, read_move
 from .wording import ATTENTION, BAD, GOOD, NEUTRAL, count, duration
 
 

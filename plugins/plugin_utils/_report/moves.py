@@ -14,8 +14,8 @@ from typing import Any
 
 from ...module_utils._input.times import time_s
 from .._common.text import clean
+from .._records.move import Move, shared_notes
 from .._roles.fleet import LONGEST_MESSAGE
-from .._roles.move import Move, shared_notes
 from .._roles.window import Verdict
 from .._terminal.clients import client_table
 from .fleet import FleetSummary, for_a_page

@@ -19,8 +19,8 @@ from ...module_utils._model.former_keys import is_only_former
 from ...module_utils._model.outcome import Outcome
 from ...module_utils._model.replies import Event, parse_event
 from .._common.text import clean, escaped
-from .._roles.move import read_number
-from .._terminal.clients import Cells, client_table, read_clients
+from .._records.move import read_clients, read_number
+from .._terminal.clients import Cells, client_table
 
 NOT_RUN = "not_run"
 """There is no result: the failover was never called."""

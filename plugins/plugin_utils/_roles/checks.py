@@ -12,8 +12,9 @@ from collections.abc import Sequence
 from typing import Any
 
 from .._common.results import NOT_KNOWN_WHY, Result, unless_skipped
+from .._records.move import read_clients
 from .._terminal.checks import check_lines
-from .._terminal.clients import client_lines, read_clients
+from .._terminal.clients import client_lines
 
 CURED_BY_A_MOVE = ("master_writable",)
 """Checks that fail because of the master's own host. They never keep the master from leaving it."""

@@ -16,7 +16,7 @@ from typing import Any, Callable
 
 from ...module_utils._model.command_line import COLLECTION, playbook_command
 from ...module_utils._model.no_log import is_masked
-from .move import Move
+from .._records.move import Move
 
 OF_ONE_REQUEST = (
     *("target", "targets", "avoid", "prefer", "expected_master", "not_after", "accept_loss", "strategy"),

@@ -16,7 +16,7 @@ from typing import Any
 from .._common.results import Result, waive
 from .._common.text import clean, inert
 from .._common.variables import DEPLOYMENT_ARTIFACT_PREFIX
-from .move import read_move
+from .._records.move import read_move
 
 LONGEST_MESSAGE = 1200
 

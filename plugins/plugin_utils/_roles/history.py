@@ -15,8 +15,8 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils._model.formats import HISTORY_FORMAT, FormatError, require_format
+from .._records.move import Move
 from .._terminal.history import history_lines
-from .move import Move
 
 _SUMMARY = (
     *("changed", "outcome", "error", "remedy", "strategy", "lossless", "write_gap_ms", "started_at", "way_back"),

@@ -19,9 +19,9 @@ from pathlib import Path
 
 from ...module_utils._model.formats import HISTORY_FORMAT, require_format
 from .._common.files import replace_file
+from .._records.move import BEGUN, Move, completed, read_move
 from .history import Author
 from .history_file import full_path
-from .move import BEGUN, Move, completed, read_move
 
 _ENDING = ".pending"
 

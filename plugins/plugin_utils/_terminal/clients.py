@@ -24,11 +24,6 @@ _COUNTS = ("connections", "blocked", "subscribed")
 _REACHED = {True: "yes", False: "not yet"}
 
 
-def read_clients(clients: object) -> tuple[Mapping[str, Any], ...]:
-    """The rows of the key ``clients``, whatever a stored or foreign result has there."""
-    return tuple(row for row in clients if isinstance(row, Mapping)) if isinstance(clients, (list, tuple)) else ()
-
-
 def client_table(clients: Iterable[Mapping[str, Any]], most_rows: int = MOST_ROWS) -> list[Cells]:
     """The header and the rows, the largest group first; empty without clients. Equal rows of several masters are added up."""
     groups: dict[Cells, Counter[str]] = {}

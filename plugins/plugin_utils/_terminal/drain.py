@@ -13,7 +13,8 @@ from collections.abc import Iterable
 from ...module_utils._model.command_line import split_at_commands
 from .._common.host_match import host_part
 from .._common.results import Result
-from .clients import client_lines, read_clients
+from .._records.move import read_clients
+from .clients import client_lines
 
 
 def drain_lines(result: Result) -> list[str]:

@@ -12,7 +12,8 @@ from collections.abc import Mapping, Sequence
 
 from .._common.results import Result
 from .._common.text import address
-from .clients import arrival_line, client_lines, read_clients
+from .._records.move import read_clients
+from .clients import arrival_line, client_lines
 
 
 def failover_lines(

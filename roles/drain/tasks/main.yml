@@ -40,7 +40,7 @@
 
     - name: Show the plan
       redis_ha.sentinel.say:
-        lines: "{{ drain_plan | redis_ha.sentinel.drain_lines }}"
+        lines: "{{ drain_plan | redis_ha.sentinel.result_lines('drain') }}"
 
     - name: Fail if the plan is refused
       ansible.builtin.fail:

@@ -6,7 +6,7 @@
 __drain_options: "{{ __drain_guard.options }}"
 # The filter decides what follows from the results of the module.
 __drain_flow: >-
-  {{ drain_plan | redis_ha.sentinel.drain_course(drain_result, __drain_after, __drain_options.stop_on_failure, __drain_failure.msg | default(''),
+  {{ drain_plan | redis_ha.sentinel.decide('drain', drain_result, __drain_after, __drain_options.stop_on_failure, __drain_failure.msg | default(''),
                                                  __drain_others, __drain_guard.approval) }}
 
 # The option "window" of the actions record_moves and close_window.

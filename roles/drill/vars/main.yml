@@ -29,7 +29,7 @@ __drill_seen:
   failed: "{{ __drill_failure | length > 0 }}"
   cause: "{{ __drill_failure.cause | default({}) }}"
 __drill_history: "{{ __drill_options.history_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
-__drill_flow: "{{ __drill_seen | redis_ha.sentinel.drill_course }}"
+__drill_flow: "{{ __drill_seen | redis_ha.sentinel.decide('drill') }}"
 
 # The option "window" of the actions record_moves and close_window.
 __drill_run:

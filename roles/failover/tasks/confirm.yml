@@ -4,7 +4,7 @@
 ---
 - name: Show the plan
   redis_ha.sentinel.say:
-    lines: "{{ failover_plan | redis_ha.sentinel.failover_lines(__failover_options.master_name) }}"
+    lines: "{{ failover_plan | redis_ha.sentinel.result_lines('failover', __failover_options.master_name) }}"
 
 - name: Ask for confirmation
   ansible.builtin.import_role:

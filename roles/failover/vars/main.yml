@@ -48,7 +48,7 @@ __failover_seen:
   marker: "{{ postcheck_marker_result }}"
   error: "{{ __failover_error }}"
   hook_error: "{{ __failover_hook_error }}"
-__failover_flow: "{{ __failover_seen | redis_ha.sentinel.failover_course }}"
+__failover_flow: "{{ __failover_seen | redis_ha.sentinel.decide('failover') }}"
 
 __failover_run:
   role: failover

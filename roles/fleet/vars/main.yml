@@ -17,4 +17,4 @@ __fleet_seen:
   precheck: "{{ precheck_result | default({}) }}"
   waivers: "{{ __precheck_guard.options.waivers | default([]) }}"
   report_files: "{{ report_files | default({}) }}"
-__fleet_artifact: "{{ __fleet_seen | redis_ha.sentinel.fleet_entry }}"
+__fleet_artifact: "{{ __fleet_seen | redis_ha.sentinel.decide('fleet') }}"

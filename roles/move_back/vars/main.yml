@@ -13,7 +13,7 @@ __move_back_seen:
   state: "{{ __move_back_state if __move_back_options.state_file else '' }}"
   masters: "{{ __move_back_topology.masters | default({}) }}"
 # This uses the snapshot before the moves. From a later one it would follow that there is nothing to do.
-__move_back_way: "{{ __move_back_seen | redis_ha.sentinel.move_back_way }}"
+__move_back_way: "{{ __move_back_seen | redis_ha.sentinel.decide('move_back') }}"
 
 # The option "window" of the actions record_moves and close_window.
 __move_back_run:

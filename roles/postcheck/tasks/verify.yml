@@ -13,4 +13,4 @@
     lines: "{{ __postcheck_verdict.lines }}"
     failure: "{{ __postcheck_verdict.failure }}"
   vars:
-    __postcheck_verdict: "{{ postcheck_result | redis_ha.sentinel.postcheck_verdict(__postcheck_options, postcheck_wait, postcheck_marker_result) }}"
+    __postcheck_verdict: "{{ postcheck_result | redis_ha.sentinel.decide('postcheck', __postcheck_options, postcheck_wait, postcheck_marker_result) }}"

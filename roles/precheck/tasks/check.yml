@@ -24,4 +24,4 @@
     lines: "{{ __precheck_verdict.lines }}"
     failure: "{{ __precheck_verdict.failure }}"
   vars:
-    __precheck_verdict: "{{ precheck_result | redis_ha.sentinel.precheck_verdict(__precheck_options, __precheck_before_a_move | default(false)) }}"
+    __precheck_verdict: "{{ precheck_result | redis_ha.sentinel.decide('precheck', __precheck_options, __precheck_before_a_move | default(false)) }}"

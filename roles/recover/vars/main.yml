@@ -10,7 +10,7 @@ __recover_seen:
   plans: "{{ __recover_plans }}"
   runs: "{{ __recover_runs }}"
   failure: "{{ __recover_failure }}"
-__recover_course: "{{ __recover_seen | redis_ha.sentinel.recover_course }}"
+__recover_course: "{{ __recover_seen | redis_ha.sentinel.decide('recover') }}"
 
 # The option "window" of the actions record_moves and close_window.
 __recover_run:

@@ -16,7 +16,7 @@
 
 - name: Plan the maintenance
   module_defaults:
-    group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') | redis_ha.sentinel.rolling_connection(__rolling_state) }}"
+    group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') | redis_ha.sentinel.decide('rolling_connection', __rolling_state) }}"
   vars:
     ansible_python_interpreter: "{{ rolling_python_interpreter }}"
   block:
@@ -40,7 +40,7 @@
 
     - name: Save the plan
       redis_ha.sentinel.keep:
-        value: "{{ __rolling_asked | redis_ha.sentinel.rolling_plan }}"
+        value: "{{ __rolling_asked | redis_ha.sentinel.decide('rolling_plan') }}"
       register: rolling_plan
 
     - name: Fail if the plan is refused

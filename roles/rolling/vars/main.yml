@@ -56,7 +56,7 @@ __rolling_seen:
   wait: "{{ __rolling_wait }}"
   health: "{{ __rolling_health }}"
   hurt: "{{ dict(__rolling_batch | zip(__rolling_batch | map('extract', hostvars, '__rolling_task_failures'))) }}"
-__rolling_flow: "{{ __rolling_seen | redis_ha.sentinel.rolling_course }}"
+__rolling_flow: "{{ __rolling_seen | redis_ha.sentinel.decide('rolling_host') }}"
 
 # The same at the end.
 __rolling_seen_at_the_end:
@@ -65,8 +65,8 @@ __rolling_seen_at_the_end:
   masters: "{{ __rolling_topology.masters }}"
   finished: "{{ __rolling_finished }}"
   moved: "{{ move_back_result | default({}) }}"
-__rolling_give_back: "{{ __rolling_seen_at_the_end | redis_ha.sentinel.rolling_give_back }}"
-__rolling_ended: "{{ __rolling_state | redis_ha.sentinel.rolling_end(__rolling_now, __rolling_failure | length > 0) }}"
+__rolling_give_back: "{{ __rolling_seen_at_the_end | redis_ha.sentinel.decide('rolling_give_back') }}"
+__rolling_ended: "{{ __rolling_state | redis_ha.sentinel.decide('rolling_end', __rolling_now, __rolling_failure | length > 0) }}"
 
 # The option "window" of the actions record_moves and close_window.
 __rolling_run:

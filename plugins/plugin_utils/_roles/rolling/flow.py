@@ -15,7 +15,7 @@ from typing import Any
 from ..._common.host_match import host_part
 from ..._common.results import NOT_KNOWN_WHY, Result, unless_skipped
 from ..._common.text import listed
-from ..move import intent, read_moves
+from ..._records.move import intent, read_moves
 from .moves import finishing_drains, with_results
 from .order import (
     RefusalError,

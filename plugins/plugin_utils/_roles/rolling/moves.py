@@ -14,7 +14,7 @@ from typing import Any
 
 from ..._common.host_match import host_part
 from ..._common.results import Result
-from ..move import Move, completed, intent, read_moves
+from ..._records.move import Move, completed, intent, read_moves
 from ..window import concerned
 from .state_file import Record, read_record
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ....module_utils._model.formats import STATE_FORMAT, FormatError, require_format
-from ..move import Move, read_move
+from ..._records.move import Move, read_move
 from .order import MasterGroup, RefusalError
 
 UNREADABLE = "unreadable"

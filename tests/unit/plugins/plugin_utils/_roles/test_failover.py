@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ERRORS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import plan as _plan
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import read_move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.flow import flow
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import EMPTY_RESULT
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import summary
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move import read_move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.failover import failover_lines
 
 OLD, NEW = {"host": "192.0.2.21", "port": 6379}, {"host": "192.0.2.22", "port": 6379}

@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.redis_ha.sentinel.plugins.filter.text import history_lines, history_text
+from ansible_collections.redis_ha.sentinel.plugins.filter.text import history_lines
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import read_move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import (
     Author,
     read_history,
@@ -18,7 +19,6 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history i
     table,
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history_file import append
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move import read_move
 
 MOVE = {
     "ended_at": "2026-10-05T03:12:45Z",
@@ -97,9 +97,10 @@ def test_many_warnings_are_counted() -> None:
     assert table(LINE + "\nx" * 25)[-1].startswith("Warning: 15 more lines cannot be read")
 
 
-def test_a_file_of_something_else_is_refused() -> None:
+def test_a_file_of_something_else_is_refused(tmp_path: Path) -> None:
+    (tmp_path / "other").write_text("root:x:0:0\n")
     with pytest.raises(AnsibleFilterError, match="no line is the record of a move"):
-        history_lines("root:x:0:0\n")
+        history_lines(str(tmp_path / "other"))
 
 
 @pytest.mark.parametrize(
@@ -150,9 +151,9 @@ def test_a_file_that_cannot_be_read_is_refused_with_the_cause(
     monkeypatch.chdir(tmp_path)
     Path("wide").write_text(LINE, encoding="utf-16")
     with pytest.raises(AnsibleFilterError, match=cause):
-        history_text(name)
+        history_lines(name)
 
 
 def test_bytes_that_are_no_text_spoil_only_their_line(tmp_path: Path) -> None:
     (tmp_path / "moves").write_bytes(b"\xc3\n" + LINE.encode())
-    assert history_lines(history_text(str(tmp_path / "moves")))[:2] == table(LINE)
+    assert history_lines(str(tmp_path / "moves"))[:2] == table(LINE)

@@ -6,11 +6,11 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import read_move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.main import fleet_report
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.moves import moves_report, visits
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import Author, record, table
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history_file import append
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move import read_move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import (
     failure_of,
     history_of,

@@ -8,13 +8,12 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import read_clients, read_move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.checks import precheck
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move import read_move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.clients import (
     arrival_line,
     client_lines,
     client_table,
-    read_clients,
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.failover import failover_lines
 

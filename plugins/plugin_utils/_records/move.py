@@ -16,7 +16,6 @@ from typing import Any
 
 from .._common.results import Result, may_have_lost
 from .._common.text import address
-from .._terminal.clients import read_clients
 
 BEGUN = "begun"
 """The outcome of an intent: a move that was about to be made, and whose result is not known yet."""
@@ -121,6 +120,11 @@ def read_moves(results: Iterable[Any], name: str = "") -> list[Move]:
             rows = result.get("masters") or ([result] if result.get("outcome") else ())
             moves += [read_move(row, name) for row in rows if isinstance(row, Mapping)]
     return moves
+
+
+def read_clients(clients: object) -> tuple[Mapping[str, Any], ...]:
+    """The rows of the key ``clients``, whatever a stored or foreign result has there."""
+    return tuple(row for row in clients if isinstance(row, Mapping)) if isinstance(clients, (list, tuple)) else ()
 
 
 def read_number(value: object) -> float | None:

@@ -1,0 +1,51 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+DOCUMENTATION:
+  name: decide
+  author:
+    - The redis_ha.sentinel authors (@redis-ha)
+  version_added: 0.1.0
+  short_description: '[INTERNAL] What a role does next, and its result'
+  description:
+    - Takes the options of a role and the results of its tasks so far. The task files read their conditions and messages from the answer.
+  positional: _input, role
+  extends_documentation_fragment:
+    - redis_ha.sentinel.internal
+  options:
+    _input:
+      description:
+        - The options and results.
+      type: raw
+      required: true
+    role:
+      description:
+        - The role that asks, and for P(redis_ha.sentinel.rolling#role) also its stage. Further arguments go to the function of that role.
+      type: str
+      required: true
+      choices:
+        - drain
+        - drill
+        - failover
+        - fleet
+        - move_back
+        - postcheck
+        - precheck
+        - recover
+        - replace_host
+        - rolling_connection
+        - rolling_host
+        - rolling_end
+        - rolling_give_back
+        - rolling_plan
+
+EXAMPLES: |
+  - name: Show the plan
+    ansible.builtin.debug:
+      msg: "{{ (results | redis_ha.sentinel.decide('drill')).plan }}"
+
+RETURN:
+  _value:
+    description: The decisions. The keys depend on the role.
+    type: dict
