@@ -13,6 +13,7 @@ QUESTIONS = frozenset(
         "COMMAND",
         "DBSIZE",
         "ECHO",
+        "EVAL_RO",
         "EXEC",
         "HELLO",
         "INFO",

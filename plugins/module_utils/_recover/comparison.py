@@ -1,0 +1,104 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""How the data of some nodes differ, and what that proves. It holds counts only: keys and values are users' data.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass, field, replace
+from typing import Any
+
+from .._model.address import Address
+
+
+@dataclass(frozen=True)
+class Difference:
+    """The keys of two nodes, counted. A key that is about to expire may be counted twice.
+
+    Attributes:
+        only_here: Keys that only the first node has.
+        only_there: Keys that only the second node has.
+        different: Keys of both with another type, value or expiry.
+        same: Keys of both that are equal.
+        unknown: Keys of both that cannot be judged: their elements are too large to read, or a module stores them differently.
+    """
+
+    only_here: int = 0
+    only_there: int = 0
+    different: int = 0
+    same: int = 0
+    unknown: int = 0
+
+
+@dataclass(frozen=True)
+class Comparison:
+    """The result of reading some nodes.
+
+    Attributes:
+        nodes: The nodes that were read.
+        differences: Each pair of them, in one order.
+        is_complete: Whether every key of these nodes was read in time.
+        covered_percent: How many of their keys were read.
+        unread: The nodes that could not be read, each with the reason.
+        changed: The nodes whose data may have changed while they were read.
+    """
+
+    nodes: tuple[Address, ...] = ()
+    differences: Mapping[tuple[Address, Address], Difference] = field(default_factory=dict)
+    is_complete: bool = False
+    covered_percent: int = 0
+    unread: Mapping[Address, str] = field(default_factory=dict)
+    changed: frozenset[Address] = frozenset()
+
+    def between(self, here: Address, there: Address) -> Difference | None:
+        """How two nodes differ. ``None`` if one of them was not read."""
+        if mirrored := self.differences.get((there, here)):
+            return replace(mirrored, only_here=mirrored.only_there, only_there=mirrored.only_here)
+        return self.differences.get((here, there))
+
+    def proves_equal(self, here: Address, there: Address) -> bool:
+        """Whether all keys of two nodes were read and are equal, and neither node changed meanwhile."""
+        found = self.between(here, there)
+        is_alike = found is not None and found == Difference(same=found.same)
+        return is_alike and self.is_complete and self.changed.isdisjoint((here, there))
+
+    def contains(self, here: Address, there: Address) -> bool:
+        """Whether ``here`` has each key that was read of ``there``, with its value. It is no proof: ``there`` may have deleted the others."""
+        found = self.between(here, there)
+        if found is None or found.only_there or found.different or found.unknown:
+            return False
+        return self.is_complete or found != Difference()
+
+    def as_result(self) -> dict[str, Any]:
+        pairs = [
+            {"here": str(here), "there": str(there), **asdict(found), "equal": self.proves_equal(here, there)}
+            for (here, there), found in self.differences.items()
+        ]
+        return {
+            "complete": self.is_complete,
+            "covered_percent": self.covered_percent,
+            "pairs": pairs,
+            "unread": [{"address": str(address), "reason": reason} for address, reason in self.unread.items()],
+            "changed": [str(address) for address in sorted(self.changed)],
+        }
+
+
+def lines_of(result: Mapping[str, Any]) -> list[str]:
+    """The result of a comparison as lines of progress."""
+    lines = [_pair_line(pair) for pair in result["pairs"]]
+    if lines and not result["complete"]:
+        lines.append(f"only {result['covered_percent']} % of the keys were compared in time, which proves nothing")
+    lines += [f"{address} may have changed during the comparison" for address in result["changed"]]
+    return lines + [f"{row['address']} was not compared: {row['reason']}" for row in result["unread"]]
+
+
+def _pair_line(pair: Mapping[str, Any]) -> str:
+    here, there = pair["here"], pair["there"]
+    if pair["equal"]:
+        return f"{here} and {there} have equal data"
+    unknown = f", {pair['unknown']} not comparable" if pair["unknown"] else ""
+    return f"keys: {pair['only_here']} only on {here}, {pair['only_there']} only on {there}, {pair['different']} different, {pair['same']} equal{unknown}"
