@@ -31,7 +31,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 not_installed:
-  description: The files cannot be read here, as by another user or in a container, and nothing was run.
+  description: The module cannot be loaded here, as by another user or in a container, and nothing was run.
   returned: if the module was not run
   type: bool
 """
@@ -39,26 +39,38 @@ not_installed:
 import importlib
 import os
 import sys
+from types import ModuleType
 
 from ansible.module_utils.basic import AnsibleModule
 
 
-def main() -> None:
-    """Run the module that the environment names."""
-    path = os.environ.get("REDIS_HA_MODULE_FILE", "")
-    if not path:
-        AnsibleModule({}, supports_check_mode=True).exit_json(not_installed=True)
-    if not os.access(path, os.R_OK):
-        # AnsibleModule would refuse the options of the other module, and might quote a secret.
-        sys.stdout.write('{"not_installed": true}\n')
-        raise SystemExit(0)
+class _WithoutOptions(AnsibleModule):
+    """Never reads the options of the task. They belong to the other module, and only that one knows which are secret."""
+
+    def _load_params(self) -> None:
+        self.params: dict[str, object] = {}
+
+
+def _load(path: str) -> ModuleType:
+    """Import a module of this collection from its file, with the ``module_utils`` beside it."""
     folder, file = os.path.split(path)
     modules = str(__package__)
     sys.modules[modules].__path__.append(folder)
     sys.modules[modules.rpartition(".")[0]].__path__.append(os.path.dirname(folder))
     # ansible-galaxy would take a new folder in the collection for a modification.
     sys.dont_write_bytecode = True
-    importlib.import_module(f"{modules}.{os.path.splitext(file)[0]}").main()
+    return importlib.import_module(f"{modules}.{os.path.splitext(file)[0]}")
+
+
+def main() -> None:
+    """Run the module that the environment names."""
+    try:
+        module = _load(os.environ["REDIS_HA_MODULE_FILE"])
+    except (AttributeError, ImportError, LookupError, OSError, RuntimeError, SyntaxError, TypeError, ValueError):
+        # The module has not begun, and Ansible's own way may still work.
+        _WithoutOptions({}, supports_check_mode=True).exit_json(not_installed=True)
+    else:
+        module.main()
 
 
 if __name__ == "__main__":

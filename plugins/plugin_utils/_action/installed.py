@@ -11,6 +11,8 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
+from ansible.plugins.action import ActionBase
+
 from .inventory_names import NamingAction
 
 LAUNCHER = "redis_ha.sentinel.run_installed"
@@ -21,16 +23,28 @@ _MODULES = Path(__file__).resolve().parents[2] / "modules"
 class ModuleAction(NamingAction):
     """Runs a module of this collection."""
 
+    _launched = ""
+
     def run_module(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Run the module of this full name with the options of the task, and return its result."""
-        result: dict[str, Any] = {"not_installed": True}
-        if self._connection.transport == "local":
-            before = self._task.environment
-            self._task.environment = [{MODULE_FILE: str(_MODULES / f"{name.rpartition('.')[2]}.py")}, *(before or [])]
-            try:
-                result = self._execute_module(module_name=LAUNCHER, task_vars=task_vars)
-            finally:
-                self._task.environment = before
+        result = self._launch(name, task_vars) if self._can_launch() else {"not_installed": True}
         if result.get("not_installed"):
             result = self._execute_module(module_name=name, task_vars=task_vars)
         return result
+
+    def _can_launch(self) -> bool:
+        """Whether Ansible itself starts the module on the controller. A strategy such as Mitogen's replaces that, and has its own importer."""
+        return self._connection.transport == "local" and type(self)._execute_module is ActionBase._execute_module
+
+    def _launch(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        before, self._launched = self._task.environment, name
+        self._task.environment = [{MODULE_FILE: str(_MODULES / f"{name.rpartition('.')[2]}.py")}, *(before or [])]
+        try:
+            result: dict[str, Any] = self._execute_module(module_name=LAUNCHER, task_vars=task_vars)
+        finally:
+            self._task.environment = before
+        return result
+
+    def _update_module_args(self, module_name: str, *args: Any, **kwargs: Any) -> None:
+        """Let errors and the system log name the user's module instead of the launcher."""
+        super()._update_module_args(self._launched if module_name == LAUNCHER else module_name, *args, **kwargs)

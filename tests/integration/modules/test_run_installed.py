@@ -5,8 +5,11 @@
 
 from __future__ import annotations
 
+import importlib.util
 import re
+from pathlib import Path
 
+from lab import Deployment
 from lab.modules import CHECKOUT
 
 PYTHON = """#!/bin/sh
@@ -27,6 +30,40 @@ def test_a_python_that_cannot_read_the_collection_gets_the_whole_module(workspac
     assert log.read_text().splitlines() == ["health_check.py", ""]
     assert "127.0.0.1:1" in output
     assert "hunter2" not in output
+
+
+def test_a_python_without_the_environment_gets_the_whole_module_and_shows_no_password(workspace, tmp_path):
+    python = tmp_path / "python"
+    python.write_text(f'#!/bin/sh\nexec env -i {workspace.python} "$@"\n')
+    python.chmod(0o755)
+    options = "sentinels=127.0.0.1:1 master_name=shop patience=0 redis_password=hunter2"
+    _status, output = workspace.type(
+        f"ansible localhost -vvv -m redis_ha.sentinel.health_check -a '{options}' -e ansible_python_interpreter={python}"
+    )
+    assert "sentinel_unreachable" in output
+    assert "hunter2" not in output
+
+
+def test_a_misspelt_option_names_the_module_of_the_task(workspace):
+    status, output = workspace.type(
+        "ansible localhost -m redis_ha.sentinel.failover -a 'sentinels=127.0.0.1:1 master_name=shop traget=b'"
+    )
+    assert status != 0
+    assert "(redis_ha.sentinel.failover) module: traget" in output
+    assert "run_installed" not in output
+
+
+def test_the_playbook_moves_a_master_under_mitogen(workspace):
+    plugins = Path(importlib.util.find_spec("ansible_mitogen").origin).parent / "plugins/strategy"
+    with Deployment(down_after_ms=10_000) as deployment:
+        old = deployment.master()
+        status, output = workspace.type(
+            f"ansible-playbook redis_ha.sentinel.failover -e master_name=mymaster -e sentinels={deployment.sentinel_addresses[0]}",
+            ANSIBLE_STRATEGY="mitogen_linear",
+            ANSIBLE_STRATEGY_PLUGINS=str(plugins),
+        )
+        assert status == 0, output
+        assert deployment.master() != old
 
 
 def test_the_modules_import_nothing_of_ansible_that_the_launcher_does_not_bring():
