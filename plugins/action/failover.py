@@ -9,12 +9,12 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..plugin_utils._action.live import LiveAction
+from ..plugin_utils._action.move_once import MoveOnceAction
 from ..plugin_utils._action.progress import MoveFormatter
 from ..plugin_utils._common.text import address
 
 
-class ActionModule(LiveAction):
+class ActionModule(MoveOnceAction):
     """Shows the steps of a move."""
 
     module_name = "redis_ha.sentinel.failover"

@@ -9,6 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import os
+import select
 import signal
 import threading
 from dataclasses import replace
@@ -31,6 +32,7 @@ from .read_names import with_addresses
 from .read_options import blank_guards
 
 Run = Callable[[AnsibleModule, ConnectionPool], "dict[str, Any]"]
+_STDOUT_FD = 1
 
 
 class _Fallback:
@@ -156,11 +158,18 @@ def _hide_pasted_passwords(module: AnsibleModule) -> None:
 
 
 def stop_on_signals() -> Callable[[], bool]:
-    """Catch SIGTERM and SIGINT. Return a function that says whether one of them has come.
+    """Catch SIGTERM and SIGINT. Return a function that says whether one of them has come, or the controller is gone.
 
     The module calls that function only where it can end safely. Ended in the middle of a move, it would leave more to repair than if it went on.
     """
     stop = threading.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, lambda _number, _frame: stop.set())
-    return stop.is_set
+    return lambda: stop.is_set() or _is_controller_gone()
+
+
+def _is_controller_gone() -> bool:
+    """Whether nobody reads the result any more. With pipelining SSH has no terminal, so Ctrl-C sends no signal; sshd only closes the output."""
+    output = select.poll()
+    output.register(_STDOUT_FD, 0)
+    return any(events & (select.POLLERR | select.POLLHUP) for _fd, events in output.poll(0))

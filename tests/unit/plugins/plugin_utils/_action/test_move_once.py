@@ -1,0 +1,53 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which host of a task moves the master."""
+
+from __future__ import annotations
+
+import uuid
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.action.failover import ActionModule
+from unit.actions import Started
+
+MOVED = {"changed": True, "outcome": "switched", "new_master": {"host": "192.0.2.22", "port": 6379}}
+
+
+@pytest.fixture
+def run():
+    """Runs one task on a host, and returns its result and the options of each call of the module failover."""
+    task_id = uuid.uuid4().hex
+
+    def on(host, batch="ab", run_ids="12", result=MOVED):
+        calls = []
+
+        def module(task):
+            if started.modules[-1].endswith("topology_info"):
+                return {"masters": {"shop": {"sentinels": [{"run_id": run_id} for run_id in run_ids]}}}
+            calls.append(dict(task.args))
+            return dict(result)
+
+        started = Started(ActionModule, {}, module, _uuid=task_id)
+        return started.run(
+            inventory_hostname=host, ansible_play_batch=list(batch), ansible_play_hosts_all=list("abcd")
+        ), calls
+
+    return on
+
+
+def test_a_host_that_shares_a_sentinel_only_verifies(run):
+    assert run("a")[1] == [{}]
+    assert run("b", run_ids="23")[1] == [{"target": "192.0.2.22:6379", "expected_master": "192.0.2.22:6379"}]
+
+
+@pytest.mark.parametrize("second", [{"host": "a"}, {"host": "c", "batch": "cd"}, {"host": "b", "run_ids": "34"}])
+def test_a_loop_another_batch_and_another_deployment_move_again(run, second):
+    run("a")
+    assert run(**second)[1] == [{}]
+
+
+def test_after_a_failure_no_other_host_tries(run):
+    run("a", result={**MOVED, "failed": True, "error": "timeout"})
+    result, calls = run("b", batch="b")
+    assert (calls, result["failed"], result["changed"], result["error"]) == ([], True, False, "timeout")
