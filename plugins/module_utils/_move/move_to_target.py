@@ -20,7 +20,7 @@ from .._model.steps import DISCOVER
 from .._model.strategy import PromotedBy, Strategy
 from .._plan.decide import decide
 from .._plan.plan import Action, Plan
-from .._plan.recovery import begun_by_a_run
+from .._plan.unfinished import begun_by_a_run
 from .context import Run
 from .faults.concurrent_failover import poll_until_decided
 from .faults.later_failover import moved_on_since

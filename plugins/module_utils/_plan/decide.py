@@ -40,8 +40,8 @@ from .._model.snapshot import Snapshot
 from .._model.strategy import Strategy
 from .candidate import choose_move
 from .plan import Action, Plan, Repair
-from .recovery import find_repairs, is_fence, plan_to_finish_announcing, plan_to_finish_move, plan_to_join
 from .strategies import is_down, plan_move
+from .unfinished import find_repairs, is_fence, plan_to_finish_announcing, plan_to_finish_move, plan_to_join
 
 
 def decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Address] = ()) -> Plan:

@@ -15,7 +15,7 @@ from ..._model.address import Address
 from ..._model.errors import RefusedError, ServerError, failure
 from ..._model.replies import Position, Replication
 from ..._plan.plan import Plan
-from ..._plan.recovery import GIVES_UP_MS
+from ..._plan.unfinished import GIVES_UP_MS
 from ..commands.failover_timeout import lowered_failover_timeout
 from ..context import Run
 from ..queries.crashes import has_crashed, has_restarted, refuses_connection, why_data_are_in_doubt

@@ -16,7 +16,7 @@ from ..._model.errors import LinkError
 from ..._model.snapshot import Snapshot
 from ..._model.steps import DISCOVER
 from ..._plan.reconnection import RECONNECT_POLL_S, RECONNECT_WAIT_S, awaits_reconnection
-from ..._plan.recovery import hello_under_way
+from ..._plan.unfinished import hello_under_way
 from ..context import Run
 
 SPREAD_WAIT_S = 5.0

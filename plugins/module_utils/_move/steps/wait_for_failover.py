@@ -12,7 +12,7 @@ from ..._model.address import Address
 from ..._model.errors import failure
 from ..._model.steps import JOIN
 from ..._plan.plan import Plan
-from ..._plan.recovery import is_fence
+from ..._plan.unfinished import is_fence
 from ..context import Run
 from ..queries.outage import notice_stuck_leader
 from ..queries.sentinels import poll_sentinels

@@ -11,7 +11,7 @@ from __future__ import annotations
 from ..._model.address import Address
 from ..._model.errors import failure
 from ..._plan.plan import Plan
-from ..._plan.recovery import COORDINATED_MS
+from ..._plan.unfinished import COORDINATED_MS
 from ..commands.failover_timeout import lowered_failover_timeout
 from ..commands.replica_priority import priority_overrides
 from ..context import Run
