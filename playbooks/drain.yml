@@ -34,8 +34,8 @@
     redis_ha_renamed_commands: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_renamed_commands') }}" # -e renamed_commands
     drain_avoid: "{{ lookup('redis_ha.sentinel.variable', 'drain_avoid') }}" # -e avoid
     drain_prefer: "{{ lookup('redis_ha.sentinel.variable', 'drain_prefer') }}" # -e prefer
-    drain_promotion: "{{ lookup('redis_ha.sentinel.variable', 'drain_promotion') }}" # -e promotion
     drain_accept_loss: "{{ lookup('redis_ha.sentinel.variable', 'drain_accept_loss') }}" # -e accept_loss
+    drain_promotion: "{{ lookup('redis_ha.sentinel.variable', 'drain_promotion') }}" # -e promotion
     drain_catch_up_timeout: "{{ lookup('redis_ha.sentinel.variable', 'drain_catch_up_timeout') }}" # -e catch_up_timeout
     drain_not_after: "{{ lookup('redis_ha.sentinel.variable', 'drain_not_after') }}" # -e not_after
     drain_confirm: "{{ lookup('redis_ha.sentinel.variable', 'drain_confirm') }}" # -e confirm

@@ -31,6 +31,8 @@
     redis_ha_address_map: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_address_map') }}" # -e address_map
     redis_ha_renamed_commands: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_renamed_commands') }}" # -e renamed_commands
     drill_expected_master: "{{ lookup('redis_ha.sentinel.variable', 'drill_expected_master') }}" # -e expected_master
+    drill_promotion: "{{ lookup('redis_ha.sentinel.variable', 'drill_promotion') }}" # -e promotion
+    drill_catch_up_timeout: "{{ lookup('redis_ha.sentinel.variable', 'drill_catch_up_timeout') }}" # -e catch_up_timeout
     drill_not_after: "{{ lookup('redis_ha.sentinel.variable', 'drill_not_after') }}" # -e not_after
     drill_confirm: "{{ lookup('redis_ha.sentinel.variable', 'drill_confirm') }}" # -e confirm
     drill_history_file: "{{ lookup('redis_ha.sentinel.variable', 'drill_history_file') }}" # -e history_file

@@ -41,8 +41,8 @@
     failover_expected_master: "{{ lookup('redis_ha.sentinel.variable', 'failover_expected_master') }}" # -e expected_master
     failover_avoid: "{{ lookup('redis_ha.sentinel.variable', 'failover_avoid') }}" # -e avoid
     failover_prefer: "{{ lookup('redis_ha.sentinel.variable', 'failover_prefer') }}" # -e prefer
-    failover_promotion: "{{ lookup('redis_ha.sentinel.variable', 'failover_promotion') }}" # -e promotion
     failover_accept_loss: "{{ lookup('redis_ha.sentinel.variable', 'failover_accept_loss') }}" # -e accept_loss
+    failover_promotion: "{{ lookup('redis_ha.sentinel.variable', 'failover_promotion') }}" # -e promotion
     failover_catch_up_timeout: "{{ lookup('redis_ha.sentinel.variable', 'failover_catch_up_timeout') }}" # -e catch_up_timeout
     failover_not_after: "{{ lookup('redis_ha.sentinel.variable', 'failover_not_after') }}" # -e not_after
     failover_confirm: "{{ lookup('redis_ha.sentinel.variable', 'failover_confirm') }}" # -e confirm
@@ -50,8 +50,8 @@
     failover_align: "{{ lookup('redis_ha.sentinel.variable', 'failover_align') }}" # -e align
     drain_avoid: "{{ lookup('redis_ha.sentinel.variable', 'drain_avoid') }}" # -e avoid
     drain_prefer: "{{ lookup('redis_ha.sentinel.variable', 'drain_prefer') }}" # -e prefer
-    drain_promotion: "{{ lookup('redis_ha.sentinel.variable', 'drain_promotion') }}" # -e promotion
     drain_accept_loss: "{{ lookup('redis_ha.sentinel.variable', 'drain_accept_loss') }}" # -e accept_loss
+    drain_promotion: "{{ lookup('redis_ha.sentinel.variable', 'drain_promotion') }}" # -e promotion
     drain_catch_up_timeout: "{{ lookup('redis_ha.sentinel.variable', 'drain_catch_up_timeout') }}" # -e catch_up_timeout
     drain_not_after: "{{ lookup('redis_ha.sentinel.variable', 'drain_not_after') }}" # -e not_after
     drain_confirm: "{{ lookup('redis_ha.sentinel.variable', 'drain_confirm') }}" # -e confirm

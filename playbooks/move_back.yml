@@ -30,6 +30,8 @@
     redis_ha_connect_timeout: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_connect_timeout') }}" # -e connect_timeout
     redis_ha_address_map: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_address_map') }}" # -e address_map
     redis_ha_renamed_commands: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_renamed_commands') }}" # -e renamed_commands
+    move_back_promotion: "{{ lookup('redis_ha.sentinel.variable', 'move_back_promotion') }}" # -e promotion
+    move_back_catch_up_timeout: "{{ lookup('redis_ha.sentinel.variable', 'move_back_catch_up_timeout') }}" # -e catch_up_timeout
     move_back_not_after: "{{ lookup('redis_ha.sentinel.variable', 'move_back_not_after') }}" # -e not_after
     move_back_confirm: "{{ lookup('redis_ha.sentinel.variable', 'move_back_confirm') }}" # -e confirm
     move_back_history_file: "{{ lookup('redis_ha.sentinel.variable', 'move_back_history_file') }}" # -e history_file

@@ -32,6 +32,8 @@
     redis_ha_connect_timeout: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_connect_timeout') }}" # -e connect_timeout
     redis_ha_address_map: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_address_map') }}" # -e address_map
     redis_ha_renamed_commands: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_renamed_commands') }}" # -e renamed_commands
+    replace_host_promotion: "{{ lookup('redis_ha.sentinel.variable', 'replace_host_promotion') }}" # -e promotion
+    replace_host_catch_up_timeout: "{{ lookup('redis_ha.sentinel.variable', 'replace_host_catch_up_timeout') }}" # -e catch_up_timeout
     replace_host_not_after: "{{ lookup('redis_ha.sentinel.variable', 'replace_host_not_after') }}" # -e not_after
     replace_host_confirm: "{{ lookup('redis_ha.sentinel.variable', 'replace_host_confirm') }}" # -e confirm
     replace_host_history_file: "{{ lookup('redis_ha.sentinel.variable', 'replace_host_history_file') }}" # -e history_file

@@ -30,6 +30,8 @@
     redis_ha_connect_timeout: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_connect_timeout') }}" # -e connect_timeout
     redis_ha_address_map: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_address_map') }}" # -e address_map
     redis_ha_renamed_commands: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_renamed_commands') }}" # -e renamed_commands
+    rolling_promotion: "{{ lookup('redis_ha.sentinel.variable', 'rolling_promotion') }}" # -e promotion
+    rolling_catch_up_timeout: "{{ lookup('redis_ha.sentinel.variable', 'rolling_catch_up_timeout') }}" # -e catch_up_timeout
     rolling_not_after: "{{ lookup('redis_ha.sentinel.variable', 'rolling_not_after') }}" # -e not_after
     rolling_confirm: "{{ lookup('redis_ha.sentinel.variable', 'rolling_confirm') }}" # -e confirm
     rolling_history_file: "{{ lookup('redis_ha.sentinel.variable', 'rolling_history_file') }}" # -e history_file

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils._action.live import LiveAction
+from ..plugin_utils._action.move import MoveAction
 from ..plugin_utils._action.progress import DrainFormatter
 
 
-class ActionModule(LiveAction):
+class ActionModule(MoveAction):
     """Shows the moves of a drain."""
 
     module_name = "redis_ha.sentinel.drain"

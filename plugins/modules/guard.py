@@ -69,6 +69,10 @@ options:
   description: The options of the role, by their names without its prefix.
   returned: when a role is named
   type: dict
+move:
+  description: The options of the role's moves, by the names that M(redis_ha.sentinel.failover) has for them.
+  returned: when a role is named
+  type: dict
 precheck:
   description: The options of the pre-check.
   returned: when the role runs it

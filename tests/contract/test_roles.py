@@ -35,6 +35,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connect
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.ranges import RANGES
 from ansible_collections.redis_ha.sentinel.plugins.modules import failover as failover_module
 from ansible_collections.redis_ha.sentinel.plugins.modules import status_info
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.move import MOVE_VARIABLE
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import ARTIFACTS, ROLE_RESULTS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.names import CHECKS
@@ -85,24 +86,23 @@ SURVEYS = (*PLAYBOOKS, "workflow")
 FLAT = {"text", "textarea", "password", "integer", "float", "multiplechoice", "multiselect"}
 
 WINDOW = ("confirm", "history_file", "report")
-OF_EVERY_MOVE = ("min_sentinels", "max_lag_bytes", "waivers", "rewrite_config", "disconnect_clients")
+MOVING = ("failover", "drain", "drill", "rolling", "move_back", "replace_host")
 # The modules' options that a role's variables stand for. Some variables have a prefix before the name of the option.
 MEANING: dict[str, list[tuple[dict[str, Any], str]]] = {
     "precheck": [(HEALTH, "")],
     "postcheck": [(WAIT, ""), (HEALTH, ""), (MARKER, "marker_")],
     "failover": [(FAILOVER, "")],
     "drain": [(DRAIN, "")],
-    "drill": [(WATCH, ""), ({name: FAILOVER[name] for name in OF_EVERY_MOVE}, "")],
-    "rolling": [(SERVERS, ""), ({name: DRAIN[name] for name in ("max_parallel", *OF_EVERY_MOVE)}, "")],
+    "drill": [(WATCH, "")],
+    "rolling": [(SERVERS, ""), ({"max_parallel": DRAIN["max_parallel"]}, "")],
     "replace_host": [
-        ({name: DRAIN[name] for name in OF_EVERY_MOVE}, ""),
         ({name: REPLICA[name] for name in ("accept_loss", "timeout", "stall_timeout")}, ""),
         ({"ports": REPLACE_HOST["ports"]}, ""),
     ],
     "cordon": [(CORDON, "")],
     "forget": [(FORGET, "")],
     "recover": [({**RECOVER, "master_name": {"type": "str"}}, "")],
-    "move_back": [({name: DRAIN[name] for name in ("targets", "max_parallel", *OF_EVERY_MOVE)}, "")],
+    "move_back": [({name: DRAIN[name] for name in ("targets", "max_parallel")}, "")],
 }
 # The variables of a role that stand for no option of a module.
 OWN = {
@@ -115,18 +115,18 @@ OWN = {
     "drain": {"set_stats", *WINDOW},
     "drill": {
         *("allowed", "host", "stop_command", "start_command", "become"),
-        *("give_back", "set_stats", "not_after", *WINDOW),
+        *("give_back", "set_stats", *WINDOW),
     },
     "rolling": {
         *("hosts", "serial", "min_replicas", "give_back", "state_file", "postcheck", "cordon", "set_stats"),
         *("maintenance_tasks", "before_tasks", "after_tasks", "failure_tasks"),
         *("services", "packages", "reboot_timeout", "resume", "not_after", *WINDOW),
     },
-    "replace_host": {"old", "new", "stop_sentinel_tasks", "set_stats", "not_after", *WINDOW},
+    "replace_host": {"old", "new", "stop_sentinel_tasks", "set_stats", *WINDOW},
     "cordon": {"set_stats", "not_after", *WINDOW},
     "forget": {"set_stats", "not_after", *WINDOW},
     "recover": {"set_stats", *WINDOW},
-    "move_back": {"state_file", "set_stats", "not_after", *WINDOW},
+    "move_back": {"state_file", "set_stats", *WINDOW},
 }
 OTHERS = "redis_ha_other_variables"
 WHERE = {"delegate_to", "run_once", "python_interpreter"}
@@ -173,6 +173,9 @@ def plain(value: Any) -> Any:
 
 
 def module_option(role: str, name: str) -> dict[str, Any] | None:
+    for option, own_name in catalog.ROLES[role].move.items():
+        if name == own_name:
+            return MOVE[option]
     for group, prefix in MEANING[role]:
         if prefix and name.startswith(prefix) and name.removeprefix(prefix) in group:
             return dict(group[name.removeprefix(prefix)])
@@ -242,9 +245,9 @@ def calls(path: Path) -> list[tuple[str, dict[str, Any]]]:
 
 def test_roles_pass_on_every_option() -> None:
     passed = {name: set(options) for name, options in calls(ROOT / "roles/failover/tasks/move.yml")}
-    assert passed == {"failover": set(FAILOVER) - {"align"}}, "align has no effect"
+    assert passed == {"failover": set(FAILOVER) - {"align", *MOVE}}, "align has no effect"
     passed = {name: set(options) for name, options in calls(ROOT / "roles/drain/tasks/module.yml")}
-    assert passed == {"drain": set(DRAIN)}
+    assert passed == {"drain": set(DRAIN) - set(MOVE)}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/precheck/tasks/check.yml")}
     assert passed["health_check"] == set(HEALTH) - {"baseline"}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/postcheck/tasks/wait.yml")}
@@ -253,6 +256,28 @@ def test_roles_pass_on_every_option() -> None:
     assert passed["replication_marker"] == set(MARKER)
     passed = {name: set(options) for name, options in calls(ROOT / "roles/postcheck/tasks/check.yml")}
     assert passed["health_check"] <= set(HEALTH)
+
+
+@pytest.mark.parametrize("role", catalog.ROLES)
+def test_every_task_that_moves_a_master_passes_the_options_of_a_move(role: str) -> None:
+    tasks = [task for path in ROOT.glob(f"roles/{role}/tasks/*.yml") for task in all_tasks(load(path))]
+    modules = ("redis_ha.sentinel.failover", "redis_ha.sentinel.drain")
+    moves = [(task, task[module]) for task in tasks for module in modules if module in task]
+    assert bool(moves) == (role in MOVING)
+    for task, arguments in moves:
+        is_follow_up = task["register"] in ("__failover_location_check", "__failover_restore")
+        passed = "__failover_follow_up" if is_follow_up else f"__{role}_guard.move"
+        assert task["vars"][MOVE_VARIABLE] == f"{{{{ {passed} }}}}", task["name"]
+        assert not set(arguments) & set(catalog.ROLES[role].move), "the dictionary would replace these"
+
+
+@pytest.mark.parametrize("role", MOVING)
+def test_no_role_drops_an_option_of_a_move(role: str) -> None:
+    """A role that chooses the new master has no `prefer`; a rolling maintenance checks its deadline between hosts."""
+    decided = {"failover": set(), "drain": set(), "rolling": {"prefer", "not_after"}}.get(role, {"prefer"})
+    passed = catalog.move_options(role, {option: option for option in own_specs(role)})
+    assert set(passed) == set(MOVE) - decided
+    assert all(source in (option, f"move_{option}") for option, source in passed.items())
 
 
 def test_what_is_shared_is_the_connection_and_the_same_everywhere() -> None:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Writes the text that Ansible needs of the options of the connection and of the variables, from their one definition.
+"""Writes the text that Ansible needs of the options of the connection, of those of a move, and of the variables, from their one definition.
 
 A file takes part by a line ``# BEGIN generated: NAME`` and a line ``# END generated``. The lines between them are replaced, at the same indentation.
 """
@@ -16,10 +16,11 @@ from functools import partial
 from pathlib import Path
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import OPTIONS, Option
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.move_options import MOVE_OPTIONS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
 
 ROOT = Path(__file__).resolve().parents[2]
-FILES = ("plugins/doc_fragments/connection.py", "playbooks/*.yml", "roles/*/meta/argument_specs.yml")
+FILES = ("plugins/doc_fragments/*.py", "playbooks/*.yml", "roles/*/meta/argument_specs.yml", "roles/*/tasks/*.yml")
 BLOCK = re.compile(r"^(( *)# BEGIN generated: ([^.\n]+).*\n)(?:.*\n)*?( *# END generated\n)", re.MULTILINE)
 LICENCE = "".join(Path(__file__).read_text().splitlines(keepends=True)[:2])
 WIDTH = 150
@@ -81,6 +82,35 @@ def _if_left_out(option: Option) -> list[str]:
     return [f"If omitted{' or empty' * option.can_be_empty}, {', then '.join(sources)}."] if sources else []
 
 
+def move_options() -> Iterator[str]:
+    """The documentation of the modules that move masters."""
+    for name, option in MOVE_OPTIONS.items():
+        yield from _entry(name, [option.summary, *option.details], option.spec())
+
+
+def move_variables(role: str) -> Iterator[str]:
+    """The options of a move in the specification of a role. Each role says by itself what its ``not_after`` ends."""
+    for name, own_name in catalog.ROLES[role].move.items():
+        if name == "not_after":
+            continue
+        option = MOVE_OPTIONS[name]
+        rules = {key: value for key, value in option.spec().items() if value != []}
+        notes = ["Accepts a comma-separated string."] * (option.type == "list")
+        if option.type == "int" and option.default is None:
+            rules["default"] = 0
+            notes.append("V(0) means not set.")
+        if option.is_shared:
+            notes.append(f"{'Adds' if name == 'waivers' else 'Defaults'} to C(redis_ha_{name}).")
+        notes.append(f"See O(redis_ha.sentinel.failover#module:{name}).")
+        yield from _entry(f"{role}_{own_name}", [option.summary, " ".join(notes)], rules)
+
+
+def move_back_variables() -> Iterator[str]:
+    """The variables by which the role ``rolling`` passes the options of its moves to the role ``move_back``."""
+    for name, own_name in catalog.ROLES["rolling"].move.items():
+        yield f'move_back_{name}: "{{{{ __rolling_options.{own_name} }}}}"'
+
+
 def playbook_variables(playbook: str) -> Iterator[str]:
     """The variables by which the hooks of a playbook read each option that has a short name."""
     for variable, short in catalog.short_names(playbook).items():
@@ -99,24 +129,38 @@ def role_defaults(role: str) -> str:
 
 
 BLOCKS: dict[str, Callable[[], Iterator[str]]] = {
-    block.__name__.replace("_", " "): block for block in (module_options, plugin_environment, role_variables)
+    block.__name__.replace("_", " "): block
+    for block in (module_options, plugin_environment, role_variables, move_options, move_back_variables)
 }
 
 
 def _filled(path: Path, found: re.Match[str]) -> str:
     begin, indent, name, end = found.groups()
-    lines = playbook_variables(path.stem) if name == "playbook variables" else BLOCKS[name]()
+    of_this_file = {
+        "playbook variables": partial(playbook_variables, path.stem),
+        "move variables": partial(move_variables, path.parents[1].name),
+    }
+    lines = {**BLOCKS, **of_this_file}[name]()
     return begin + "".join(f"{indent}{line}\n" for line in lines) + end
+
+
+def _files_with_blocks() -> dict[Path, str]:
+    texts = {path: path.read_text() for pattern in FILES for path in sorted(ROOT.glob(pattern))}
+    return {path: BLOCK.sub(partial(_filled, path), text) for path, text in texts.items() if BLOCK.search(text)}
+
+
+def _files_of_defaults() -> dict[Path, str]:
+    return {ROOT / f"roles/{role}/defaults/main.yml": role_defaults(role) for role in catalog.ROLES}
 
 
 def generated() -> dict[Path, str]:
     """Each file that has generated lines, with the text that it should have."""
-    texts = {path: path.read_text() for pattern in FILES for path in sorted(ROOT.glob(pattern))}
-    blocks = {path: BLOCK.sub(partial(_filled, path), text) for path, text in texts.items() if BLOCK.search(text)}
-    return {**blocks, **{ROOT / f"roles/{role}/defaults/main.yml": role_defaults(role) for role in catalog.ROLES}}
+    return {**_files_with_blocks(), **_files_of_defaults()}
 
 
 if __name__ == "__main__":
-    for file, content in generated().items():
-        file.parent.mkdir(exist_ok=True)
-        file.write_text(content)
+    # The defaults are read from the specifications, so those are written first.
+    for files in (_files_with_blocks, _files_of_defaults):
+        for file, content in files().items():
+            file.parent.mkdir(exist_ok=True)
+            file.write_text(content)

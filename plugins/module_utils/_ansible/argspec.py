@@ -10,27 +10,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from .._model.request import AUTO, LATE
-from .._model.strategy import PromotedBy, Strategy
+from .._model.move_options import MOVE_OPTIONS
 
-MOVE: dict[str, dict[str, Any]] = {
-    "prefer": {"type": "list", "elements": "str", "default": []},
-    "min_sentinels": {"type": "int"},
-    "strategy": {
-        "type": "str",
-        "choices": [AUTO, *map(str, Strategy)],
-        "default": AUTO,
-    },
-    "promotion": {"type": "str", "choices": [AUTO, *map(str, PromotedBy)], "default": AUTO},
-    "accept_loss": {"type": "bool", "default": False},
-    "not_after": {"type": "str"},
-    "max_lag_bytes": {"type": "int", "default": 10 * 1024 * 1024},
-    "catch_up_timeout": {"type": "float", "default": 1.0},
-    "timeout": {"type": "float", "default": 120.0},
-    "waivers": {"type": "list", "elements": "str", "default": []},
-    "rewrite_config": {"type": "bool", "default": True},
-    "disconnect_clients": {"type": "str", "choices": [AUTO, LATE], "default": AUTO},
-}
+MOVE = {name: option.spec() for name, option in MOVE_OPTIONS.items()}
 """The options that doc_fragments/move.py documents."""
 
 FAILOVER: dict[str, dict[str, Any]] = {

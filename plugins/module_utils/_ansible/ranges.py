@@ -11,16 +11,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from .._model.move_options import MOVE_OPTIONS
 from .connection_options import CONNECTION_RANGES
 from .read_options import invalid
 
 RANGES: dict[str, tuple[float, float]] = {
     **CONNECTION_RANGES,
-    "min_sentinels": (1, 1000),
+    **{name: option.limits for name, option in MOVE_OPTIONS.items() if option.limits},
     "max_parallel": (1, 32),
-    "max_lag_bytes": (0, 2**53),
-    "catch_up_timeout": (0.05, 60),
-    "timeout": (5, 86400),
     "stall_timeout": (1, 86400),
     "stop_timeout": (1, 3600),
     "poll_interval": (0.2, 60),

@@ -17,6 +17,7 @@ from .._input import addresses as read_addresses
 from .._input.secrets import shown
 from .._input.times import deadline_s, in_utc
 from .._model.address import Address
+from .._model.move_options import REQUEST_FIELDS
 from .._model.request import Request
 from .ranges import check_ranges
 from .read_options import checks, invalid, master_name, read
@@ -92,20 +93,11 @@ def move_request(params: Mapping[str, Any], now_s: float) -> Request:
     """
     waivers = waivers_of(params)
     not_after_s = read("not_after", deadline_s, params["not_after"], now_s)
-    return Request(
-        master_name="",
-        min_sentinels=params["min_sentinels"],
-        strategy=params["strategy"],
-        promotion=params["promotion"],
-        accept_loss=params["accept_loss"],
+    return replace(
+        Request(master_name="", **{field: params[name] for name, field in REQUEST_FIELDS.items()}),
         not_after="" if not_after_s is None else in_utc(not_after_s),
         not_after_s=not_after_s,
         is_late=not_after_s is not None and not_after_s <= now_s,
-        max_lag_bytes=params["max_lag_bytes"],
-        catch_up_timeout_s=params["catch_up_timeout"],
-        timeout_s=params["timeout"],
         waivers=waivers,
         prefer=read("prefer", read_addresses.hosts, params["prefer"]),
-        rewrite_config=params["rewrite_config"],
-        disconnect_clients=params["disconnect_clients"],
     )

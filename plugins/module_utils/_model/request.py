@@ -13,9 +13,7 @@ from dataclasses import dataclass
 
 from .address import Address
 from .command_line import module_command
-
-AUTO = "auto"
-LATE = "late"
+from .move_options import AUTO, FAILBACK_OPTIONS, LATE, REQUEST_FIELDS
 
 
 @dataclass(frozen=True)
@@ -85,16 +83,18 @@ def way_back(
 ) -> str:
     """The command that moves the master back, with every option that the move needed. It has no secret, and accepts no loss."""
     usual = Request(request.master_name)
-    limits = {"max_lag_bytes": "max_lag_bytes", "catch_up_timeout": "catch_up_timeout_s", "timeout": "timeout_s"}
-    fields = {**{name: name for name in ("min_sentinels", "waivers", "promotion", "disconnect_clients")}, **limits}
-    needed = {name: getattr(request, it) for name, it in fields.items() if getattr(request, it) != getattr(usual, it)}
+    values = {name: getattr(request, REQUEST_FIELDS[name]) for name in FAILBACK_OPTIONS}
+    needed = {
+        name: "false" if value is False else value
+        for name, value in values.items()
+        if value != getattr(usual, REQUEST_FIELDS[name])
+    }
     return command(
         "failover",
         sentinels,
         request.master_name,
         target=old_master,
         expected_master=new_master,
-        rewrite_config=None if request.rewrite_config else "false",
         **needed,
         **connection,
     )

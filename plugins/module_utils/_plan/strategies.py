@@ -29,7 +29,7 @@ from .._checks.replication_login import by_certificate
 from .._checks.result import Check, critical, refusal, refuse
 from .._model.address import Address
 from .._model.errors import RefusedError
-from .._model.request import AUTO, LATE
+from .._model.move_options import AUTO, LATE
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .candidate import Move

@@ -20,7 +20,7 @@ from ansible import constants
 
 from ...module_utils._ansible.connection_options import CONNECTION
 from .._common.text import address
-from .live import LiveAction
+from .move import MoveAction
 
 _GUARDS = ("target", "avoid", "expected_master")
 _OF_ONE_HOST = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
@@ -31,7 +31,7 @@ _TOPOLOGY_OPTIONS = {
 }
 
 
-class MoveOnceAction(LiveAction):
+class MoveOnceAction(MoveAction):
     """The first host of a deployment moves its master. The others wait for it, and verify the new master."""
 
     def run_module(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:

@@ -21,6 +21,7 @@ from ansible.module_utils.common.yaml import yaml_load
 from ...module_utils._ansible.answers import BRIEF
 from ...module_utils._ansible.argspec import DRAIN, FAILOVER, HEALTH, MARKER, SERVERS, WAIT, WATCH
 from ...module_utils._ansible.connection_options import CONNECTION, OPTIONS
+from ...module_utils._model.move_options import MOVE_OPTIONS
 from .._common.host_match import ADDRESS
 
 COLLECTION = Path(__file__).resolve().parents[3]
@@ -34,11 +35,13 @@ class Role:
         runs: The roles that it runs.
         short: The options that a playbook takes by their own names, without the role's prefix.
         renamed: Option -> its short name, where the two differ.
+        move: Option of a move -> the option of the role that sets it. Empty if the role moves no master.
     """
 
     runs: tuple[str, ...] = ()
     short: tuple[str, ...] = ()
     renamed: Mapping[str, str] = field(default_factory=dict)
+    move: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -59,20 +62,32 @@ class Playbook:
 
 
 _WINDOW = ("not_after", "confirm", "history_file")
-# Ansible reserves the names strategy and timeout.
-_MOVE = ("avoid", "prefer", "promotion", "accept_loss", "catch_up_timeout", *_WINDOW)
 _CHECKED = ("precheck", "postcheck", "report")
+
+_PREFIXED = ("strategy", "timeout", "accept_loss")
+"""Options of a move that get no short name by themselves. Ansible reserves two of the names, and a loss that the inventory
+accepts for a failover must not reach the moves of a maintenance."""
+_SHARED_BY_MOVES = tuple(name for name, option in MOVE_OPTIONS.items() if option.is_shared)
+_MOVE = (*(name for name in MOVE_OPTIONS if name not in ("prefer", *_PREFIXED, *_SHARED_BY_MOVES, *_WINDOW)), *_WINDOW)
+_CHOICE = ("avoid", "prefer", "accept_loss")
+
+
+def _move_names(without: tuple[str, ...] = (), prefix: str = "") -> dict[str, str]:
+    """The field ``move`` of a role. With ``prefix``, a role tells the timeout of its moves from that of its other work."""
+    return {name: prefix + name if name in _PREFIXED else name for name in MOVE_OPTIONS if name not in without}
+
 
 ROLES = {
     "precheck": Role(),
-    "failover": Role(_CHECKED, ("target", "expected_master", *_MOVE, "align")),
+    "failover": Role(_CHECKED, ("target", "expected_master", *_CHOICE, *_MOVE, "align"), move=_move_names()),
     "postcheck": Role(),
     "report": Role(),
-    "drain": Role(("report",), _MOVE),
-    "drill": Role(_CHECKED, ("expected_master", *_WINDOW), {"allowed": "drill"}),
-    "rolling": Role(("move_back", "report"), _WINDOW),
-    "move_back": Role(("report",), _WINDOW),
-    "replace_host": Role(("report",), _WINDOW),
+    "drain": Role(("report",), (*_CHOICE, *_MOVE), move=_move_names()),
+    # These four choose the new master themselves. A rolling maintenance finishes the current host after its deadline.
+    "drill": Role(_CHECKED, ("expected_master", *_MOVE), {"allowed": "drill"}, _move_names(("prefer",), "move_")),
+    "rolling": Role(("move_back", "report"), _MOVE, move=_move_names(("prefer", "not_after"), "move_")),
+    "move_back": Role(("report",), _MOVE, move=_move_names(("prefer",))),
+    "replace_host": Role(("report",), _MOVE, move=_move_names(("prefer",), "move_")),
     "recover": Role(("report",), ("nodes", "target", "accept_loss", "confirm", "history_file")),
     "cordon": Role(("report",), _WINDOW),
     "forget": Role(("report",), _WINDOW),
@@ -99,7 +114,7 @@ PLAYBOOKS = {
 CHANGING = {name: playbook.roles[0] for name, playbook in PLAYBOOKS.items() if not playbook.only_looks}
 """The playbooks that may change something, each with its role."""
 
-OF_EVERY_PLAYBOOK = ("master_name", "min_sentinels", "max_lag_bytes", "waivers", "rewrite_config", "disconnect_clients")
+OF_EVERY_PLAYBOOK = ("master_name", *_SHARED_BY_MOVES)
 """Shared options that have a short name, as those of the connection have."""
 OF_EVERY_ROLE = (*OF_EVERY_PLAYBOOK, "delegate_to", "run_once", "python_interpreter")
 """A role that has one of these options takes it from ``redis_ha_NAME``, unless its own variable is set."""
@@ -147,6 +162,15 @@ def own_specs(role: str) -> dict[str, dict[str, Any]]:
         for name, rules in specs(role).items()
         if name.startswith(prefix)
     }
+
+
+def move_options(role: str, options: Mapping[str, Any]) -> dict[str, Any]:
+    """The options of a role that the modules ``failover`` and ``drain`` take, by the names of the modules.
+
+    Where a module has no default, a role writes 0 or an empty text for "not set". Such an option is left out.
+    """
+    values = {name: options[own_name] for name, own_name in ROLES[role].move.items()}
+    return {name: value for name, value in values.items() if value or MOVE_OPTIONS[name].default is not None}
 
 
 @functools.cache

@@ -99,6 +99,7 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
         check_connection(resolver, roles.get("options", {}).get("master_name", ""))
     if asked.role in BOUND_ROLES:
         roles |= bind(resolver, asked.role, roles["options"], asked.check_mode)
+    roles |= {"move": catalog.move_options(asked.role, roles["options"])} if asked.role else {}
     return Admitted(roles, findings.warnings + warnings_of(resolver, asked.role, connects))
 
 

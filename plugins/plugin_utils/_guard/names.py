@@ -46,7 +46,10 @@ FOREIGN_PREFIXES = ("ansible_", "awx_", "tower_")
 NOT_SET_BY_HAND = INVENTORY_VARIABLES | ARTIFACTS
 """Variables that are valid, but that nobody means who has misspelt another one."""
 
-RESERVED_BY_ANSIBLE = {name: f"failover_{name}, or drain_{name} for a drain" for name in ("strategy", "timeout")}
+RESERVED_BY_ANSIBLE = {
+    name: f"failover_{name}, or drain_{name} for a drain; likewise move_back_{name}, and ROLE_move_{name} in other roles"
+    for name in ("strategy", "timeout")
+}
 """Option -> the name to give it by. Ansible reserves the option's own name, and would ignore it."""
 
 DRY_RUN = ("dry_run", "dryrun", "check", "noop")
@@ -226,7 +229,8 @@ def not_followed(said: Iterable[str], followed: Collection[str], known: Known, p
 
 def _instead(name: str, followed: Collection[str]) -> str:
     word = next((name.removeprefix(prefix) for prefix in PREFIXES if name.startswith(prefix)), name)
-    meant = [other for other in (word, *(prefix + word for prefix in PREFIXES)) if other in followed]
+    prefixed = (prefix + infix + word for prefix in PREFIXES for infix in ("", "move_"))
+    meant = [other for other in (word, *prefixed) if other in followed]
     return f", which has {' and '.join(meant)}" if meant else ""
 
 

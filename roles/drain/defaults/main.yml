@@ -6,13 +6,13 @@
 drain_master_names: []
 drain_targets: {}
 drain_avoid: []
-drain_prefer: []
 drain_max_parallel: 4
 drain_stop_on_failure: false
+drain_not_after: ""
+drain_prefer: []
 drain_strategy: "auto"
 drain_promotion: "auto"
 drain_accept_loss: false
-drain_not_after: ""
 drain_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
 drain_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
 drain_catch_up_timeout: 1.0

@@ -13,10 +13,15 @@ drill_become: true
 drill_stop_timeout: 60.0
 drill_timeout: 300.0
 drill_give_back: true
-drill_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
-drill_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
 drill_history_file: ""
 drill_report: true
+drill_move_strategy: "auto"
+drill_promotion: "auto"
+drill_move_accept_loss: false
+drill_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
+drill_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
+drill_catch_up_timeout: 1.0
+drill_move_timeout: 120.0
 drill_waivers: []
 drill_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 drill_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"

@@ -140,15 +140,10 @@
     master_name: "{{ __drill_options.master_name }}"
     target: "{{ __drill_options.expected_master }}"
     expected_master: "{{ __drill_flow.new_master }}"
-    not_after: "{{ __drill_options.not_after | default(omit, true) }}"
-    min_sentinels: "{{ __drill_options.min_sentinels | default(omit, true) }}"
-    max_lag_bytes: "{{ __drill_options.max_lag_bytes }}"
-    waivers: "{{ __drill_options.waivers }}"
-    rewrite_config: "{{ __drill_options.rewrite_config }}"
-    disconnect_clients: "{{ __drill_options.disconnect_clients }}"
   delegate_to: "{{ drill_delegate_to }}"
   become: false
   vars:
+    __redis_ha_move_options: "{{ __drill_guard.move }}"
     ansible_python_interpreter: "{{ drill_python_interpreter }}"
   register: __drill_back
   when: __drill_options.give_back

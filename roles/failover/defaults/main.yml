@@ -6,24 +6,24 @@
 failover_master_name: "{{ redis_ha_master_name }}"
 failover_target: ""
 failover_avoid: []
-failover_prefer: []
 failover_expected_master: ""
+failover_not_after: ""
+failover_align: true
+failover_precheck: true
+failover_postcheck: true
+failover_report: true
+failover_set_stats: true
+failover_prefer: []
 failover_strategy: "auto"
 failover_promotion: "auto"
 failover_accept_loss: false
-failover_not_after: ""
-failover_align: true
 failover_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
 failover_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
 failover_catch_up_timeout: 1.0
 failover_timeout: 120.0
-failover_precheck: true
-failover_postcheck: true
-failover_report: true
 failover_waivers: []
 failover_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 failover_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"
-failover_set_stats: true
 failover_confirm: false
 failover_before_tasks: ""
 failover_after_tasks: ""

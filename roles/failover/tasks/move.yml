@@ -9,24 +9,13 @@
     master_name: "{{ __failover_options.master_name }}"
     target: "{{ __failover_ask.target | default(omit, true) }}"
     avoid: "{{ __failover_ask.avoid | default(omit, true) }}"
-    prefer: "{{ __failover_options.prefer }}"
-    min_sentinels: "{{ __failover_options.min_sentinels | default(omit, true) }}"
     expected_master: "{{ __failover_ask.expected_master | default(omit, true) }}"
-    strategy: "{{ __failover_options.strategy }}"
-    promotion: "{{ __failover_options.promotion }}"
-    accept_loss: "{{ __failover_options.accept_loss }}"
-    not_after: "{{ __failover_options.not_after | default(omit, true) }}"
-    max_lag_bytes: "{{ __failover_options.max_lag_bytes }}"
-    catch_up_timeout: "{{ __failover_options.catch_up_timeout }}"
-    timeout: "{{ __failover_options.timeout }}"
-    waivers: "{{ __failover_options.waivers }}"
-    rewrite_config: "{{ __failover_options.rewrite_config }}"
-    disconnect_clients: "{{ __failover_options.disconnect_clients }}"
   # This replaces what the task would inherit.
   check_mode: "{{ __failover_guard.check_mode or __failover_plan_only | default(false) }}"
   delegate_to: "{{ failover_delegate_to }}"
   become: false
   vars:
+    __redis_ha_move_options: "{{ __failover_guard.move }}"
     ansible_python_interpreter: "{{ failover_python_interpreter }}"
     __redis_ha_only_events: true
   register: __failover_move

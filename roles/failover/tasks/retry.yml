@@ -39,16 +39,11 @@
     master_name: "{{ __failover_options.master_name }}"
     target: "{{ __failover_options.target | default(omit, true) }}"
     avoid: "{{ __failover_options.avoid | default(omit, true) }}"
-    min_sentinels: "{{ __failover_options.min_sentinels | default(omit, true) }}"
-    strategy: "{{ __failover_options.strategy }}"
-    accept_loss: "{{ __failover_options.accept_loss }}"
-    timeout: "{{ __failover_options.timeout }}"
-    waivers: "{{ __failover_options.waivers }}"
-    rewrite_config: "{{ __failover_options.rewrite_config }}"
   check_mode: true
   delegate_to: "{{ failover_delegate_to }}"
   become: false
   vars:
+    __redis_ha_move_options: "{{ __failover_follow_up }}"
     ansible_python_interpreter: "{{ failover_python_interpreter }}"
   register: __failover_location_check
   when: __failover_flow.place_in_doubt

@@ -20,13 +20,10 @@
     master_name: "{{ __failover_options.master_name }}"
     target: "{{ __failover_flow.new_master }}"
     expected_master: "{{ __failover_flow.new_master }}"
-    min_sentinels: "{{ __failover_options.min_sentinels | default(omit, true) }}"
-    strategy: "{{ __failover_options.strategy }}"
-    timeout: "{{ __failover_options.timeout }}"
-    rewrite_config: "{{ __failover_options.rewrite_config }}"
   delegate_to: "{{ failover_delegate_to }}"
   become: false
   vars:
+    __redis_ha_move_options: "{{ __failover_follow_up }}"
     ansible_python_interpreter: "{{ failover_python_interpreter }}"
   register: __failover_restore
   failed_when: __failover_restore.error | default('') == 'expected_master_mismatch'

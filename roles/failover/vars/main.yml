@@ -24,6 +24,9 @@ __failover_ask_first:
   avoid: "{{ __failover_options.avoid }}"
   expected_master: "{{ __failover_options.expected_master }}"
 
+# A run of the module that only verifies the move, or cleans up after it, chooses no replica and has no deadline.
+__failover_follow_up: "{{ __failover_guard.move | combine({'prefer': [], 'not_after': ''}) }}"
+
 # All that was asked for and seen. The filter decides what follows from it.
 __failover_seen:
   request: "{{ __failover_ask_first }}"

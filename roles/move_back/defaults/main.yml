@@ -6,8 +6,13 @@
 move_back_targets: {}
 move_back_state_file: ""
 move_back_max_parallel: 4
+move_back_strategy: "auto"
+move_back_promotion: "auto"
+move_back_accept_loss: false
 move_back_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
 move_back_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
+move_back_catch_up_timeout: 1.0
+move_back_timeout: 120.0
 move_back_waivers: []
 move_back_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 move_back_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"

@@ -60,15 +60,11 @@
         hosts: ["{{ item.host }}"]
         master_names: "{{ item.targets.keys() | list }}"
         targets: "{{ item.targets }}"
-        not_after: "{{ __move_back_options.not_after | default(omit, true) }}"
         max_parallel: "{{ __move_back_options.max_parallel }}"
-        waivers: "{{ __move_back_options.waivers }}"
-        rewrite_config: "{{ __move_back_options.rewrite_config }}"
-        disconnect_clients: "{{ __move_back_options.disconnect_clients }}"
-        min_sentinels: "{{ __move_back_options.min_sentinels | default(omit, true) }}"
-        max_lag_bytes: "{{ __move_back_options.max_lag_bytes }}"
       delegate_to: "{{ move_back_delegate_to }}"
       become: false
+      vars:
+        __redis_ha_move_options: "{{ __move_back_guard.move }}"
       register: move_back_result
       loop: "{{ __move_back_way.drains }}"
       loop_control:

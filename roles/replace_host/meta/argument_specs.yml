@@ -35,7 +35,7 @@ argument_specs:
         type: path
       replace_host_accept_loss:
         description:
-          - Whether the new servers may hold data, which are then deleted. No move ever accepts a loss.
+          - Whether the new servers may hold data, which are then deleted. It does not apply to the moves.
         type: bool
         default: false
       replace_host_not_after:
@@ -52,34 +52,73 @@ argument_specs:
           - Fail if the synchronization makes no progress for this many seconds.
         type: float
         default: 300.0
+      # BEGIN generated: move variables. Edit plugins/module_utils/_model/move_options.py, and run make generate.
+      replace_host_move_strategy:
+        description:
+          - How the master is moved.
+          - See O(redis_ha.sentinel.failover#module:strategy).
+        type: str
+        choices: ["auto", "fenced", "coordinated", "plain"]
+        default: "auto"
+      replace_host_promotion:
+        description:
+          - Who promotes the replica with the strategy V(fenced). In both cases a Sentinel leads the failover and assigns its epoch.
+          - See O(redis_ha.sentinel.failover#module:promotion).
+        type: str
+        choices: ["auto", "program", "sentinel"]
+        default: "auto"
+      replace_host_move_accept_loss:
+        description:
+          - Whether to accept the loss of acknowledged writes. Required for the strategy V(plain) if the master responds and is not loading.
+          - See O(redis_ha.sentinel.failover#module:accept_loss).
+        type: bool
+        default: false
       replace_host_min_sentinels:
         description:
-          - Number of Sentinels that must respond. V(0) means all known Sentinels. Defaults to C(redis_ha_min_sentinels).
+          - Number of Sentinels that must respond, from 1 to 1000. Defaults to all known Sentinels.
+          - V(0) means not set. Defaults to C(redis_ha_min_sentinels). See O(redis_ha.sentinel.failover#module:min_sentinels).
         type: int
         default: 0
       replace_host_max_lag_bytes:
         description:
-          - Maximum replication lag in bytes. Defaults to C(redis_ha_max_lag_bytes).
+          - Maximum replication lag in bytes of the replica to promote, at the start of the run. At least 0.
+          - Defaults to C(redis_ha_max_lag_bytes). See O(redis_ha.sentinel.failover#module:max_lag_bytes).
         type: int
         default: 10485760
+      replace_host_catch_up_timeout:
+        description:
+          - Maximum write pause in seconds while the replicas catch up. From 0.05 to 60, and capped at half of the Sentinels' smallest
+            C(down-after-milliseconds). On timeout, writes resume and nothing is moved.
+          - See O(redis_ha.sentinel.failover#module:catch_up_timeout).
+        type: float
+        default: 1.0
+      replace_host_move_timeout:
+        description:
+          - Time in seconds to wait for the promotion, and then for all replicas together to follow. From 5 to 86400.
+          - See O(redis_ha.sentinel.failover#module:timeout).
+        type: float
+        default: 120.0
       replace_host_waivers:
         description:
-          - Names of checks that may fail. Accepts a comma-separated string. The checks in C(redis_ha_waivers) are waived as well.
+          - Names of checks of M(redis_ha.sentinel.health_check) that may fail.
+          - Accepts a comma-separated string. Adds to C(redis_ha_waivers). See O(redis_ha.sentinel.failover#module:waivers).
         type: list
         elements: str
       replace_host_rewrite_config:
         description:
-          - Whether the nodes save their new roles in their files; see O(redis_ha.sentinel.failover#module:rewrite_config).
-          - Defaults to C(redis_ha_rewrite_config).
+          - Whether the nodes save their new roles with C(CONFIG REWRITE). Set to V(false) if their configuration files are read-only or managed elsewhere.
+            The module then rewrites no file, and notes that a restarted node takes the role in its file.
+          - Defaults to C(redis_ha_rewrite_config). See O(redis_ha.sentinel.failover#module:rewrite_config).
         type: bool
         default: true
       replace_host_disconnect_clients:
         description:
-          - When the connections to the old master are closed; see O(redis_ha.sentinel.failover#module:disconnect_clients).
-          - Defaults to C(redis_ha_disconnect_clients).
+          - When the connections to the old master are closed, with the strategy V(fenced).
+          - Defaults to C(redis_ha_disconnect_clients). See O(redis_ha.sentinel.failover#module:disconnect_clients).
         type: str
-        choices: [auto, late]
+        choices: ["auto", "late"]
         default: "auto"
+      # END generated
       replace_host_confirm:
         description:
           - Whether to show the plan and ask for confirmation before any change. Fails under AWX and ansible-runner, where nobody can answer.

@@ -17,13 +17,9 @@
         master_names: "{{ replace_host_plan.unfinished }}"
         prefer: "{{ replace_host_plan.prefer }}"
         avoid: "{{ replace_host_plan.avoid }}"
-        min_sentinels: "{{ __replace_host_options.min_sentinels | default(omit, true) }}"
-        not_after: "{{ __replace_host_options.not_after | default(omit, true) }}"
-        max_lag_bytes: "{{ __replace_host_options.max_lag_bytes }}"
-        waivers: "{{ __replace_host_options.waivers }}"
-        rewrite_config: "{{ __replace_host_options.rewrite_config }}"
-        disconnect_clients: "{{ __replace_host_options.disconnect_clients }}"
       when: replace_host_plan.unfinished | length > 0
+      vars:
+        __redis_ha_move_options: "{{ __replace_host_guard.move }}"
       register: __replace_host_finished
 
     - name: Attach each new server in turn
@@ -63,13 +59,9 @@
         hosts: ["{{ __replace_host_options.old }}"]
         prefer: "{{ __replace_host_compared.prefer }}"
         avoid: "{{ __replace_host_compared.avoid }}"
-        min_sentinels: "{{ __replace_host_options.min_sentinels | default(omit, true) }}"
-        not_after: "{{ __replace_host_options.not_after | default(omit, true) }}"
-        max_lag_bytes: "{{ __replace_host_options.max_lag_bytes }}"
-        waivers: "{{ __replace_host_options.waivers }}"
-        rewrite_config: "{{ __replace_host_options.rewrite_config }}"
-        disconnect_clients: "{{ __replace_host_options.disconnect_clients }}"
       when: __replace_host_compared.has_master
+      vars:
+        __redis_ha_move_options: "{{ __replace_host_guard.move }}"
       register: __replace_host_drained
 
     - name: Record the results

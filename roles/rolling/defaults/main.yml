@@ -16,13 +16,18 @@ rolling_services: ["redis-server", "redis-sentinel"]
 rolling_packages: ["redis-server", "redis-sentinel"]
 rolling_reboot_timeout: 600
 rolling_max_parallel: 4
-rolling_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
-rolling_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
 rolling_timeout: 3600.0
 rolling_stall_timeout: 300.0
 rolling_poll_interval: 2.0
 rolling_postcheck: true
 rolling_cordon: false
+rolling_move_strategy: "auto"
+rolling_promotion: "auto"
+rolling_move_accept_loss: false
+rolling_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
+rolling_max_lag_bytes: "{{ redis_ha_max_lag_bytes | default(10485760) }}"
+rolling_catch_up_timeout: 1.0
+rolling_move_timeout: 120.0
 rolling_waivers: []
 rolling_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 rolling_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"

@@ -32,15 +32,22 @@
       vars:
         move_back_state_file: "{{ __rolling_options.state_file }}"
         move_back_max_parallel: "{{ __rolling_options.max_parallel }}"
-        move_back_min_sentinels: "{{ __rolling_options.min_sentinels }}"
-        move_back_max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
         move_back_not_after: "{{ __rolling_options.not_after }}"
         move_back_history_file: "{{ __rolling_options.history_file }}"
         move_back_confirm: false
         move_back_report: false
+        # BEGIN generated: move back variables. Edit plugins/module_utils/_model/move_options.py, and run make generate.
+        move_back_strategy: "{{ __rolling_options.move_strategy }}"
+        move_back_promotion: "{{ __rolling_options.promotion }}"
+        move_back_accept_loss: "{{ __rolling_options.move_accept_loss }}"
+        move_back_min_sentinels: "{{ __rolling_options.min_sentinels }}"
+        move_back_max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
+        move_back_catch_up_timeout: "{{ __rolling_options.catch_up_timeout }}"
+        move_back_timeout: "{{ __rolling_options.move_timeout }}"
         move_back_waivers: "{{ __rolling_options.waivers }}"
         move_back_rewrite_config: "{{ __rolling_options.rewrite_config }}"
         move_back_disconnect_clients: "{{ __rolling_options.disconnect_clients }}"
+        # END generated
         move_back_set_stats: "{{ __rolling_options.set_stats }}"
         move_back_delegate_to: "{{ rolling_delegate_to }}"
         move_back_python_interpreter: "{{ rolling_python_interpreter }}"

@@ -95,15 +95,11 @@
         master_names: "{{ __rolling_flow.step.touched }}"
         targets: "{{ __rolling_flow.step.targets }}"
         max_parallel: "{{ __rolling_options.max_parallel }}"
-        waivers: "{{ __rolling_options.waivers }}"
-        rewrite_config: "{{ __rolling_options.rewrite_config }}"
-        disconnect_clients: "{{ __rolling_options.disconnect_clients }}"
-        min_sentinels: "{{ __rolling_options.min_sentinels | default(omit, true) }}"
-        max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
       delegate_to: "{{ rolling_delegate_to }}"
       become: false
       run_once: true
       vars:
+        __redis_ha_move_options: "{{ __rolling_guard.move }}"
         ansible_python_interpreter: "{{ rolling_python_interpreter }}"
       register: __rolling_drain
       failed_when: false

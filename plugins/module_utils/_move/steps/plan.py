@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ..._model.errors import RefusedError
-from ..._model.request import AUTO
+from ..._model.move_options import AUTO
 from ..._model.steps import PLAN
 from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.decide import decide

@@ -13,6 +13,8 @@ from typing import Any
 
 import pytest
 from ansible import constants
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
 from ansible_collections.redis_ha.sentinel.plugins.action.drain import ActionModule as Drain
 from ansible_collections.redis_ha.sentinel.plugins.action.failover import ActionModule as Failover
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.progress_file import ENTRIES_FILE
@@ -196,3 +198,11 @@ def test_the_end_of_a_drain_on_another_host_is_told(result: dict[str, Any], end:
     started = Started(Drain, {}, lambda _task: result, transport="ssh")
     started.run(inventory_hostname="sentinel1")
     assert started.terminal.lines[-1] == f"The run on sentinel1 has ended, {end}"
+
+
+@pytest.mark.parametrize("action", [Failover, Drain])
+def test_the_options_that_a_role_passes_beat_the_module_defaults_of_the_play(action: type) -> None:
+    started = Started(action, {"sentinels": "s", "accept_loss": True}, lambda task: {"got": task.args})
+    started.plugin._templar = Templar(DataLoader())
+    result = started.run(__redis_ha_move_options={"accept_loss": False, "timeout": 7})
+    assert result["got"] == {"sentinels": "s", "accept_loss": False, "timeout": 7}

@@ -1,0 +1,61 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whatever moves a master takes the options of a move."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from lab import Deployment
+from lab.playbooks import Workspace
+from lab.releases import HOSTS, inventory
+
+ASKED = {"catch_up_timeout": 5, "promotion": "sentinel", "disconnect_clients": "late"}
+SHOW_ARGUMENTS = {"ANSIBLE_INJECT_INVOCATION": "true"}
+
+
+@pytest.fixture
+def deployment() -> Iterator[Deployment]:
+    with Deployment(host=HOSTS, down_after_ms=10_000) as started:
+        started.ask_every_second()
+        yield started
+
+
+def test_a_failback_passes_the_options_to_the_module(deployment: Deployment, workspace: Workspace) -> None:
+    target = deployment.replicas()[0]
+    given = {"sentinels": deployment.sentinel_addresses, "move_back_targets": {"mymaster": target.address}}
+    run = workspace.run("move_back.yml", {**given, **ASKED, "move_back_timeout": 77}, environment=SHOW_ARGUMENTS)
+    assert run.succeeded, run.stdout
+    (moved,) = run.result("Move the masters")["results"]
+    assert moved["invocation"]["module_args"].items() >= {**ASKED, "timeout": 77}.items()
+    assert deployment.master() is target
+    assert "WARNING" not in run.stdout
+
+
+@pytest.mark.exhaustive
+def test_a_rolling_maintenance_passes_them_on_both_ways(
+    deployment: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    (tmp_path / "tasks.yml").write_text(json.dumps([{"name": "Maintain", "ansible.builtin.debug": {}}]))
+    master = deployment.master()
+    given = {
+        "sentinels": deployment.sentinel_addresses,
+        "rolling_hosts": next(row.split()[0] for row in inventory(workspace).splitlines() if master.host in row),
+        "rolling_maintenance_tasks": str(tmp_path / "tasks.yml"),
+        "rolling_state_file": str(tmp_path / "state.json"),
+        "rolling_give_back": True,
+        "rolling_move_timeout": 77,
+    }
+    run = workspace.run(
+        "rolling_maintenance.yml", {**given, **ASKED}, inventory=inventory(workspace), environment=SHOW_ARGUMENTS
+    )
+    assert run.succeeded, run.stdout
+    assert deployment.master() is master
+    (back,) = (moved for task in run.results("Move the masters") for moved in task.get("results", ()))
+    for moved in (run.result("Move every master away"), back):
+        assert moved["invocation"]["module_args"].items() >= {**ASKED, "timeout": 77}.items()
