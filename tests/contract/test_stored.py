@@ -14,6 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.baseline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model import formats
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.no_log import MASKS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles import pending
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import Author, record, table
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import RefusalError
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import (
@@ -44,6 +45,16 @@ def test_a_history_is_shown_and_today_s_records_have_its_keys(release: str) -> N
     role = [moved["role"]] if "role" in moved else []
     assert switched == [*where, f"{moved['write_gap_ms']:g}", "ms", "yes", "ann", *role]
     assert record(Move("mymaster", "refused"), Author("failover"), {}, "now").keys() >= moved.keys()
+
+
+@pytest.mark.parametrize("release", having("pending.json"))
+def test_the_move_of_a_killed_run_is_completed(release, tmp_path):
+    written = json.loads(kept(release, "pending.json"))
+    (tmp_path / f".moves.jsonl.{written['run']}.pending").write_text(kept(release, "pending.json"))
+    (found,) = pending.load(str(tmp_path / "moves.jsonl")).values()
+    (move,), left = found.settle([Move("mymaster", "unchanged", old_master="192.0.2.22:6379")], written["servers"])
+    assert (move.old_master, move.new_master) == (written["moves"][0]["old_master"], "192.0.2.22:6379")
+    assert (found.author.by, left.moves) == ("ann", ())
 
 
 @pytest.mark.parametrize("release", having("state-stopped.json"))

@@ -3,7 +3,7 @@
 
 """Run a release on real servers, and keep what it returned and wrote: `record.py COMMIT`, after `surface.py COMMIT`.
 
-results.txt has the keys of the results of its examples. baseline.json, history.jsonl and the state files are as the release wrote them.
+results.txt has the keys of the results of its examples. baseline.json, history.jsonl, pending.json and the state files are as the release wrote them.
 cordon.json has the `replica-priority` of a node before its cordon, and with it.
 """
 
@@ -12,6 +12,7 @@ from __future__ import annotations
 import argparse
 import json
 import shutil
+import socket
 import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -20,6 +21,7 @@ from tools.surface import as_text, unpacked
 
 from lab import Deployment
 from lab.errors import LabError
+from lab.modules import CHECKOUT
 from lab.playbooks import PlaybookRun, Workspace
 from lab.priorities import priority
 from lab.releases import FOLDER, HOSTS, inventory, result_keys, run_examples
@@ -41,6 +43,19 @@ def record_history(deployment: Deployment, workspace: Workspace, environment: Ma
     ):
         _demand(workspace.run("failover.yml", {**given, **more}, environment=environment), status)
     shutil.copyfile(history, folder / history.name)
+
+
+def record_pending(workspace: Workspace, environment: Mapping[str, str], folder: Path) -> None:
+    """Keep the pending file of a run that was killed after its move."""
+    workspace.type(
+        "exec ansible-playbook redis_ha.sentinel.failover -e master_name=mymaster -e history_file=killed.jsonl >killed.log 2>&1",
+        ANSIBLE_CALLBACK_PLUGINS=str(CHECKOUT / "tests/lab/callbacks"),
+        LAB_KILL_AT="Record the result of the move",
+        LAB_KILL_COUNT="1",
+        **environment,
+    )
+    (pending,) = workspace.folder.glob(".killed.jsonl.*.pending")
+    (folder / "pending.json").write_text(pending.read_text().replace(f'"{socket.gethostname()}:', '"controller:'))
 
 
 def record_states(workspace: Workspace, environment: Mapping[str, str], folder: Path) -> None:
@@ -102,6 +117,8 @@ def main(arguments: Sequence[str]) -> None:
             record_history(deployment, workspace, environment, folder)
         if (tree / "roles/rolling").exists():
             record_states(workspace, environment, folder)
+        if (tree / "plugins/modules/record_moves.py").exists():
+            record_pending(workspace, environment, folder)
         if (tree / "plugins/modules/cordon.py").exists():
             record_cordon(deployment, workspace, environment, folder)
 
