@@ -371,20 +371,27 @@ def test_a_replica_that_came_back_as_an_empty_master_is_not_taken_for_promoted()
     assert world.lost() == 0
 
 
-@pytest.mark.parametrize("promotion", ["program", "sentinel"])
-@pytest.mark.parametrize("after_s", [0.0, 0.05, 0.1, 0.15, 0.2, 0.3])
-def test_a_replica_that_has_copied_the_empty_one_through_the_old_master_is_not_called_lossless(
-    promotion: str, after_s: float
-) -> None:
-    world = World()
-    world.copy_of_replica_s = 0.0
+def test_a_replica_that_has_copied_the_empty_one_through_the_old_master_is_not_called_lossless() -> None:
+    def restarted(promotion: str, after_s: float) -> tuple[int, bool]:
+        world = World()
+        world.copy_of_replica_s = 0.0
 
-    def restart_soon() -> None:
-        world.at(world.now_s + after_s, lambda: world.restart(world.nodes[R], None, NOTHING))
+        def restart_soon() -> None:
+            world.at(world.now_s + after_s, lambda: world.restart(world.nodes[R], None, NOTHING))
 
-    world.faults.append(Fault("run", TRIGGER, action=restart_soon))
-    result = run(world, promotion=promotion)
-    assert not result["lossless"] or world.lost() == 0, result["lossless_reason"]
+        world.faults.append(Fault("run", TRIGGER, action=restart_soon))
+        result = run(world, promotion=promotion)
+        # A claim covers the run, not a restart after its end. Without the claim, there may be no master yet.
+        if not result["lossless"]:
+            world.advance(60)
+        return world.lost(), result["lossless"]
+
+    ends = [
+        restarted(promotion, after_s)
+        for promotion in ("program", "sentinel")
+        for after_s in (0.0, 0.05, 0.1, 0.15, 0.2, 0.3)
+    ]
+    assert {bool(lossless) for lost, lossless in ends if lost} == {False}, ends
 
 
 def kill_leader(world: World) -> None:

@@ -726,7 +726,7 @@ def test_a_named_master_that_cannot_be_asked_stays_where_it_was_to_be() -> None:
     assert plan(nodes(gone(OM)), target=OM).action == "nothing"
 
 
-def test_what_is_probed_can_do_no_harm_by_itself() -> None:
+def test_each_probe_is_the_command_that_a_refusal_names() -> None:
     for name, command in PROBED_COMMANDS.items():
         assert " ".join(map(str, command)).startswith(name)
 

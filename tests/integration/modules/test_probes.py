@@ -1,0 +1,34 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The probe of a node's commands runs none of them."""
+
+from __future__ import annotations
+
+import pytest
+
+from lab import Deployment
+from lab.modules import run_module
+from lab.priorities import priority
+from lab.servers import specs_to_test
+
+
+@pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0", "valkey-9.1"))
+def test_a_probe_changes_no_role_and_no_setting_even_if_multi_is_refused(server):
+    with Deployment(server, replicas=1, sentinels=1, node_config=["replica-priority 42"]) as deployment:
+        roles = deployment.roles()
+        for permission, is_refused in (("+multi", False), ("-multi", True)):
+            for node in deployment.nodes():
+                node.command("ACL", "SETUSER", "prober", "on", ">hunter2", "~*", "+@all", permission)
+            result = run_module(
+                "failover",
+                sentinels=deployment.sentinel_addresses,
+                master_name="mymaster",
+                redis_username="prober",
+                redis_password="hunter2",
+                strategy="fenced",
+                check_mode=True,
+            )
+            assert ("MULTI" in result["msg"]) == is_refused, result
+            assert deployment.roles() == roles
+            assert {priority(node) for node in deployment.nodes()} == {42}
