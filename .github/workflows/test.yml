@@ -15,6 +15,14 @@ on:
 permissions:
   contents: read
 jobs:
+  # The linters that need no servers, and answer within minutes.
+  lint:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v7
+      - name: Lint
+        run: make --keep-going style types floor changelog licences
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 90
