@@ -26,6 +26,7 @@ class Case:
         blocked_clients: How many further clients wait there in `BLPOP`.
         ad_hoc: Whether the module is run by the command `ansible`.
         promotion: The module's option.
+        late: Whether the module gets `disconnect_clients: late`.
     """
 
     name: str
@@ -39,6 +40,7 @@ class Case:
     blocked_clients: int = 0
     ad_hoc: bool = False
     promotion: str = "auto"
+    late: bool = False
 
 
 @dataclass(frozen=True)

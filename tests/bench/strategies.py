@@ -95,7 +95,7 @@ def stage(server: str, strategy: str) -> Iterator[Stage]:
             server_version=deployment.server.name,
             nodes=[node.address for node in deployment.nodes()],
             sentinels=deployment.sentinel_addresses,
-            client="redis-py" if with_sentinels else "redis-py nodes",
+            client="redis-py defaults" if with_sentinels else "redis-py nodes",
             key_prefix="recorder",
             wait_ready=lambda timeout_s: wait_ready(deployment, timeout_s),
             master=lambda: deployment.wait_for(deployment.master, _MOVE_TIMEOUT_S, "one master").address,
@@ -121,6 +121,8 @@ def _look_every(deployment: Deployment, milliseconds: int) -> None:
 def _by_the_module(deployment: Deployment, case: Case, collections: Path) -> Result:
     options: dict[str, Any] = {"sentinels": deployment.sentinel_addresses, "master_name": MASTER}
     options |= {"strategy": "fenced", "promotion": case.promotion}
+    if case.late:
+        options["disconnect_clients"] = "late"
     if case.ad_hoc:
         began_s = time.monotonic()
         result = run_ad_hoc("failover", options, collections=collections, timeout_s=_RUN_TIMEOUT_S)

@@ -55,7 +55,7 @@ from lab.recorder_writer import (
 
 Client = Literal["redis-py", "ioredis", "node-redis"]
 """The clients that find the master through Sentinel. They are observed below the library, so that its own retries are seen, too."""
-_PYTHON_CLIENTS = ("redis-py", "redis-py nodes", "redis-py cluster")
+_PYTHON_CLIENTS = ("redis-py", "redis-py defaults", "redis-py nodes", "redis-py cluster")
 
 
 _CHECKOUT = Path(__file__).resolve().parents[2]
@@ -155,6 +155,9 @@ class Recorder:
     resend. What counts is how the application sees a write end. `lab.clients` has more libraries. The client
     `redis-py nodes` is told the nodes themselves, and `redis-py cluster` the nodes of a cluster. Writing ends after `max_s`
     at the latest, or with this process.
+
+    Only `redis-py defaults` tells the server its library; it has no login and no TLS. The writers of redis-py are threads,
+    unless they get `own_processes`.
     """
 
     recording: Recording
@@ -168,6 +171,7 @@ class Recorder:
         nodes: Sequence[str] = (),
         client: str = "redis-py",
         writers: int = 4,
+        own_processes: bool = False,
         pause_ms: float = 4.0,
         backoff_ms: float = 10.0,
         max_s: float = 120.0,
@@ -194,6 +198,7 @@ class Recorder:
             "nodes": [parse_address(address) for address in nodes],
             "master_name": master_name,
             "writers": writers,
+            "own_processes": own_processes,
             "pause_ms": pause_ms,
             "backoff_ms": backoff_ms,
             "max_s": max_s,

@@ -12,6 +12,8 @@ of a refusal. The file ``counters`` has live counts: for each writer the acknowl
 from __future__ import annotations
 
 import json
+import mmap
+import multiprocessing
 import os
 import select
 import shutil
@@ -57,6 +59,7 @@ class Configuration(TypedDict):
     nodes: list[tuple[str, int]]
     master_name: str
     writers: int
+    own_processes: bool
     pause_ms: float
     backoff_ms: float
     max_s: float
@@ -272,6 +275,12 @@ def application(configuration: Configuration, exchange: Exchange) -> Application
         return _OfNodes(configuration, exchange)
     if configuration["client"] == "redis-py cluster":
         return _OfCluster(configuration, exchange)
+    if configuration["client"] == "redis-py defaults":
+        # redis-py has no types for this class.
+        untyped: Any = Sentinel
+        sentinels = untyped([tuple(address) for address in configuration["sentinels"]])
+        name = configuration["master_name"]
+        return _OfSentinel(sentinels.master_for(name, connection_class=_ObservedConnection, exchange=exchange))
     sentinel: Sentinel = _MappedSentinel(
         [tuple(address) for address in configuration["sentinels"]],
         sentinel_kwargs=connection_options(configuration, to_sentinel=True),
@@ -285,7 +294,22 @@ def application(configuration: Configuration, exchange: Exchange) -> Application
     return _OfSentinel(client)
 
 
-def write_until(stop: threading.Event, configuration: Configuration, writer: int, attempts: list[int]) -> None:
+class Stop:
+    """Tells threads and forked processes to stop. It is a pipe, so it is also set when the process that made it is killed."""
+
+    def __init__(self) -> None:
+        self._read_end, self._write_end = os.pipe()
+        os.register_at_fork(after_in_child=lambda: os.close(self._write_end))
+
+    def set(self) -> None:
+        os.close(self._write_end)
+
+    def wait(self, timeout_s: float) -> bool:
+        """Return whether it is set, after this time at most."""
+        return bool(select.select([self._read_end], [], [], timeout_s)[0])
+
+
+def write_until(stop: Stop, configuration: Configuration, writer: int, attempts: memoryview) -> None:
     """Write unique keys one after another, and record what became of each."""
     exchange = Exchange()
     client = application(configuration, exchange)
@@ -295,7 +319,8 @@ def write_until(stop: threading.Event, configuration: Configuration, writer: int
     counters = os.open(directory / "counters", os.O_WRONLY)
     acknowledged = failed = sequence = 0
     with (directory / f"writer-{writer}.jsonl").open("w", buffering=RECORDS_BUFFER_BYTES) as records:
-        while not stop.is_set():
+        wait_s = 0.0
+        while not stop.wait(wait_s):
             exchange.begin()
             began_ns = time.monotonic_ns()
             try:
@@ -308,12 +333,12 @@ def write_until(stop: threading.Event, configuration: Configuration, writer: int
                 failed += 1
                 os.pwrite(counters, failed.to_bytes(8, "little"), COUNTERS_BYTES * writer + 8)
                 client.recover()
-                stop.wait(backoff_s)
+                wait_s = backoff_s
             else:
                 records.write(f'[{sequence},{began_ns},{time.monotonic_ns()},"acknowledged"]\n')
                 acknowledged += 1
                 os.pwrite(counters, acknowledged.to_bytes(8, "little"), COUNTERS_BYTES * writer)
-                time.sleep(pause_s)
+                wait_s = pause_s
             sequence += 1
             attempts[writer] = sequence
     os.close(counters)
@@ -329,25 +354,28 @@ def _end_the_process(error: threading.ExceptHookArgs) -> None:
 def main() -> None:
     """Run the writers until the recorder asks for the end or has died, or until the time is up."""
     configuration: Configuration = json.loads(sys.stdin.buffer.readline())
-    stop = threading.Event()
-    attempts = [0] * configuration["writers"]
+    stop = Stop()
+    attempts = memoryview(mmap.mmap(-1, 8 * configuration["writers"])).cast("Q")
 
     threading.excepthook = _end_the_process
-    threads = [
-        threading.Thread(target=write_until, args=(stop, configuration, writer, attempts))
+    kind: Any = multiprocessing.get_context("fork").Process if configuration["own_processes"] else threading.Thread
+    writers = [
+        kind(target=write_until, args=(stop, configuration, writer, attempts))
         for writer in range(configuration["writers"])
     ]
     began_ns = time.monotonic_ns()
-    for thread in threads:
-        thread.start()
+    for writer in writers:
+        writer.start()
     print(json.dumps({"began_ns": began_ns}), flush=True)
     asked, _writable, _failed = select.select([sys.stdin], [], [], configuration["max_s"])
     stop.set()
     ended_ns = time.monotonic_ns()
     died = bool(asked) and sys.stdin.buffer.readline() != END
-    for thread in threads:
-        thread.join()
-    summary = {"ended_ns": ended_ns, "timed_out": not asked, "cpu_s": time.process_time(), "attempts": attempts}
+    for writer in writers:
+        writer.join()
+    if configuration["own_processes"] and any(writer.exitcode for writer in writers):
+        sys.exit(1)
+    summary = {"ended_ns": ended_ns, "timed_out": not asked, "cpu_s": sum(os.times()[:4]), "attempts": list(attempts)}
     if died or not _told(summary):
         # Nobody will read what was recorded.
         shutil.rmtree(configuration["directory"])
