@@ -12,17 +12,22 @@ from collections.abc import Iterable
 
 from .._model.address import Address
 from .._model.errors import ReplyError
-from .._model.libraries import blocked_workers
+from .._model.release import ClosingCost, blocked_workers
 from .._model.replies import ClientRow, parse_client_list
 from .connection import Client
 
 NOBODY = 2**63 - 1
 """The id of no connection. To close it shows whether the node permits closing."""
+CLOSING_BUDGET_MS = 500
+"""How long closing workers may delay a demotion that has no lease."""
 
 
-def closing(rows: Iterable[ClientRow]) -> list[tuple[object, ...]]:
+def closing(rows: Iterable[ClientRow], in_one_command: bool = False) -> list[tuple[object, ...]]:
     """The commands that close these connections. One that is gone by then is no error."""
-    return [("CLIENT", "KILL", "ID", row.id) for row in rows]
+    ids = sorted(row.id for row in rows)
+    if in_one_command and ids:
+        return [("CLIENT", "KILL", "ID", *ids)]
+    return [("CLIENT", "KILL", "ID", connection_id) for connection_id in ids]
 
 
 def closing_blocked_workers(client: Client) -> list[tuple[object, ...]]:
@@ -32,7 +37,8 @@ def closing_blocked_workers(client: Client) -> list[tuple[object, ...]]:
         LinkError: The node cannot be asked.
     """
     try:
-        workers = blocked_workers(parse_client_list(client.query("CLIENT", "LIST")))
+        rows = parse_client_list(client.query("CLIENT", "LIST"))
+        workers = blocked_workers(rows)[: ClosingCost(len(rows)).most_within(CLOSING_BUDGET_MS)]
         if workers:
             client.query("CLIENT", "KILL", "ID", NOBODY)
     except ReplyError:

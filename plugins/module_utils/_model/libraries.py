@@ -1,26 +1,29 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is known of client libraries, and which connections a demotion closes. docs/clients.md has the measurements.
+"""What is known of client libraries, and which library a connection has. docs/clients.md has the measurements.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import contextlib
+import functools
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
+from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
 
 from .replies import ClientRow
 from .text_enum import TextEnum
 
 ACTIVE_S = 1
 """A connection that was idle for no longer than this is in use."""
-READ_TIME_MS = 50
-"""How long writes are paused before a connection in use is closed with the demotion.
-
-A busy client may not have read the replies to its last writes. If it sends to a closed connection first, it loses them, and resends these writes.
-"""
+OTHER = "other"
+"""What ``client_libraries`` calls a library that is not known here."""
+_SELECTORS = "host:ADDRESS=LIBRARY or user:NAME=LIBRARY"
+_LISTING = ("client|list", "client")
+"""The command of the module's own connection in a listing, from Redis 7.0 on and before. It must not be closed as an application's."""
 
 
 class Closed(TextEnum):
@@ -41,11 +44,13 @@ class Library:
             ``IF_WAITING`` is for one that resends a transaction without its ``MULTI``: a connection whose command waits cannot begin one.
         may_wait: Whether its writes may wait until the Sentinels report the new master. A library that closes busy connections itself on that
             news would resend a pipeline of which a part has run.
+        reconnects_if_refused: Whether it asks Sentinel again after ``-READONLY``. A quick move is over by then, so a held pause would only delay it.
     """
 
     sees: str
     closed: Closed = Closed.LAST
     may_wait: bool = False
+    reconnects_if_refused: bool = False
 
 
 _ERRORS = "errors until its connections are closed"
@@ -56,8 +61,8 @@ UNKNOWN = Library("depends on the library: see docs/clients.md")
 LIBRARIES = {
     "ioredis": Library(_ERRORS, Closed.WITH_DEMOTION, may_wait=True),
     "lettuce": Library(_ERRORS, Closed.IF_WAITING, may_wait=True),
-    "redis-py": Library(_ONE_ERROR, may_wait=True),
-    "valkey-py": Library(_ONE_ERROR, may_wait=True),
+    "redis-py": Library(_ONE_ERROR, may_wait=True, reconnects_if_refused=True),
+    "valkey-py": Library(_ONE_ERROR, may_wait=True, reconnects_if_refused=True),
     "jedis": Library(_FEW_ERRORS, may_wait=True),
     "go-redis": Library(_RETRIES),
     "node-redis": Library(_RETRIES),
@@ -74,32 +79,69 @@ def library_of(row: ClientRow) -> Library:
     return LIBRARIES.get(library_name(row).lower(), UNKNOWN)
 
 
-def blocked_workers(rows: Iterable[ClientRow]) -> list[ClientRow]:
-    """The connections to close before a master is demoted.
+@dataclass(frozen=True)
+class LibraryRule:
+    """One entry of the option ``client_libraries``. Without ``network`` and ``user`` it applies to every connection."""
 
-    ``REPLICAOF`` answers them with ``-UNBLOCKED``, on which workers of Celery and RQ exit. After a closed connection they reconnect.
-    Unsent output may be a job that was popped, so such a connection is left open.
+    library: str
+    network: IPv4Network | IPv6Network | None = None
+    user: str | None = None
+
+    @property
+    def is_default(self) -> bool:
+        return self.network is None and self.user is None
+
+    def matches(self, host: str, user: str) -> bool:
+        if self.network is None:
+            return self.user in (None, user)
+        try:
+            return ip_address(host) in self.network
+        except ValueError:
+            return False  # A Unix socket has a path.
+
+
+def parse_library_rules(entries: Iterable[str]) -> list[LibraryRule]:
+    """Read the option ``client_libraries``. The rule for all connections comes last.
+
+    Raises:
+        ValueError: An entry is malformed, or names an unknown library. The message has the remedy.
     """
-    return [row for row in rows if row.is_blocked and row.is_application and not row.has_output]
+    rules = sorted(dict.fromkeys(map(_library_rule, entries)), key=lambda rule: rule.is_default)
+    if len({(rule.network, rule.user) for rule in rules}) < len(rules):
+        raise ValueError(f"two libraries are named for the same connections. Tell them apart with {_SELECTORS}")
+    return rules
 
 
-def may_split_transaction(row: ClientRow) -> bool:
-    """Whether a connection is inside ``MULTI``, and its library may resend the rest of the transaction as single commands."""
-    library = library_of(row)
-    return row.is_in_transaction and row.is_application and (library is UNKNOWN or library.closed == Closed.IF_WAITING)
+def _library_rule(entry: str) -> LibraryRule:
+    selector, equals, name = (part.strip() for part in entry.rpartition("="))
+    kind, _colon, value = selector.partition(":")
+    library = name.lower()
+    if library not in (*LIBRARIES, OTHER):
+        known = ", ".join(sorted(LIBRARIES))
+        raise ValueError(f"{entry!r} names no known library. Use one of {known}, or '{OTHER}' for any other")
+    if not equals:
+        return LibraryRule(library)
+    if kind == "user" and value:
+        return LibraryRule(library, user=value)
+    if kind == "host":
+        with contextlib.suppress(ValueError):
+            return LibraryRule(library, network=ip_network(value.strip("[]"), strict=False))
+    raise ValueError(f"{entry!r} is malformed. Write LIBRARY, {_SELECTORS}; ADDRESS is an IP address or a network")
 
 
-def may_close_early(row: ClientRow) -> bool:
-    """Whether the demotion may close this connection, depending on what it is doing then."""
-    return library_of(row).closed != Closed.LAST and row.is_application and not row.is_subscriber
+def with_libraries(rows: Sequence[ClientRow], entries: Sequence[str]) -> Sequence[ClientRow]:
+    """The connections, with the library that ``client_libraries`` names for each that shows none."""
+    if not entries:
+        return rows
+    rules = parse_library_rules(entries)
 
+    @functools.cache
+    def named(host: str, user: str) -> str:
+        return next((rule.library for rule in rules if rule.matches(host, user)), "")
 
-def resenders(rows: Iterable[ClientRow]) -> list[ClientRow]:
-    """The connections that resend their writes to the new master if the demotion closes them. ``rows`` are listed under a pause."""
     return [
         row
+        if row.library or not row.user or row.command in _LISTING
+        else row._replace(library=named(row.host, row.user))
         for row in rows
-        if may_close_early(row)
-        and not (row.is_blocked or row.is_in_transaction or row.has_output or row.command in ("wait", "waitaof"))
-        and (row.is_waiting or library_of(row).closed == Closed.WITH_DEMOTION)
     ]

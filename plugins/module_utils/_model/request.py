@@ -45,6 +45,7 @@ class Request:
     rewrite_config: bool = True
     prefer: tuple[str, ...] = ()
     disconnect_clients: str = AUTO
+    client_libraries: tuple[str, ...] = ()
 
 
 def understood(request: Request) -> str:

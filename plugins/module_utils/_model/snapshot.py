@@ -136,6 +136,11 @@ class NodeView:
         return self.sync_counters == (0, 0)
 
     @property
+    def kills_many_ids(self) -> bool:
+        """Whether one ``CLIENT KILL ID`` takes many ids."""
+        return self.product == "valkey" and self.version >= (8, 1, 0)
+
+    @property
     def dotted_version(self) -> str:
         return ".".join(map(str, self.version))
 

@@ -74,7 +74,7 @@ class Run:
         shared: What this run shares with runs that move other masters.
         unsubscribed: The Sentinels that send no events. ``None`` before the run has subscribed.
         clients: The connections of the old master right before the fence.
-        end_held_pause: Ends the pause on the old master if it is held beyond the demotion. Before that it does nothing.
+        end_held_pause: Ends the pause on the old master if it is held beyond the demotion, and returns whether it was. Before that it does nothing.
         stranded: The clients that may come back to the old master. ``None`` before its connections are closed.
         run_ids: The run id of each candidate when it was seen to have caught up. A restart before that has cost it nothing.
         announced_in_vain: A replica that a hello of this move named, and that was not promoted. Sentinel's ``+switch-master`` to it shows no master.
@@ -91,7 +91,7 @@ class Run:
     shared: Shared = field(default_factory=Shared)
     unsubscribed: tuple[Address, ...] | None = None
     clients: Sequence[ClientRow] = ()
-    end_held_pause: Callable[[], None] = lambda: None
+    end_held_pause: Callable[[], bool] = lambda: False
     stranded: Stranded | None = None
     run_ids: dict[Address, str] = field(default_factory=dict)
     announced_in_vain: Address | None = None

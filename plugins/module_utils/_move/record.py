@@ -53,6 +53,7 @@ class Record:
         fenced_at_s: When writes stopped, in monotonic seconds. If the move was rolled back and repeated, for the last time.
         earlier_pause_ms: The longest write pause of an attempt that was rolled back.
         agreed_at_s: When every Sentinel reported the new master, and it was a master.
+        unpaused_at_s: When a pause that was held until then had ended.
         refusal: Why the new master refuses writes, if it did when it was last asked.
         writable_at_s: When a new master that had refused writes was first seen to take them.
         stuck: Why the Sentinels do not replace a new master that has died.
@@ -92,6 +93,7 @@ class Record:
     fenced_at_s: float | None = None
     earlier_pause_ms: float = 0.0
     agreed_at_s: float | None = None
+    unpaused_at_s: float | None = None
     refusal: Outage | None = None
     writable_at_s: float | None = None
     stuck: Outage | None = None
@@ -190,6 +192,9 @@ class Record:
     def agreed(self, at_s: float) -> None:
         """Record when every Sentinel reported the new master, in monotonic seconds."""
         self.agreed_at_s = at_s
+
+    def held_pause_ended(self, at_s: float) -> None:
+        self.unpaused_at_s = at_s
 
     def end(self, at: str, way_back: str | None) -> None:
         self.ended_at, self.way_back = at, way_back
@@ -304,13 +309,13 @@ class Record:
 
     @property
     def write_gap_ms(self) -> float | None:
-        """How long clients could not write: from the fence until every Sentinel reports the new master and it takes writes.
+        """How long clients could not write: from the fence until every Sentinel reports the new master, it takes writes, and no write is held.
 
         If an attempt was rolled back before, the longest of these times.
         """
         if self.fenced_at_s is None or self.agreed_at_s is None or self.refusal or self.stuck:
             return None
-        ended_s = max(self.agreed_at_s, self.writable_at_s or self.agreed_at_s)
+        ended_s = max(at_s for at_s in (self.agreed_at_s, self.writable_at_s, self.unpaused_at_s) if at_s is not None)
         return max(self.earlier_pause_ms, round((ended_s - self.fenced_at_s) * 1000, 1))
 
 

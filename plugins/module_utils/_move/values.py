@@ -133,3 +133,20 @@ class Promotion:
     reported_by: tuple[Address, ...] = ()
     second_master: Address | None = None
     for_leader: bool = False
+
+
+@dataclass(frozen=True)
+class EarlyRelease:
+    """What the transaction that demotes does about clients.
+
+    Attributes:
+        commands: The commands that close connections. They come first.
+        closed: How many connections they close.
+        workers_left: How many blocked connections they leave to ``-UNBLOCKED``, although the plan was to close them.
+        holds_pause: Whether the pause outlasts the transaction.
+    """
+
+    commands: tuple[tuple[object, ...], ...] = ()
+    closed: int = 0
+    workers_left: int = 0
+    holds_pause: bool = False

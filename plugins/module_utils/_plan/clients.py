@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plans how the clients of the old master are released, and says who they are and what they will see.
+"""Says who the clients of the old master are, and what they will see.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -12,34 +12,15 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from .._model.libraries import ACTIVE_S, READ_TIME_MS, Closed, library_name, library_of, may_close_early
-from .._model.replies import BLOCKING_READS, ClientRow
+from .._model.libraries import ACTIVE_S, Closed, library_name, library_of
+from .._model.release import Release
+from .._model.replies import ClientRow
 from .._model.snapshot import NodeView
 
 MOST_GROUPS = 50
 """The table has at most this many rows, and one for the rest."""
 LONGEST_NAME = 80
 OTHER_HOSTS = "other hosts"
-
-
-@dataclass(frozen=True)
-class Release:
-    """How the clients of the old master are released. By default all are closed last, once the Sentinels report the new master.
-
-    Attributes:
-        closes_blocked: Whether the demotion closes the connections that wait in a blocking read.
-        closes_resenders: Whether it also closes those whose library then resends its writes.
-        holds_pause: Whether writes that wait go on waiting until the Sentinels report the new master.
-    """
-
-    closes_blocked: bool = False
-    closes_resenders: bool = False
-    holds_pause: bool = False
-
-    @property
-    def wait_ms(self) -> int:
-        """How long the fence stands at least."""
-        return READ_TIME_MS if self.closes_resenders else 0
 
 
 @dataclass(frozen=True)
@@ -65,24 +46,6 @@ def rows_of(master: NodeView | None) -> tuple[ClientRow, ...]:
     return clients.rows if clients is not None else ()
 
 
-def plan_release(rows: Sequence[ClientRow], pause_ms: int, is_quick: bool) -> Release:
-    """Decide how the clients of a fenced master are released.
-
-    Args:
-        rows: The connections of applications.
-        pause_ms: How long writes can be paused without a renewal. 0 if the fence refuses them.
-        is_quick: Whether the module promotes. If Sentinel does, writes would wait for over a second.
-    """
-    resends = any(may_close_early(row) and row.idle_s <= ACTIVE_S and row.command not in BLOCKING_READS for row in rows)
-    # The pause is the whole server's.
-    all_may_wait = bool(rows) and all(library_of(row).may_wait for row in rows)
-    return Release(
-        closes_blocked=True,
-        closes_resenders=resends and pause_ms >= 4 * READ_TIME_MS,
-        holds_pause=all_may_wait and is_quick and pause_ms > 0,
-    )
-
-
 def client_groups(rows: Iterable[ClientRow], release: Release | None) -> tuple[ClientGroup, ...]:
     """The table of who is connected, the largest group first. Without ``release`` the move has no fence, and nothing is forecast."""
     grouped: dict[tuple[str, str, str], list[ClientRow]] = {}
@@ -104,10 +67,12 @@ def _group(host: str, user: str, library: str, rows: Sequence[ClientRow], effect
 def _effect(rows: Sequence[ClientRow], release: Release) -> str:
     library = library_of(rows[0])
     others = [row for row in rows if not row.is_blocked and not row.is_subscriber]
-    is_closed_early = release.closes_resenders and library.closed != Closed.LAST
+    is_closed_early = release.closes_resenders and not release.resenders_left and library.closed != Closed.LAST
     in_use = any(row.idle_s <= ACTIVE_S for row in others)
     sees = "usually no error outside transactions: the library resends" if is_closed_early else library.sees
     blocked = "blocking reads are closed" if release.closes_blocked else "blocking reads fail with UNBLOCKED"
+    if release.workers_left:
+        blocked = "too many to close: most blocking reads fail with UNBLOCKED"
     effects = (
         (sees if in_use else f"idle; if it writes during the move: {library.sees}", others),
         (blocked, any(row.is_blocked for row in rows)),

@@ -13,10 +13,11 @@ from typing import Any
 
 from .._checks.markers import OVERRIDE_PRIORITY
 from .._model.address import Address
+from .._model.release import Release
 from .._model.snapshot import NodeView
 from .._model.strategy import PromotedBy, Strategy
 from .._model.text_enum import TextEnum, text_or_none
-from .clients import ClientGroup, Release
+from .clients import ClientGroup
 from .fence import FenceKind
 
 SENTINEL_WRITE_PAUSE_MS = 1_400

@@ -29,13 +29,16 @@ from .._checks.replication_login import by_certificate
 from .._checks.result import Check, critical, refusal, refuse
 from .._model.address import Address
 from .._model.errors import RefusedError
+from .._model.libraries import with_libraries
 from .._model.move_options import AUTO, LATE
+from .._model.release import ClosingCost, Release, plan_release, release_warnings
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .candidate import Move
-from .clients import Release, celery_notes, client_groups, plan_release, rows_of
+from .clients import celery_notes, client_groups, rows_of
 from .fence import FenceKind, fence_budget_ms, fence_kind, lease_ms
-from .plan import SENTINEL_WRITE_PAUSE_MS, Action, Plan, PriorityOverride, Repair, self_recovery_within_ms
+from .plan import Action, Plan, PriorityOverride, Repair, self_recovery_within_ms
+from .write_pause import COORDINATED_WRITE_PAUSE_MS, PLAIN_WRITE_PAUSE_MS, clients_pause_ms, promotion_pause_ms
 
 OUT_OF_OUR_REACH = (
     "node_unreachable",
@@ -46,12 +49,6 @@ OUT_OF_OUR_REACH = (
     "command_unavailable",
 )
 """Codes of obstacles that keep only the module from fencing. The servers can still hand over by themselves."""
-MODULE_WRITE_PAUSE_MS = 20
-"""The gap between durable writes if the module promotes and publishes the hello (docs/benchmarks.md)."""
-COORDINATED_WRITE_PAUSE_MS = 2_000
-PLAIN_WRITE_PAUSE_MS = 11_000
-NO_GOOD_REPLICA_YET_MS = 1_200
-"""Before 6.2 a replica may need a second to connect to its new master. Until then a master with ``min-replicas-to-write`` refuses writes."""
 
 
 def is_down(snapshot: Snapshot) -> bool:
@@ -79,18 +76,21 @@ def plan_move(move: Move, repairs: tuple[Repair, ...]) -> Plan:
 
 def _with_clients(move: Move, plan: Plan) -> Plan:
     """The plan with who is connected to the master, and how they are released."""
-    rows = rows_of(move.snapshot.node(move.old_master))
+    master = move.snapshot.node(move.old_master)
+    rows = with_libraries(rows_of(master), move.request.client_libraries)
     if plan.strategy != Strategy.FENCED:
         return replace(plan, clients=client_groups(rows, None))
     pause_ms = min(plan.lease_ms, plan.fence_budget_ms) if plan.fence == FenceKind.PAUSE else 0
     is_late = move.request.disconnect_clients == LATE
-    release = Release() if is_late else plan_release(rows, pause_ms, plan.promotion == PromotedBy.MODULE)
+    cost = ClosingCost(len(rows), _known(master).kills_many_ids)
+    is_quick = plan.promotion == PromotedBy.MODULE
+    release = Release() if is_late else plan_release(rows, cost, plan.lease_ms, pause_ms, is_quick)
     return replace(
         plan,
         release=release,
         clients=client_groups(rows, release),
-        write_pause_ms=plan.write_pause_ms + release.wait_ms,
-        notes=(*plan.notes, *celery_notes(rows)),
+        write_pause_ms=plan.write_pause_ms + clients_pause_ms(rows, release),
+        notes=(*plan.notes, *release_warnings(release), *celery_notes(rows)),
     )
 
 
@@ -248,7 +248,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         fence_budget_ms=fence_budget_ms(move.request.catch_up_timeout_s, snapshot.down_after_ms),
         down_after_ms=snapshot.down_after_ms,
         self_recovery_ms=self_recovery_within_ms(node, snapshot.down_after_ms),
-        write_pause_ms=_write_pause_ms(snapshot, target.address, promoter.by),
+        write_pause_ms=promotion_pause_ms(snapshot, target.address, promoter.by),
         notes=(*_fence_notes(node), *not_waited),
     )
 
@@ -257,16 +257,6 @@ def _fence_notes(master: NodeView) -> list[str]:
     if not (master.write_pause and master.pause_may_crash):
         return []
     return [f"writes on {master.address} are refused, not paused: it has run VADD, with which a pause can crash it"]
-
-
-def _write_pause_ms(snapshot: Snapshot, candidate: Address, promotion: PromotedBy) -> int:
-    """The expected write pause."""
-    if promotion == PromotedBy.SENTINEL:
-        return SENTINEL_WRITE_PAUSE_MS
-    node = snapshot.node(candidate)
-    demands = node is not None and (node.number("min-replicas-to-write") or 0) > 0
-    old = node is not None and node.compatible_version < (6, 2, 0)
-    return NO_GOOD_REPLICA_YET_MS if demands and old else MODULE_WRITE_PAUSE_MS
 
 
 # ---- by Sentinel itself ------------------------------------------------------------------------------------------------

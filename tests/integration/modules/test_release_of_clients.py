@@ -131,7 +131,7 @@ def test_a_write_that_waits_is_refused_or_closed_by_its_library_and_never_runs()
 def test_a_held_write_is_refused_only_when_the_sentinels_report_the_new_master() -> None:
     with Deployment("valkey-9.1") as deployment:
         old = deployment.master()
-        with connection(old, "CLIENT SETINFO lib-name redis-py") as writer:
+        with connection(old, "CLIENT SETINFO lib-name jedis") as writer:
             answered: list[object] = []
             actions = {
                 "fence_raised": lambda _run: block(deployment, old, writer, "INCR counter"),

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Sends the clients of a demoted master away. Some libraries look for the new master only when their connection is closed.
+"""Closes the connections of the old master, as ``_model/release.py`` decides: some with the demotion, and the rest after the promotion.
 
-This module is private to the collection redis_ha.sentinel.
+Some libraries look for the new master only when their connection is closed. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -14,15 +14,21 @@ from collections.abc import Sequence
 from ..._checks.commands import may
 from ..._client.client_list import other_connections
 from ..._client.connection import KILL_CLIENTS, Client
+from ..._client.demotion import closing
 from ..._client.lock import LOCK_NAME
+from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.errors import ServerError
-from ..._model.libraries import may_split_transaction
+from ..._model.libraries import with_libraries
 from ..._model.refusals import parse_refusals
-from ..._model.replies import ClientRow
+from ..._model.release import may_split_transaction
+from ..._model.replies import ClientRow, parse_client_list
+from ..._plan.plan import Plan
 from ..context import Run, Wait
 from ..queries.nodes import FAST_ANSWER_S
 from ..stranded import ANSWER_S, Stranded, read_refusals, time_to_wait_s
+from ..values import EarlyRelease
+from .fence import Fence
 
 DISCONNECT_POLL_S = 0.003
 MOST_DISCONNECT_WAIT_S = 0.06
@@ -33,6 +39,67 @@ A client that asked a Sentinel right before that moment may be about to send a w
 """
 NEW_CONNECTION_AGE_S = 1
 QUIET_POLLS = 3
+LISTING_S = 3.0
+"""How long a busy node may take to list thousands of connections, once no write waits for it."""
+FEW_CONNECTIONS = 100
+"""Up to this many are all listed under the fence, which also finds those that have just connected."""
+
+
+class FencedClients:
+    """Lists the connections of a fenced master, and prepares the commands that close some with the demotion.
+
+    Make it before writes stop: it picks the connections to ask for, because a listing of thousands would lengthen the write pause.
+    """
+
+    def __init__(self, run: Run, plan: Plan, fence: Fence) -> None:
+        self._run, self._release, self._fence = run, plan.release, fence
+        rows = plan.release.to_list(with_libraries(run.clients, run.request.client_libraries))
+        self._ids = sorted(row.id for row in rows)
+        node = run.snapshot.node(fence.address)
+        self._may_list_by_id = node is not None and node.compatible_version >= (6, 2, 0)
+
+    def question(self) -> Message[str] | None:
+        """The listing to send under the fence. ``None`` if no connection can need closing."""
+        if not self._release.closes_blocked or not (self._ids or self._fence.blocked_clients):
+            return None
+        return self._listing("ID", *self._ids) if self._lists_by_id else self._listing()
+
+    def early_release(self, listing: str | ServerError) -> EarlyRelease:
+        """What the demotion does, given the answer to ``question``. Without an answer it closes nothing."""
+        release, fence = self._release, self._fence
+        rows = [] if isinstance(listing, ServerError) else self._with_latecomers(self._rows(listing))
+        to_close = release.to_close(rows)
+        is_cut = isinstance(listing, ServerError) or 0 < release.most_closed < fence.blocked_clients
+        return EarlyRelease(
+            commands=tuple(closing(to_close, release.cost.in_one_command)),
+            closed=len(to_close),
+            workers_left=fence.blocked_clients - len(to_close) if is_cut and not release.workers_left else 0,
+            holds_pause=release.holds_pause(1000 * (self._run.clock.now_s() - fence.raised_at_s)),
+        )
+
+    @property
+    def _lists_by_id(self) -> bool:
+        knows_enough = len(self._ids) >= min(self._fence.blocked_clients, self._release.most_closed)
+        return self._may_list_by_id and knows_enough and len(self._run.clients) > FEW_CONNECTIONS
+
+    def _with_latecomers(self, rows: Sequence[ClientRow]) -> Sequence[ClientRow]:
+        """List all connections if ``rows`` lack a worker that was blocked at the fence."""
+        is_missing = sum(row.is_blocked for row in rows) < self._fence.blocked_clients <= self._release.most_closed
+        # After an attempt in vain, the lease may have no room for a further round trip.
+        if not (is_missing and self._lists_by_id) or self._run.record.earlier_pause_ms:
+            return rows
+        (listing,) = self._run.pool.exchange({self._fence.address: self._listing()}).values()
+        return rows if isinstance(listing, ServerError) else self._rows(listing)
+
+    def _rows(self, listing: str) -> Sequence[ClientRow]:
+        if self._release.closes_resenders:
+            return with_libraries(parse_client_list(listing), self._run.request.client_libraries)
+        # Parsing takes longer than listing, and a connection without flags is not blocked.
+        return parse_client_list("\n".join(line for line in listing.splitlines() if " flags=N " not in line))
+
+    def _listing(self, *filters: object) -> Message[str]:
+        client = self._run.pool.node(self._fence.address)
+        return Message(client, [("CLIENT", "LIST", *filters)], lambda replies: str(replies[0]), FAST_ANSWER_S)
 
 
 def close_connections(run: Run, client: Client) -> None:
@@ -42,7 +109,7 @@ def close_connections(run: Run, client: Client) -> None:
         LinkError: The node cannot be asked.
         ReplyError: The node refuses.
     """
-    rows = _let_the_new_ones_go(run, client)
+    rows = _wait_until_safe_to_close(run, client)
     client.execute_many_once([*KILL_CLIENTS])
     if run.same_now(client.address, run.record.old_master):
         _expect_back(run, client, rows)
@@ -92,7 +159,7 @@ def wait_until_clients_left(run: Run) -> bool:
     return is_pending
 
 
-def _let_the_new_ones_go(run: Run, client: Client) -> list[ClientRow]:
+def _wait_until_safe_to_close(run: Run, client: Client) -> list[ClientRow]:
     """Wait until the old master has no new clients, and none in a transaction that a close could split.
 
     A client whose write is refused closes its connection, and asks a Sentinel for the master.
@@ -104,14 +171,14 @@ def _let_the_new_ones_go(run: Run, client: Client) -> list[ClientRow]:
     deadline_s = run.clock.now_s() + MOST_DISCONNECT_WAIT_S
     quiet_polls = 0
     for _wait in run.polling_loop(DISCONNECT_POLL_S, deadline_s=deadline_s):
-        own, rows = other_connections(client, FAST_ANSWER_S)
-        quiet_polls = 0 if any(_came_lately(row, own) for row in rows) else quiet_polls + 1
+        own, rows = other_connections(client, LISTING_S)
+        quiet_polls = 0 if any(_is_new_client(row, own) for row in rows) else quiet_polls + 1
         if quiet_polls >= QUIET_POLLS and not any(map(may_split_transaction, rows)):
             break
     return rows
 
 
-def _came_lately(row: ClientRow, own: int) -> bool:
+def _is_new_client(row: ClientRow, own: int) -> bool:
     """Whether a connection may belong to a client that has just asked a Sentinel, and not to the module or a Sentinel."""
     ordinary = row.is_ordinary and not row.is_sentinel and row.name != LOCK_NAME
     return ordinary and row.id > own and row.age_s <= NEW_CONNECTION_AGE_S

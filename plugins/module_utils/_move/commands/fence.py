@@ -11,22 +11,20 @@ from __future__ import annotations
 import contextlib
 import re
 from abc import ABC, abstractmethod
-from collections.abc import Sequence
 from typing import Callable
 
 from ..._checks.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from ..._client.clock import Clock
 from ..._client.connection import Client, Reply, raise_first_error
-from ..._client.demotion import closing
 from ..._client.polling import polling_loop
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import LinkError, ReplyError, ServerError, failure
-from ..._model.replies import ClientRow, Position, Replication, parse_info, parse_replication
+from ..._model.replies import Position, Replication, parse_info, parse_replication
 from ..._plan.fence import SURE_PART_OF_LEASE, FenceKind, longest_pause_ms
 from ..._plan.plan import Plan
 from ..context import Run
-from ..values import FenceSettings
+from ..values import EarlyRelease, FenceSettings
 
 FENCE_SETTINGS = ("min-replicas-to-write", "min-replicas-max-lag")
 CHANGES = ("rdb_changes_since_last_save", "rdb_last_save_time")
@@ -69,7 +67,7 @@ class Fence(ABC):
         self._unanswered_id: int | None = None
         self._plan = plan
         self._clock = clock
-        self._up = self._is_pause_held = False
+        self._up = self._holds_pause = self._is_pause_held = False
         self.address = client.address
         self.position = Position("", -1)
         self.blocked_clients = 0
@@ -97,17 +95,17 @@ class Fence(ABC):
         self,
         new_master: Address,
         save_role: bool,
-        meanwhile: Callable[[], None] = lambda: None,
-        to_close: Sequence[ClientRow] = (),
+        release: EarlyRelease,
+        meanwhile: Callable[[], None],
     ) -> Position:
-        """Make this node a replica of ``new_master`` and lift the fence, in one transaction. If the plan holds the pause, ``end_held_pause`` lifts it.
+        """Make this node a replica of ``new_master`` and lift the fence, in one transaction. If the pause is held, ``end_held_pause`` lifts it.
 
         Args:
             new_master: The node to follow.
             save_role: Whether the transaction also rewrites the configuration file, so that a restart does not make the node a master again.
                 If only that fails, the demotion holds; a later step tries again, and reports it.
+            release: What the transaction does about clients.
             meanwhile: Called while the transaction is on its way.
-            to_close: The connections that it closes first.
 
         Returns:
             The last position that this node reached as a master.
@@ -124,10 +122,11 @@ class Fence(ABC):
         except LeaseExpiredError:
             client.close()
             raise
+        self._holds_pause = release.holds_pause
         commands = self._demotion(("REPLICAOF", new_master.host, new_master.port))
         saving = [("CONFIG", "REWRITE")] if save_role else []
-        results = self._commit(client, connection_id, [*closing(to_close), *commands, *saving], timeout_s, meanwhile)
-        results = results[len(to_close) :]
+        results = self._commit(client, connection_id, [*release.commands, *commands, *saving], timeout_s, meanwhile)
+        results = results[len(release.commands) :]
         raise_first_error(results[: len(commands)])
         self.forget()
         self.demoted = True
@@ -175,14 +174,19 @@ class Fence(ABC):
 
     def forget(self) -> None:
         """Note that the fence is no longer needed: the node is a replica."""
-        self._up, self._is_pause_held = False, self._plan.release.holds_pause
+        self._up, self._is_pause_held = False, self._holds_pause
 
-    def end_held_pause(self) -> None:
-        """Let the node answer the writes that have waited beyond its demotion. If that fails, the pause ends with its lease."""
-        if self._is_pause_held:
-            self._is_pause_held = False
+    def end_held_pause(self) -> bool:
+        """Let the node answer the writes that have waited beyond its demotion. If that fails, the pause ends with its lease.
+
+        Returns:
+            Whether the pause was held until now.
+        """
+        was_held, self._is_pause_held = self._is_pause_held, False
+        if was_held:
             with contextlib.suppress(ServerError):
                 self._client.query("CLIENT", "UNPAUSE", timeout_s=REVOKE_ANSWER_S)
+        return was_held
 
     def _commit(
         self,
@@ -284,7 +288,7 @@ class PauseFence(Fence):
         return self._stands_until_s - self._clock.now_s()
 
     def _demotion(self, follow: tuple[object, ...]) -> list[tuple[object, ...]]:
-        return [("INFO", "replication"), follow, *([] if self._plan.release.holds_pause else [("CLIENT", "UNPAUSE")])]
+        return [("INFO", "replication"), follow, *([] if self._holds_pause else [("CLIENT", "UNPAUSE")])]
 
     def _last_position(self, results: list[Reply]) -> Position:
         return _master_position(self.address, results[0])

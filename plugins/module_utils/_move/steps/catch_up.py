@@ -18,10 +18,10 @@ from ..._model.errors import FailoverError, ServerError, failure
 from ..._model.replies import Replication, parse_info, parse_replication
 from ..._model.steps import CATCH_UP
 from ..._plan.plan import Plan
+from ..commands.disconnect_clients import FencedClients
 from ..commands.fence import Fence, lift_fence
 from ..context import Run, each
 from ..faults.concurrent_failover import yield_to_concurrent_failover
-from ..queries.clients import Rows, connections_to_close, listing_under_fence
 from ..queries.nodes import FAST_ANSWER_S, NOT_ASKED, wait_applied, why_behind
 from ..queries.sentinels import (
     concurrent_failovers,
@@ -30,24 +30,24 @@ from ..queries.sentinels import (
     sentinels_in_words,
     sentinels_missing,
 )
-from ..values import SentinelPoll
+from ..values import EarlyRelease, SentinelPoll
 
 
-def catch_up(run: Run, plan: Plan, fence: Fence) -> tuple[SentinelPoll, Rows]:
+def catch_up(run: Run, plan: Plan, fence: Fence, clients: FencedClients) -> tuple[SentinelPoll, EarlyRelease]:
     """Wait until every candidate has applied the position of the fence.
 
     Returns:
-        A poll of the Sentinels that shows no other failover, and the connections of the old master that the demotion closes.
+        A poll of the Sentinels that shows no other failover, and what the demotion does about clients.
     """
     with run.step(CATCH_UP):
         deadline_s = fence.raised_at_s + plan.fence_budget_ms / 1000
         if plan.release.wait_ms:
             run.clock.sleep(plan.release.wait_ms / 1000)
         while True:
-            poll, late, listed = _poll_and_ask_candidates(run, plan, fence)
+            poll, late, listed = _poll_and_ask_candidates(run, plan, fence, clients.question())
             _require_calm(run, plan, fence, poll)
             if not late:
-                return poll, connections_to_close(run, plan, listed, fence.blocked_clients)
+                return poll, clients.early_release(listed)
             try:
                 behind = wait_applied(run, tuple(late), fence.position, deadline_s, fence.renew_if_due)
             except ServerError as error:
@@ -58,7 +58,7 @@ def catch_up(run: Run, plan: Plan, fence: Fence) -> tuple[SentinelPoll, Rows]:
 
 
 def _poll_and_ask_candidates(
-    run: Run, plan: Plan, fence: Fence
+    run: Run, plan: Plan, fence: Fence, listing: Message[str] | None
 ) -> tuple[SentinelPoll, dict[Address, str], str | ServerError]:
     """One round trip. Note the process of each candidate that has caught up.
 
@@ -76,7 +76,6 @@ def _poll_and_ask_candidates(
         commands: list[tuple[object, ...]] = [("INFO", "server"), ("INFO", "replication")]
         return Message(run.pool.node(address), commands, parse, min(FAST_ANSWER_S, plan.fence_budget_ms / 2000))
 
-    listing = listing_under_fence(run, plan, fence.blocked_clients)
     questions: dict[Address, Message[Any]] = {plan.old_master: listing} if listing else {}
     questions.update({address: question(address) for address in (plan.replica_to_promote, *plan.other_candidates)})
     poll, answers = poll_and_query(run, poll_messages(run, run.sentinels), questions)

@@ -14,6 +14,7 @@ from typing import Union
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import LinkError, ReplyError, ServerError, failure
+from ..._model.notes import warning
 from ..._model.replies import Position, Replication
 from ..._model.steps import DEMOTE
 from ..._plan.fence import FenceKind
@@ -22,22 +23,21 @@ from ..commands.fence import Fence, LeaseExpiredError, lift_fence
 from ..context import Run, each
 from ..faults.demotion_in_doubt import demotion_in_doubt, position_after_doubt
 from ..faults.rollback import roll_back
-from ..queries.clients import Rows
 from ..queries.nodes import FAST_ANSWER_S, LATE_BYTES_WAIT_S, replication, replications, wait_applied, why_behind
-from ..values import Demotion, SentinelPoll
+from ..values import Demotion, EarlyRelease, SentinelPoll
 
 Answers = Mapping[Address, Union[Replication, ServerError]]
 
 
-def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, to_close: Rows) -> Demotion | None:
-    """Make the old master a replica, and close these of its connections right before.
+def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: EarlyRelease) -> Demotion | None:
+    """Make the old master a replica, and close some of its connections right before.
 
     Returns:
         ``None`` if the old master may have acknowledged more than a candidate has. Then it is still the master, or the master again.
     """
     with run.step(DEMOTE):
         try:
-            final, answers = _demote_once(run, plan, fence, poll, to_close)
+            final, answers = _demote_once(run, plan, fence, poll, release)
         except LeaseExpiredError:
             # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite the late writes.
             _record_pause(run, lift_fence(run, fence), "the write pause expired before the demotion")
@@ -65,7 +65,10 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, to_close: Row
             run.note(
                 f"{plan.old_master} ended at offset {final} by itself (expired keys or a ping) and may resynchronize in full"
             )
-        closed = f"; connections closed: {len(to_close)}" if to_close else ""
+        if release.workers_left:
+            effect = f"up to {release.workers_left} blocking reads failed with UNBLOCKED"
+            run.note(warning(f"{effect}: they could not be closed in time. Check that the workers still run"))
+        closed = f"; connections closed: {release.closed}" if release.closed else ""
         run.timeline.add(
             EntryKind.DEMOTED,
             plan.old_master,
@@ -107,7 +110,9 @@ def _behind(run: Run, plan: Plan, fence: Fence, final: Position, answers: Answer
     return wait_applied(run, tuple(late), final, run.clock.now_s() + LATE_BYTES_WAIT_S)
 
 
-def _demote_once(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, to_close: Rows) -> tuple[Position, Answers]:
+def _demote_once(
+    run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: EarlyRelease
+) -> tuple[Position, Answers]:
     """Demote. Return the last position of the old master, and what the replica to promote said in the same round trip."""
     answers: dict[Address, Replication | ServerError] = {}
 
@@ -121,7 +126,7 @@ def _demote_once(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, to_clos
             wait_applied(
                 run, (plan.replica_to_promote, *plan.other_candidates), reached, run.clock.now_s() + LATE_BYTES_WAIT_S
             )
-        return fence.demote(plan.replica_to_promote, run.request.rewrite_config, ask_replica, to_close), answers
+        return fence.demote(plan.replica_to_promote, run.request.rewrite_config, release, ask_replica), answers
     except ReplyError as error:
         if fence.demoted:
             raise demotion_in_doubt(

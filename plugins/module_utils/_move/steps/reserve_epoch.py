@@ -12,8 +12,8 @@ from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.hello import Routes, routes_to
 from ..._model.steps import RESERVE_EPOCH
-from ..._plan.disk import with_slow_disk
 from ..._plan.plan import Plan
+from ..._plan.write_pause import with_slow_disk
 from ..commands.hello import other_sentinels, reserve_on_all
 from ..context import Run
 from ..queries.sentinels import poll_sentinels

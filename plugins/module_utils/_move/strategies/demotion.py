@@ -12,6 +12,7 @@ from ..._model.errors import AbortedError, FailoverError, LinkError, failure
 from ..._plan.fence import FenceKind
 from ..._plan.plan import Plan
 from ..commands.config_files import rewrite
+from ..commands.disconnect_clients import FencedClients
 from ..commands.fence import fence_of
 from ..context import Run
 from ..faults.concurrent_failover import successor, yield_if_replaced
@@ -44,10 +45,11 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
     """
     fence = fence_of(run.pool.node(plan.old_master), run.pool.spare(plan.old_master), plan, run.clock)
     run.end_held_pause = fence.end_held_pause
+    clients = FencedClients(run, plan, fence)
     began_s = run.clock.now_s()
     try:
         raise_fence(run, plan, fence)
-        demotion = demote(run, plan, fence, *catch_up(run, plan, fence))
+        demotion = demote(run, plan, fence, *catch_up(run, plan, fence, clients))
     except FailoverError as error:
         fence.lift_if_up()
         if plan.fence == FenceKind.MIN_REPLICAS and error.code != "fence_left":

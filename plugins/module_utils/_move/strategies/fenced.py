@@ -57,7 +57,8 @@ def _write_pause(run: Run, plan: Plan) -> Iterator[None]:
         try:
             yield
         finally:
-            run.end_held_pause()
+            if run.end_held_pause():
+                run.record.held_pause_ended(run.clock.now_s())
             run.pool.release_events()
 
 

@@ -12,6 +12,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors im
     UnknownOutcomeError,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.commands.fence import Fence, fence_of
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.values import EarlyRelease
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.fence import FenceKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Action, Plan
 from unit.builders import OM, R
@@ -82,7 +83,7 @@ def test_demoted_in_the_same_transaction_that_lifts_it(modern: bool) -> None:
     world, fence = fenced(modern)
     fence.raise_up()
     world.advance(0.05)
-    final = fence.demote(R, save_role=True)
+    final = fence.demote(R, save_role=True, release=EarlyRelease(), meanwhile=lambda: None)
     om = world.nodes[OM]
     assert om.master == om.rewritten_master == R
     assert om.rewritten["min-replicas-to-write"] == "1"

@@ -19,6 +19,7 @@ def client(library: str = "", flags: str = "N", command: str = "set", more: str 
 
 
 WORKER = client(flags="b", command="brpop")
+MANY_IDLE = [client()] * 100
 
 
 def world_with(*clients: str, modern: bool = True) -> World:
@@ -43,6 +44,10 @@ def last_sent_s(world: World, word: str) -> float:
     return max(at_s for at_s, _server, commands in world.exchanges if any(word in text(it) for it in commands))
 
 
+def unblocked_warnings(result: dict[str, Any]) -> list[str]:
+    return [note for note in result["notes"] if note.startswith("warning: ") and "UNBLOCKED" in note]
+
+
 def switched(world: World, **request: Any) -> dict[str, Any]:
     result = run(world, **request)
     assert (result["outcome"], result["lossless"]) == ("switched", True), result
@@ -65,8 +70,9 @@ def test_the_demotion_closes_only_blocked_workers_without_unsent_output(modern: 
     assert closed_by_demotion(world) == [0]
 
 
-def test_a_worker_that_blocks_after_the_last_listing_is_found() -> None:
-    world = world_with(client(command="brpop"))
+@pytest.mark.parametrize("idle", [[], MANY_IDLE])
+def test_a_worker_that_blocks_after_the_last_listing_is_found(idle: list[str]) -> None:
+    world = world_with(client(command="brpop"), *idle)
     blocks = Fault("run", "CLIENT PAUSE 1250", OM, action=lambda: world.nodes[OM].applications.update({902: WORKER}))
     world.faults.append(blocks)
     switched(world)
@@ -74,7 +80,7 @@ def test_a_worker_that_blocks_after_the_last_listing_is_found() -> None:
 
 
 def test_idle_connections_are_not_listed_while_writes_wait() -> None:
-    world = world_with(WORKER, client(), client())
+    world = world_with(WORKER, *MANY_IDLE)
     switched(world)
     paused_s, demoted_s = last_sent_s(world, "CLIENT PAUSE 1250"), world.demotions[0][0]
     sent = [text(it) for at_s, _server, commands in world.exchanges for it in commands if paused_s < at_s <= demoted_s]
@@ -83,9 +89,9 @@ def test_idle_connections_are_not_listed_while_writes_wait() -> None:
 
 @pytest.mark.parametrize("kind", ["refuse", "lose_before"])
 def test_a_listing_that_fails_does_not_stop_the_move(kind: str) -> None:
-    world = world_with(WORKER)
+    world = world_with(WORKER, *MANY_IDLE)
     world.faults.append(Fault(kind, "CLIENT LIST ID", OM, times=9))
-    switched(world)
+    assert len(unblocked_warnings(switched(world))) == 1
     assert closed_by_demotion(world) == []
 
 
@@ -110,10 +116,11 @@ def test_they_are_closed_last_if_the_fence_cannot_give_them_that_time(modern: bo
     ("libraries", "request_", "is_held"),
     [
         (["redis-py", "jedis"], {}, True),
-        (["redis-py", "go-redis(,go1.26)"], {}, False),
-        (["redis-py", ""], {}, False),
-        (["redis-py"], {"promotion": "sentinel"}, False),
-        (["redis-py"], {"disconnect_clients": "late"}, False),
+        (["jedis", "go-redis(,go1.26)"], {}, False),
+        (["jedis", ""], {}, False),
+        (["jedis", ""], {"client_libraries": ("jedis",)}, True),
+        (["jedis"], {"promotion": "sentinel"}, False),
+        (["jedis"], {"disconnect_clients": "late"}, False),
     ],
 )
 def test_the_pause_is_held_only_if_everybody_may_wait(
@@ -139,6 +146,38 @@ def test_the_last_close_waits_for_a_transaction_that_it_could_split(library: str
     assert (last_sent_s(world, "CLIENT KILL TYPE normal") > ended_s[0]) is is_spared
 
 
+@pytest.mark.parametrize(("delay_s", "is_held"), [(0, False), (0.01, True)])
+def test_for_redis_py_the_pause_is_held_only_in_a_slow_move(delay_s: float, is_held: bool) -> None:
+    world = world_with(client("redis-py"))
+    slow = Fault("stall", "INFO server", R, delay_s=delay_s)
+    world.faults.append(Fault("run", "CLIENT PAUSE 1250", OM, action=lambda: world.faults.append(slow)))
+    switched(world)
+    assert ("CLIENT UNPAUSE" not in demotions(world)[0]) is is_held
+
+
+def test_the_reported_pause_lasts_until_held_writes_are_answered() -> None:
+    world = world_with(client("jedis"))
+    world.faults.append(Fault("stall", "CLIENT UNPAUSE", OM, alone=True, delay_s=0.2))
+    assert switched(world)["write_gap_ms"] >= 200
+
+
+def test_too_many_workers_are_closed_in_part_and_the_plan_says_so() -> None:
+    world = world_with(*[WORKER] * 5000)
+    planned = run(world, check_mode=True)
+    assert len(unblocked_warnings(planned)) == 1
+    assert "UNBLOCKED" in planned["clients"][0]["effect"]
+    assert 150 < planned["plan"]["expected_write_stop_ms"] < 400
+    assert unblocked_warnings(switched(world)) == unblocked_warnings(planned)
+    assert 500 < len(closed_by_demotion(world)) < 1500
+
+
+def test_a_named_library_is_treated_like_one_that_the_server_shows() -> None:
+    world = world_with(client(), client("jedis"), client(host="10.7.0.2"))
+    result = switched(world, client_libraries=("ioredis", "host:10.7.0.2=other"))
+    assert closed_by_demotion(world) == [0]
+    assert [group["library"] for group in result["clients"]] == ["ioredis", "jedis", "other"]
+
+
 def test_late_closes_nothing_with_the_demotion() -> None:
     world = world_with(WORKER, client("ioredis"))
     result = switched(world, disconnect_clients="late")
@@ -157,7 +196,7 @@ def test_late_closes_nothing_with_the_demotion() -> None:
     ids=["Sentinel promotes", "rollback", "demotion in doubt", "the replica dies"],
 )
 def test_a_held_pause_ends_when_the_move_is_late(fault: Fault) -> None:
-    world = world_with(client("redis-py"))
+    world = world_with(client("jedis"))
     world.faults.append(fault)
     result = run(world)
     assert fault.struck
@@ -167,7 +206,7 @@ def test_a_held_pause_ends_when_the_move_is_late(fault: Fault) -> None:
 
 
 def test_the_pause_stands_while_a_demotion_may_still_arrive() -> None:
-    world = world_with(client("redis-py"))
+    world = world_with(client("jedis"))
     world.faults += [Fault("lose_before", "REPLICAOF 10.", OM), Fault("refuse", "CLIENT KILL ID", OM, times=3)]
     assert run(world)["error"] == "demotion_lost"
     unpaused_s = [at_s for at_s, _server, commands in world.exchanges if commands == [("CLIENT", "UNPAUSE")]]
@@ -176,7 +215,7 @@ def test_the_pause_stands_while_a_demotion_may_still_arrive() -> None:
 
 @pytest.mark.parametrize("word", ["REPLICAOF 10.", f"SENTINEL FAILOVER {NAME}"])
 def test_a_run_that_is_killed_while_it_holds_the_pause_loses_nothing(word: str) -> None:
-    world = world_with(client("redis-py"))
+    world = world_with(client("jedis"))
     world.faults.append(Fault("kill_after", word))
     killed(world)
     assert_truthful(world, run(world, expected_master=OM))

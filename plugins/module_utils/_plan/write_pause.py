@@ -1,0 +1,71 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Forecasts the write pause: from who promotes, from the master's connections, and from the speed of the disks.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from .._model.address import Address
+from .._model.notes import warning
+from .._model.release import Release
+from .._model.replies import ClientRow
+from .._model.snapshot import Snapshot
+from .._model.strategy import PromotedBy
+from .fence import FenceKind
+from .plan import SENTINEL_WRITE_PAUSE_MS, Plan
+
+MODULE_WRITE_PAUSE_MS = 20
+"""The gap between durable writes if the module promotes and publishes the hello (docs/benchmarks.md)."""
+COORDINATED_WRITE_PAUSE_MS = 2_000
+PLAIN_WRITE_PAUSE_MS = 11_000
+NO_GOOD_REPLICA_YET_MS = 1_200
+"""Before 6.2 a replica may need a second to connect to its new master. Until then a master with ``min-replicas-to-write`` refuses writes."""
+CONNECTION_MS = 0.001
+"""What each connection adds: the commands of the fence and of the demotion scan all of them."""
+SOCKET_CLOSE_MS = 0.025
+"""How long the server needs to close a socket. It closes every blocked connection at the demotion, if the module has not."""
+SLOW_SAVING_MS = 30
+"""Below this, the disk is not told apart from a busy processor."""
+SAVES_IN_A_PAUSE = 3
+"""How many times as long as one saving the write pause lasts, as measured with a delayed ``fsync``."""
+TOO_SLOW_TO_ANNOUNCE_MS = 150
+"""From here on the leader may take the hello too late, and then Sentinel promotes."""
+
+
+def promotion_pause_ms(snapshot: Snapshot, candidate: Address, promotion: PromotedBy) -> int:
+    """The expected write pause of a fenced master with few connections."""
+    if promotion == PromotedBy.SENTINEL:
+        return SENTINEL_WRITE_PAUSE_MS
+    node = snapshot.node(candidate)
+    demands = node is not None and (node.number("min-replicas-to-write") or 0) > 0
+    old = node is not None and node.compatible_version < (6, 2, 0)
+    return NO_GOOD_REPLICA_YET_MS if demands and old else MODULE_WRITE_PAUSE_MS
+
+
+def clients_pause_ms(rows: Sequence[ClientRow], release: Release) -> int:
+    """What the connections of the master add to the write pause."""
+    chosen = len(release.to_list(rows))
+    closed = max(chosen, sum(row.is_blocked for row in rows))
+    return release.wait_ms + int(CONNECTION_MS * len(rows) + SOCKET_CLOSE_MS * closed + release.cost.each_ms * chosen)
+
+
+def with_slow_disk(plan: Plan, saving_ms: int) -> Plan | None:
+    """The plan with a corrected forecast and a note, if a Sentinel needed this long to save its file. ``None`` if that is quick."""
+    if saving_ms < SLOW_SAVING_MS:
+        return None
+    disk_wait_ms = SAVES_IN_A_PAUSE * saving_ms + (
+        SENTINEL_WRITE_PAUSE_MS if saving_ms >= TOO_SLOW_TO_ANNOUNCE_MS else 0
+    )
+    pause_ms = plan.write_pause_ms + disk_wait_ms
+    note = f"a Sentinel needed at least {saving_ms} ms to save its file, so its disk is slow or its host is busy: expect a write pause of about {pause_ms} ms"
+    if plan.fence == FenceKind.PAUSE and pause_ms > plan.lease_ms:
+        note = warning(
+            f"{note}, more than the lease of {plan.lease_ms} ms. Put the configuration files on a faster disk"
+        )
+    return replace(plan, write_pause_ms=pause_ms, disk_wait_ms=disk_wait_ms, notes=(*plan.notes, note))

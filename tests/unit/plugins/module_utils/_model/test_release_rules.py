@@ -1,0 +1,99 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""How many connections a demotion closes, and which library a connection has."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.demotion import closing
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.libraries import (
+    parse_library_rules,
+    with_libraries,
+)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.release import (
+    ClosingCost,
+    Release,
+    plan_release,
+    release_warnings,
+)
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import ClientRow
+
+IDLE = ClientRow(1, "", "10.0.0.1:5000", "app", "N", "get", idle_s=60)
+WORKER = IDLE._replace(id=2, flags="b", command="brpop")
+IDLE_RESENDER = IDLE._replace(id=3, library="ioredis")
+RESENDER = IDLE_RESENDER._replace(id=4, idle_s=0)
+
+
+def planned(rows: list[ClientRow], lease_ms: int = 1250, in_one_command: bool = False) -> Release:
+    return plan_release(rows, ClosingCost(len(rows), in_one_command), lease_ms, lease_ms, is_quick=True)
+
+
+@pytest.mark.parametrize(
+    ("idle", "workers", "lease_ms", "in_one_command", "fits"),
+    [
+        (8000, 1000, 1250, False, True),
+        (0, 4000, 1250, False, True),
+        (0, 4000, 250, False, False),
+        (0, 9000, 2000, False, False),
+        (0, 9000, 1250, True, True),
+        (0, 9000, 250, True, False),
+    ],
+)
+def test_all_workers_are_closed_or_the_plan_warns(
+    idle: int, workers: int, lease_ms: int, in_one_command: bool, fits: bool
+) -> None:
+    rows = [IDLE] * idle + [WORKER] * workers
+    release = planned(rows, lease_ms, in_one_command)
+    closed = len(release.to_close(rows))
+    assert (closed == workers, not release_warnings(release)) == (fits, fits)
+    assert closed + release.workers_left == workers
+    assert closed * release.cost.each_ms <= lease_ms / 4
+
+
+def test_idle_connections_do_not_displace_workers_and_writers() -> None:
+    rows = [IDLE_RESENDER] * 7000 + [RESENDER] * 500 + [WORKER] * 1500
+    release = planned(rows)
+    for chosen in (release.to_list(rows), release.to_close(rows)):
+        assert (chosen.count(WORKER), chosen.count(RESENDER)) == (1500, 500)
+    assert release_warnings(release) == []
+
+
+def test_too_many_writers_that_resend_get_a_warning() -> None:
+    (text,) = release_warnings(planned([RESENDER] * 9000))
+    assert "READONLY" in text
+
+
+def test_one_command_closes_many_connections_and_none_is_sent_for_nobody() -> None:
+    assert closing([WORKER, IDLE], in_one_command=True) == [("CLIENT", "KILL", "ID", 1, 2)]
+    assert closing([], in_one_command=True) == []
+
+
+@pytest.mark.parametrize(
+    ("row", "library"),
+    [
+        (IDLE, "ioredis"),
+        (IDLE._replace(user="a=b"), "jedis"),
+        (IDLE._replace(address="[fd00::1]:5000"), "other"),
+        (IDLE._replace(address="10.0.1.1:5000"), "lettuce"),
+        (IDLE._replace(address="/run/redis.sock:0"), "lettuce"),
+        (IDLE._replace(library="go-redis"), "go-redis"),
+        (IDLE._replace(command="client|list"), ""),
+    ],
+)
+def test_the_servers_name_wins_then_the_first_rule_then_the_default(row: ClientRow, library: str) -> None:
+    entries = ["Lettuce", "user:a=b=jedis", "host:10.0.0.0/24=ioredis", "host:[fd00::1]=other"]
+    assert with_libraries([row], entries)[0].library == library
+
+
+@pytest.mark.parametrize(
+    "entries", [["=jedis"], ["app=jedis"], ["user:=jedis"], ["host:web1=jedis"], ["jedis", "lettuce"]]
+)
+def test_a_malformed_rule_is_refused_with_the_forms(entries: list[str]) -> None:
+    with pytest.raises(ValueError, match="user:NAME=LIBRARY"):
+        parse_library_rules(entries)
+
+
+def test_an_unknown_library_is_refused_with_the_known_ones() -> None:
+    with pytest.raises(ValueError, match=r"letuce.*ioredis.*lettuce"):
+        parse_library_rules(["letuce"])
