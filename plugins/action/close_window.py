@@ -22,7 +22,10 @@ from ..plugin_utils._common.text import inert, listed
 from ..plugin_utils._guard.approval import PlannedMove, artifacts
 from ..plugin_utils._guard.catalog import own_specs
 from ..plugin_utils._guard.variables import evaluate
+from ..plugin_utils._records.health import Health
 from ..plugin_utils._records.move import BEGUN, Move, shared_notes
+from ..plugin_utils._records.parser import parse
+from ..plugin_utils._records.switchover import Switchover
 from ..plugin_utils._report.files import ENDINGS, distinct, file_name
 from ..plugin_utils._report.main import report
 from ..plugin_utils._report.moves import moves_report
@@ -208,7 +211,7 @@ class ActionModule(WindowAction):
             return list(self.said["lines"])
         if self._has_one_master:
             name = str(self.options["master_name"])
-            return [*self.said.get("checks", ()), *failover_lines({**result, "way_back": None}, name, headline)]
+            return [*self.said.get("checks", ()), *failover_lines(parse(Switchover, result), name, headline)]
         return verdict_lines(verdict, with_masters=not self.said.get("has_shown_masters"))
 
     def _last_lines(self, verdict: Verdict, note: str, files: Mapping[str, str]) -> list[str]:
@@ -263,7 +266,7 @@ class ActionModule(WindowAction):
             data.update(artifact_of(pages) if pages else {})
         if plan and self._stands_for_the_precheck:
             options = {"waivers": self.guard["precheck"]["waivers"], "master_name": self.options["master_name"]}
-            data.update(precheck_artifacts(self.said["before"], options))
+            data.update(precheck_artifacts(parse(Health, self.said["before"]), options))
         # With aggregate, Ansible would join the results of two runs into one text.
         stats = {"data": data, "per_host": bool(self.author.deployment), "aggregate": False}
         return {"ansible_stats": stats} if data else {}

@@ -10,6 +10,8 @@ from typing import Any, Callable
 from ansible.errors import AnsibleFilterError
 
 from ..plugin_utils._common.results import Result
+from ..plugin_utils._records.parser import parse
+from ..plugin_utils._records.switchover import Drain, Switchover
 from ..plugin_utils._report.main import report as make_report
 from ..plugin_utils._roles.history import table
 from ..plugin_utils._roles.history_file import read_text
@@ -21,7 +23,9 @@ from ..plugin_utils._terminal.topology import topology_lines
 
 def result_lines(result: Result, module: str, master_name: str = "") -> list[str]:
     """The result of the module ``drain`` or ``failover`` as lines for the terminal."""
-    return drain_lines(result) if module == "drain" else failover_lines(result, master_name)
+    if module == "drain":
+        return drain_lines(parse(Drain, result))
+    return failover_lines(parse(Switchover, result), master_name)
 
 
 def history_lines(path: str, master_name: str = "") -> list[str]:

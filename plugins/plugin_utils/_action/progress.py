@@ -14,6 +14,7 @@ from typing import Any, Protocol
 from ...module_utils._model.entry_kinds import ENTRY_KINDS, WHO_MODULE, EntryKind
 from ...module_utils._model.steps import STEPS
 from .._common.text import escaped
+from .._records.move import read_move
 from .._terminal.drain import master_lines
 
 PURPOSES = {step.name: step.purpose for step in STEPS}
@@ -98,7 +99,9 @@ class DrainFormatter:
     def line(self, entry: Mapping[str, Any]) -> str:
         """The line for a move that has ended. What to do about it is shown at the end of the drain."""
         self.step = f"{entry['count']} of {entry['of']}"
-        return escaped(f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {master_lines(entry['master'])[0]}")
+        return escaped(
+            f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {master_lines(read_move(entry['master']))[0]}"
+        )
 
 
 class ProgressFormatter(Protocol):

@@ -23,11 +23,6 @@ def unless_skipped(result: Any) -> Result:
     return result if isinstance(result, Mapping) and not result.get("skipped") else {}
 
 
-def may_have_lost(outcome: str, lossless: bool | None) -> bool:
-    """Whether acknowledged writes may be lost. After a move that is so unless ``lossless`` is true; without a move, only if it is false."""
-    return not lossless if outcome == "switched" else lossless is False
-
-
 def waive(health: Result, waivers: Any) -> dict[str, Any]:
     """The result of health_check in which each failed check that somebody has waived has the status ``waived``.
 

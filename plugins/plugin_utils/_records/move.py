@@ -9,20 +9,18 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import hashlib
-import math
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field, fields, replace
 from typing import Any
 
-from .._common.results import Result, may_have_lost
-from .._common.text import address
+from .._common.results import Result
+from .parser import HostPort, parse
 
 BEGUN = "begun"
 """The outcome of an intent: a move that was about to be made, and whose result is not known yet."""
 NOTHING_LEFT = ("switched", "unchanged", "planned", "fit")
 """Outcomes after which nothing is left to do for a master."""
 _MOVED = ("switched", "incomplete", "drilled", "not_proven")
-_TEXTS = ("error", "msg", "remedy", "strategy", "lossless_reason", "started_at", "ended_at", "way_back", "id")
 
 
 @dataclass(frozen=True)
@@ -31,6 +29,7 @@ class Move:
 
     Attributes:
         clients: Who was connected. Only the report of the run shows them; they are not stored.
+        repaired: The leftover settings of an interrupted run that were restored. Not stored either.
         interrupted: Whether the run that moved the master left no result, so that a later look has found the move.
         id: What tells this move from all others, so that it enters the history once.
     """
@@ -38,9 +37,9 @@ class Move:
     name: str
     outcome: str
     changed: bool = False
-    old_master: str = ""
-    new_master: str = ""
-    planned_master: str = ""
+    old_master: HostPort = ""
+    new_master: HostPort = ""
+    planned_master: HostPort = ""
     lossless: bool | None = None
     lossless_reason: str = ""
     write_gap_ms: float | None = None
@@ -54,6 +53,7 @@ class Move:
     way_back: str = ""
     notes: tuple[str, ...] = ()
     clients: tuple[Result, ...] = field(default=(), compare=False)
+    repaired: tuple[str, ...] = field(default=(), compare=False)
     interrupted: bool = False
     id: str = ""
 
@@ -69,7 +69,8 @@ class Move:
 
     @property
     def may_have_lost(self) -> bool:
-        return may_have_lost(self.outcome, self.lossless)
+        """Whether acknowledged writes may be lost. After a move that is so unless ``lossless`` is true; without a move, only if it is false."""
+        return not self.lossless if self.outcome == "switched" else self.lossless is False
 
     @property
     def is_left(self) -> bool:
@@ -88,28 +89,14 @@ class Move:
 
     def as_result(self) -> dict[str, Any]:
         """The move as it is stored and exported."""
-        stored = {key: None if it == "" else it for key, it in vars(self).items() if key != "clients"}
-        return {**stored, "notes": list(self.notes)}
+        stored = {column.name: getattr(self, column.name) for column in fields(Move) if column.compare}
+        return {**{key: None if value == "" else value for key, value in stored.items()}, "notes": list(self.notes)}
 
 
 def read_move(row: Result, name: str = "") -> Move:
     """Read the result of a move, a row of a drain, or a stored move. A value of the wrong type counts as unknown."""
-    lossless, notes = row.get("lossless"), row.get("notes")
-    return Move(
-        name=_text(row.get("name")) or name,
-        outcome=_text(row.get("outcome")) or "unknown",
-        changed=row.get("changed") is True,
-        old_master=_address(row.get("old_master")),
-        new_master=_address(row.get("new_master")),
-        planned_master=_address(row.get("planned_master")),
-        lossless=lossless if isinstance(lossless, bool) else None,
-        write_gap_ms=read_number(row.get("write_gap_ms")),
-        agree_ms=read_number(row.get("agree_ms")),
-        notes=tuple(map(_text, notes)) if isinstance(notes, (list, tuple)) else (),
-        clients=read_clients(row.get("clients")),
-        interrupted=row.get("interrupted") is True,
-        **{key: _text(row.get(key)) for key in _TEXTS},
-    )
+    move = parse(Move, row)
+    return replace(move, name=move.name or name, outcome=move.outcome or "unknown")
 
 
 def read_moves(results: Iterable[Any], name: str = "") -> list[Move]:
@@ -120,26 +107,6 @@ def read_moves(results: Iterable[Any], name: str = "") -> list[Move]:
             rows = result.get("masters") or ([result] if result.get("outcome") else ())
             moves += [read_move(row, name) for row in rows if isinstance(row, Mapping)]
     return moves
-
-
-def read_clients(clients: object) -> tuple[Mapping[str, Any], ...]:
-    """The rows of the key ``clients``, whatever a stored or foreign result has there."""
-    return tuple(row for row in clients if isinstance(row, Mapping)) if isinstance(clients, (list, tuple)) else ()
-
-
-def read_number(value: object) -> float | None:
-    """The value as a number; ``None`` if it is not a finite one. It comes from outside, so it can be of any type."""
-    if isinstance(value, bool) or not isinstance(value, (int, float)):
-        return None
-    return float(value) if math.isfinite(value) else None
-
-
-def _text(value: object) -> str:
-    return str(value) if isinstance(value, (str, int, float)) else ""
-
-
-def _address(value: object) -> str:
-    return address(value) if isinstance(value, Mapping) and {"host", "port"} <= value.keys() else _text(value)
 
 
 def intent(name: str, old_master: str, now: str, planned_master: str = "") -> Move:
@@ -180,7 +147,9 @@ def cost(moves: Sequence[Move], is_open_ended: bool = False) -> list[str]:
     gaps_ms = [move.write_gap_ms for move in moves if move.write_gap_ms is not None]
     sentences = []
     if any(move.outcome == "switched" for move in moves) and not any(move.may_have_lost for move in moves):
-        unproved = is_open_ended or any(it.outcome in ("unknown", "incomplete") and not it.lossless for it in moves)
+        unproved = is_open_ended or any(
+            move.outcome in ("unknown", "incomplete") and not move.lossless for move in moves
+        )
         sentences.append(f"No acknowledged write was lost{' where the master was switched' if unproved else ''}.")
     return [*sentences, *([f"The longest write pause was {max(gaps_ms):g} ms."] if gaps_ms else [])]
 
@@ -191,4 +160,4 @@ def shared_notes(moves: Sequence[Move]) -> list[str]:
     for move in moves:
         for note in move.notes:
             names.setdefault(note, {})[move.name] = None
-    return [f"{', '.join(them)}: {note}" for note, them in names.items()]
+    return [f"{', '.join(masters)}: {note}" for note, masters in names.items()]

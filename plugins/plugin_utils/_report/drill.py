@@ -8,15 +8,15 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils._model.entry_kinds import EntryKind
 from ...module_utils._model.outcome import Outcome
 from .._common.text import clean
-from .._records.move import read_number
-from .._terminal.drill import PARTS
+from .._records.drill import PARTS, Drill, DrillEvent
+from .._records.parser import parse
 from .facts import Fact
 from .parse import ParsedRun
 from .summary import Todo
@@ -40,96 +40,71 @@ class Part:
 
 
 @dataclass(frozen=True)
-class DrillEvent:
-    """One line of what the Sentinels and the nodes said."""
-
-    at_ms: float
-    who: str
-    what: str
-
-
-@dataclass(frozen=True)
 class DrillPage:
     """Everything that the page on a drill says.
 
     Attributes:
         tone: ``good``, ``attention`` or ``bad``.
-        beside: The name of the switchover that stands beside the drill; empty if there is none.
     """
 
     tone: str
     word: str
     symbol: str
     headline: str
-    old_master: str
-    new_master: str
-    stopped_at: str
-    beside: str
+    drill: Drill
     parts: tuple[Part, ...]
     facts: tuple[Fact, ...]
     todos: tuple[Todo, ...]
     timeline: tuple[DrillEvent, ...]
 
 
-def read_drill(drill: Mapping[str, Any], run: ParsedRun) -> DrillPage:
+def read_drill(result: Mapping[str, Any], run: ParsedRun) -> DrillPage:
     """Read from the result of a drill what its page shows.
 
     Args:
-        drill: The ``drill_result`` of the role drill.
+        result: The ``drill_result`` of the role drill.
         run: The switchover that gave the master back. If there was none, its outcome is ``not_run``.
     """
-    old, new = clean(drill.get("old_master"), 260), clean(drill.get("new_master"), 260)
-    proven = drill.get("proven") is True
-    planned = drill.get("planned")
-    beside: Mapping[str, Any] = planned if isinstance(planned, Mapping) else {}
-    automatic_ms, planned_ms = read_number(drill.get("write_gap_ms")), read_number(beside.get("write_gap_ms"))
-    message = clean(drill.get("msg"), 1200)
-    what = clean(beside.get("what"), 120)
-    stays_away = drill.get("given_back") is False
+    drill = parse(Drill, result, clean, msg=clean(result.get("msg"), 1200))
+    stays_away = drill.given_back is False
     return DrillPage(
-        tone=BAD if not proven else ATTENTION if stays_away else GOOD,
-        word="Proven" if proven else "Not proven",
-        symbol="incomplete" if not proven or stays_away else "switched",
-        headline=_headline(run.master_name, old, new, automatic_ms, proven),
-        old_master=old,
-        new_master=new,
-        stopped_at=clean(drill.get("stopped_at"), 60),
-        beside=what,
-        parts=_parts(drill, run, planned_ms),
-        facts=_facts(drill, automatic_ms, planned_ms, what, beside.get("lossless")),
-        todos=_todos(message, stays_away, old),
-        timeline=_timeline(drill.get("timeline")),
+        tone=BAD if not drill.proven else ATTENTION if stays_away else GOOD,
+        word="Proven" if drill.proven else "Not proven",
+        symbol="incomplete" if not drill.proven or stays_away else "switched",
+        headline=_headline(run.name or "the master", drill),
+        drill=drill,
+        parts=_parts(drill, run),
+        facts=_facts(drill),
+        todos=_todos(drill.msg, stays_away, drill.old_master),
+        timeline=tuple(event for event in drill.timeline if event.at_ms is not None),
     )
 
 
-def _headline(name: str, old: str, new: str, gap_ms: float | None, proven: bool) -> str:
-    subject = name or "the master"
-    if not proven:
+def _headline(subject: str, drill: Drill) -> str:
+    if not drill.proven:
         return f"The drill of {subject} has not shown that Sentinel moves the master by itself."
-    pause = f" The write pause was {duration(gap_ms)}." if gap_ms is not None else ""
-    return f"Sentinel moved {subject} by itself from {old} to {new}.{pause}"
+    pause = f" The write pause was {duration(drill.write_gap_ms)}." if drill.write_gap_ms is not None else ""
+    return f"Sentinel moved {subject} by itself from {drill.old_master} to {drill.new_master}.{pause}"
 
 
-def _parts(drill: Mapping[str, Any], run: ParsedRun, planned_ms: float | None) -> tuple[Part, ...]:
-    figures = drill.get("figures_ms")
-    automatic: Mapping[str, Any] = figures if isinstance(figures, Mapping) else {}
+def _parts(drill: Drill, run: ParsedRun) -> tuple[Part, ...]:
     planned = _planned_ms(run)
     rows = [
-        Part(label, _said(read_number(automatic.get(part)), "not seen"), _planned(part, planned))
+        Part(label, _duration_or(drill.figures_ms.get(part), "not seen"), _planned(part, planned))
         for part, label in PARTS
-        if automatic
+        if drill.figures_ms
     ]
-    gap = _said(read_number(drill.get("write_gap_ms")), "not seen")
-    return (*rows, Part("clients can write again", gap, _said(planned_ms, "")))
+    gap = _duration_or(drill.write_gap_ms, "not seen")
+    return (*rows, Part("clients can write again", gap, _duration_or(drill.planned.write_gap_ms, "")))
 
 
 def _planned(part: str, planned_ms: Mapping[str, float]) -> str:
     if not planned_ms:
         return ""
-    return NONE_NEEDED if part in UNNEEDED else _said(planned_ms.get(part), "")
+    return NONE_NEEDED if part in UNNEEDED else _duration_or(planned_ms.get(part), "")
 
 
-def _said(ms: float | None, otherwise: str) -> str:
+def _duration_or(ms: float | None, otherwise: str) -> str:
     return otherwise if ms is None else duration(ms)
 
 
@@ -139,30 +114,29 @@ def _planned_ms(run: ParsedRun) -> dict[str, float]:
     if run.outcome != Outcome.SWITCHED or fenced is None:
         return {}
     found = {
-        "promoted": [it.at_ms for it in run.entries(EntryKind.PROMOTED)],
-        "followed": [it.at_ms for it in run.entries(EntryKind.FOLLOWING)],
+        "promoted": [entry.at_ms for entry in run.entries(EntryKind.PROMOTED)],
+        "followed": [entry.at_ms for entry in run.entries(EntryKind.FOLLOWING)],
     }
     planned = {part: max(moments) - fenced for part, moments in found.items() if moments}
     return planned | ({"named": run.write_gap_ms} if run.write_gap_ms is not None else {})
 
 
-def _facts(
-    drill: Mapping[str, Any], automatic_ms: float | None, planned_ms: float | None, what: str, lossless: Any
-) -> tuple[Fact, ...]:
+def _facts(drill: Drill) -> tuple[Fact, ...]:
+    automatic_ms, planned_ms = drill.write_gap_ms, drill.planned.write_gap_ms
     facts = []
     if automatic_ms is not None:
         since = "from the last answer of the old master until every Sentinel reported the new one"
         facts.append(Fact("Automatic failover: write pause", duration(automatic_ms), since, NEUTRAL))
     if planned_ms is not None:
-        facts.append(Fact("Switchover: write pause", duration(planned_ms), what, NEUTRAL))
-    missing = drill.get("missing_bytes")
-    if missing is not None and not isinstance(missing, bool):
-        lost = "nothing was seen" if not missing else f"at least {clean(missing, 20)} bytes of the replication stream"
+        facts.append(Fact("Switchover: write pause", duration(planned_ms), drill.planned.what, NEUTRAL))
+    missing = drill.missing_bytes
+    if missing is not None:
+        lost = "nothing was seen" if not missing else f"at least {missing} bytes of the replication stream"
         proof = "" if missing else "an automatic failover proves no more than that"
         facts.append(Fact("Automatic failover: lost", lost, proof, ATTENTION if missing else NEUTRAL))
     if planned_ms is not None:
-        tone = GOOD if lossless is True else ATTENTION
-        facts.append(Fact("Switchover: lost", "nothing" if lossless is True else "not ruled out", "", tone))
+        tone = GOOD if drill.planned.lossless else ATTENTION
+        facts.append(Fact("Switchover: lost", "nothing" if drill.planned.lossless else "not ruled out", "", tone))
     return tuple(facts)
 
 
@@ -171,13 +145,3 @@ def _todos(message: str, stays_away: bool, old: str) -> tuple[Todo, ...]:
     if stays_away:
         found.append(Todo(f"The master is not on {old} again.", "Move it back if it should be there."))
     return tuple(found)
-
-
-def _timeline(value: Any) -> tuple[DrillEvent, ...]:
-    rows: Sequence[Any] = value if isinstance(value, (list, tuple)) else ()
-    found = [(read_number(row.get("at_ms")), row) for row in rows if isinstance(row, Mapping)]
-    return tuple(
-        DrillEvent(at_ms, clean(row.get("who"), 260), clean(row.get("what")))
-        for at_ms, row in found
-        if at_ms is not None
-    )

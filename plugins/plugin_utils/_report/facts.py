@@ -11,9 +11,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ...module_utils._model.outcome import Outcome
+from .._records.health import CRITICAL, OK, WARNING, Health
 from .headline import loss_sentence, were_writes_discarded
 from .lanes import Trace
-from .parse import CRITICAL, OK, WARNING, Health, ParsedRun
+from .parse import ParsedRun
 from .wording import ATTENTION, GOOD, NEUTRAL, count, duration
 
 
@@ -113,10 +114,10 @@ def _replicas(run: ParsedRun, traced: Trace | None) -> Fact | None:
 
 
 def _checks(label: str, health: Health) -> Fact | None:
-    if not health.asked:
+    if not health:
         return None
-    if health.error:
-        return Fact(label, "not made", health.error, ATTENTION)
+    if health.why_unchecked:
+        return Fact(label, "not made", health.why_unchecked, ATTENTION)
     passed, warned, failed = health.passed, len(health.of_status(WARNING)), len(health.problems)
     waived = len(health.checks) - len(health.of_status(OK, WARNING, CRITICAL))
     parts = [

@@ -67,9 +67,9 @@ def headline_of(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
     problems = run.after.problems
     if problems:
         tone, sentence = worse, f"{sentence} The post-check found {count(len(problems), 'problem')}."
-    elif run.after.error:
+    elif run.after.why_unchecked:
         tone, sentence = worse, f"{sentence} The post-check could not run."
-    elif run.after.asked and tone == BAD and run.error != "postcheck_failed":
+    elif run.after and tone == BAD and run.error != "postcheck_failed":
         tone, sentence = ATTENTION, f"{sentence} The post-check found nothing wrong."
     if has_failed_around(run):
         tone, sentence = worse, f"{sentence} A hook task failed."
@@ -82,11 +82,11 @@ def headline_of(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
 def has_failed_around(run: ParsedRun) -> bool:
     """Whether something around the run failed that neither its result nor the checks afterwards report."""
     went_well = run.outcome in (Outcome.SWITCHED, Outcome.UNCHANGED, Outcome.PLANNED)
-    return bool(run.failure) and went_well and not run.after.problems and not run.after.error
+    return bool(run.failure) and went_well and not run.after.problems and not run.after.why_unchecked
 
 
 def _subject(run: ParsedRun) -> str:
-    return run.master_name or "the master"
+    return run.name or "the master"
 
 
 def _ended(sentence: str) -> str:
@@ -94,7 +94,7 @@ def _ended(sentence: str) -> str:
 
 
 def _from_to(run: ParsedRun) -> str:
-    old, new = run.master_before, run.new_master
+    old, new = run.old_master, run.new_master
     return (f" from {old}" if old else "") + (f" to {new}" if new and new != old else "")
 
 
@@ -152,20 +152,20 @@ def _refused(run: ParsedRun) -> tuple[str, str]:
             f"{_subject(run)} was not moved. Only the settings left by an interrupted run were restored.",
         )
     said = f"{_subject(run)} was not moved; nothing was tried"
-    if len(run.reasons) > 1:
-        return ATTENTION, f"{said}, for {len(run.reasons)} reasons."
+    if len(run.seen.reasons) > 1:
+        return ATTENTION, f"{said}, for {len(run.seen.reasons)} reasons."
     return ATTENTION, _ended(": ".join(filter(None, (said, short_cause(run)))))
 
 
 def short_cause(run: ParsedRun) -> str:
     """Why nothing was tried; empty if that takes more than a few words."""
-    if run.reasons:
-        return run.reasons[0].detail
+    if run.seen.reasons:
+        return run.seen.reasons[0].detail
     if run.before.problems and run.error in ("", "precheck_failed"):
         return f"the pre-check found {count(len(run.before.problems), 'problem')}"
-    if run.before.error and run.error in ("", "precheck_failed"):
+    if run.before.why_unchecked and run.error in ("", "precheck_failed"):
         return "the pre-check could not run"
-    cause = run.message or run.failure
+    cause = run.msg or run.failure
     return cause if len(cause) <= LONGEST_CAUSE else ""
 
 

@@ -41,7 +41,7 @@ def report(
     run = read_run(result, before, after, master_name, failure, operator, job)
     pages = _pages(run, drill, clean(title, 200), clean(made_at, 60))
     return {
-        "master_name": run.master_name,
+        "master_name": run.name,
         "headline": pages.headline,
         "html": pages.html,
         "markdown": pages.markdown,
@@ -52,7 +52,7 @@ def _pages(run: ParsedRun, drill: Any, title: str, made_at: str) -> Pages:
     if not isinstance(drill, Mapping) or not drill:
         return render(run, title, made_at)
     page = read_drill(drill, run)
-    title = title or f"Drill of {run.master_name or 'a master'}"
+    title = title or f"Drill of {run.name or 'a master'}"
     return fill("drill", page.headline, {"page": page, "run": run, "title": title, "made_at": made_at})
 
 

@@ -21,6 +21,7 @@ import jinja2
 
 from ...module_utils._model.entry_kinds import EntryKind
 from ...module_utils._model.outcome import Outcome
+from .._terminal.clients import client_table
 from .lanes import STATES, Lane, Trace, trace
 from .markdown import Safe, block, code, escape_markdown
 from .mermaid import mermaid_sequence, mermaid_states
@@ -59,7 +60,8 @@ def render(run: ParsedRun, title: str = "", made_at: str = "") -> Pages:
     context: dict[str, Any] = {
         "run": run,
         "summary": summary,
-        "title": title or f"Failover of {run.master_name or 'a master'}",
+        "clients": client_table(run.clients),
+        "title": title or f"Failover of {run.name or 'a master'}",
         "made_at": made_at,
         "trace": traced,
         "timelines": [draw(traced, measures) for measures in (WIDE, NARROW)] if traced else [],

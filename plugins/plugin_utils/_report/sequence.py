@@ -287,7 +287,7 @@ def _agreed(said: _ModuleEntry) -> Iterator[Message]:
 
 def _disconnected(said: _ModuleEntry) -> Iterator[Message]:
     yield from said.call(
-        said.subject, "CLIENT KILL" if NO_REWRITE in said.run.request else "CONFIG REWRITE, CLIENT KILL"
+        said.subject, "CLIENT KILL" if NO_REWRITE in said.run.options else "CONFIG REWRITE, CLIENT KILL"
     )
     yield from said.reply(said.subject, CLIENTS, "connections closed")
 

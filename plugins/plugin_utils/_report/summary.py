@@ -12,10 +12,11 @@ from dataclasses import dataclass
 
 from ...module_utils._model.outcome import Outcome
 from ...module_utils._model.steps import FINISH, JOIN, STEPS
+from .._records.health import CRITICAL, WARNING
 from .facts import Fact, key_facts
 from .headline import has_failed_around, headline_of, outcome_word, short_cause, were_writes_discarded
 from .lanes import Trace
-from .parse import CRITICAL, NOT_RUN, WARNING, ParsedRun
+from .parse import NOT_RUN, ParsedRun
 from .wording import ATTENTION, BAD, count, duration
 
 _NO_EFFECT = "none"
@@ -118,27 +119,27 @@ def _master_after(run: ParsedRun) -> str:
 def _why(run: ParsedRun) -> str:
     if run.outcome in (Outcome.SWITCHED, Outcome.UNCHANGED, Outcome.PLANNED):
         return run.failure if has_failed_around(run) else ""
-    if run.reasons or run.outcome == Outcome.INCOMPLETE:
+    if run.seen.reasons or run.outcome == Outcome.INCOMPLETE:
         return ""  # the list of what to do says it
     if run.outcome in (Outcome.REFUSED, NOT_RUN):
         cause = short_cause(run)
-        if cause == run.message or (run.before.problems and cause):
+        if cause == run.msg or (run.before.problems and cause):
             return ""  # the headline says it
-        return run.before.error or run.message or run.failure
-    return run.message or run.failure
+        return run.before.why_unchecked or run.msg or run.failure
+    return run.msg or run.failure
 
 
 def _todos(run: ParsedRun) -> tuple[Todo, ...]:
-    todos = [Todo(reason.detail or reason.name, reason.remedy) for reason in run.reasons]
+    todos = [Todo(reason.detail or reason.name, reason.remedy) for reason in run.seen.reasons]
     if run.outcome == NOT_RUN or run.error == "precheck_failed":
         todos += [Todo(check.detail or check.name, check.remedy) for check in run.before.problems]
     found = [Todo(check.detail or check.name, check.remedy) for check in run.after.of_status(CRITICAL, WARNING)]
     told_above = run.outcome != Outcome.INCOMPLETE or (run.error == "postcheck_failed" and run.after.problems)
-    own = [Todo("" if told_above else run.message, run.remedy)] if run.remedy and not run.reasons else []
+    own = [Todo("" if told_above else run.msg, run.remedy)] if run.remedy and not run.seen.reasons else []
     # After this error, the last copy of the data has to be saved before anything else is fixed.
     todos += own + found if run.error == "new_master_restarted" else found + own
-    if run.after.error:
-        todos.append(Todo(f"the post-check failed: {run.after.error}", "Run health_check with phase=after."))
+    if run.after.why_unchecked:
+        todos.append(Todo(f"the post-check failed: {run.after.why_unchecked}", "Run health_check with phase=after."))
     return tuple(dict.fromkeys(todos))
 
 
@@ -158,7 +159,7 @@ def _about(run: ParsedRun) -> tuple[Detail, ...]:
     took_ms = run.timeline[-1].at_ms if run.timeline else None
     details = [
         Detail("Understood", run.understood),
-        Detail("Asked for", "; ".join(f"{name}: {value}" for name, value in run.request)),
+        Detail("Asked for", "; ".join(f"{name}: {value}" for name, value in run.options)),
         Detail("Run by", run.operator),
         Detail("Job", run.job),
         Detail("Began", run.started_at),
@@ -186,7 +187,7 @@ def _promoted_by(run: ParsedRun) -> str:
 def _versions(run: ParsedRun) -> str:
     """The versions that the servers run. The addresses are named only if the versions differ."""
     where: dict[str, list[str]] = {}
-    for address, version in run.server_versions:
+    for address, version in run.server_versions.items():
         where.setdefault(version, []).append(address)
     if len(where) == 1:
         return f"{next(iter(where))}, all {count(len(run.server_versions), 'server')}"

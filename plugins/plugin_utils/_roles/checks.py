@@ -11,8 +11,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from .._common.results import NOT_KNOWN_WHY, Result, unless_skipped
-from .._records.move import read_clients
+from .._common.results import NOT_KNOWN_WHY, Result, unless_skipped, waive
+from .._records.health import Health
+from .._records.parser import parse
 from .._terminal.checks import check_lines
 from .._terminal.clients import client_lines
 
@@ -20,39 +21,44 @@ CURED_BY_A_MOVE = ("master_writable",)
 """Checks that fail because of the master's own host. They never keep the master from leaving it."""
 
 
-def waivers_for_a_move(health: Result, waivers: Sequence[str]) -> list[str]:
+def waivers_for_a_move(health: Health, waivers: Sequence[str]) -> list[str]:
     """The waivers of a pre-check that a move follows."""
-    failed = {check["name"] for check in health.get("checks") or () if check["status"] == "critical"}
+    failed = {check.name for check in health.problems}
     return [*waivers, *(name for name in CURED_BY_A_MOVE if name in failed and name not in waivers)]
 
 
-def precheck(health: Result, options: Result, before_a_move: bool = False) -> dict[str, Any]:
+def waived_for_a_move(health: Health, waivers: Sequence[str]) -> dict[str, Any]:
+    """The result of the pre-check before a move, with the status ``waived`` where a failed check does not count."""
+    return waive(health.raw, waivers_for_a_move(health, waivers))
+
+
+def precheck(result: Result, options: Result, before_a_move: bool = False) -> dict[str, Any]:
     """The ``lines`` to show, and the message of the ``failure``, which is empty if the pre-check has passed."""
+    health = parse(Health, result)
     waivers = waivers_for_a_move(health, options["waivers"]) if before_a_move else options["waivers"]
-    verdict = _judged(
-        health["checks"], waivers, f"{options['master_name']} is not ready for a switchover", before_a_move
+    verdict = _verdict(
+        result["checks"], waivers, f"{options['master_name']} is not ready for a switchover", before_a_move
     )
-    clients = [] if verdict["failure"] else client_lines(read_clients(health.get("clients")))
+    clients = [] if verdict["failure"] else client_lines(health.clients)
     return {**verdict, "lines": [*verdict["lines"], *clients], "artifacts": precheck_artifacts(health, options)}
 
 
-def precheck_artifacts(health: Result, options: Result) -> dict[str, Any]:
+def precheck_artifacts(health: Health, options: Result) -> dict[str, Any]:
     """What the pre-check exports to the next job of a workflow."""
 
     def names(status: str) -> list[str]:
-        return list(dict.fromkeys(check["name"] for check in health["checks"] if check["status"] == status))
+        return list(dict.fromkeys(check.name for check in health.of_status(status)))
 
-    master = (health.get("snapshot") or {}).get("master")
     failed = [name for name in names("critical") if name not in options["waivers"]]
     found = {
         "master_name": options["master_name"],
         "healthy": not failed,
-        "master": master,
+        "master": health.snapshot.master or None,
         "failed": failed,
         "waived": [name for name in names("critical") if name not in failed],
         "warnings": names("warning"),
     }
-    return {"redis_ha_precheck": found, "expected_master": master or ""}
+    return {"redis_ha_precheck": found, "expected_master": health.snapshot.master}
 
 
 def postcheck(health: Result, options: Result, wait: Result, marker: Result, is_brief: bool = False) -> dict[str, Any]:
@@ -60,7 +66,7 @@ def postcheck(health: Result, options: Result, wait: Result, marker: Result, is_
     if "checks" not in health:
         return {"lines": [], "failure": f"The post-check did not run: {health.get('msg') or NOT_KNOWN_WHY}"}
     checks = [*(wait.get("unsettled") or ()), *_marker_checks(unless_skipped(marker)), *health["checks"]]
-    return _judged(checks, options["waivers"], f"{options['master_name']} failed the post-check", is_brief)
+    return _verdict(checks, options["waivers"], f"{options['master_name']} failed the post-check", is_brief)
 
 
 def _marker_checks(marker: Result) -> list[dict[str, str]]:
@@ -72,7 +78,7 @@ def _marker_checks(marker: Result) -> list[dict[str, str]]:
     return [{"name": "marker", "status": "critical" if has_failed else "ok", "detail": detail, "remedy": ""}]
 
 
-def _judged(checks: Sequence[Result], waivers: Sequence[str], verdict: str, is_brief: bool) -> dict[str, Any]:
+def _verdict(checks: Sequence[Result], waivers: Sequence[str], verdict: str, is_brief: bool) -> dict[str, Any]:
     failed = [check for check in checks if check["status"] == "critical" and check["name"] not in waivers]
     if not failed:
         return {"lines": check_lines(checks, waivers, is_brief), "failure": ""}

@@ -12,15 +12,17 @@ from collections.abc import Sequence
 from typing import Any
 
 from .._common.host_match import host_part
-from .._common.results import NOT_KNOWN_WHY, Result
+from .._common.results import Result
+from .._records.parser import parse
+from .._records.switchover import Drain
 
 NOT_CONFIRMED = "not_confirmed"
 
 
 def flow(
-    plan: Result,
-    moved: Result | None = None,
-    after: Result | None = None,
+    plan_result: Result,
+    move_result: Result | None = None,
+    after_result: Result | None = None,
     stop_on_failure: bool = False,
     cause: str = "",
     all_masters: Result | None = None,
@@ -30,23 +32,28 @@ def flow(
 
     ``all_masters`` is a plan without ``master_names``, if these limit the drain. ``approval`` is from the result of the role's first task.
     """
-    stay = not_asked_for(plan, all_masters or {})
+    plan, moved, after = parse(Drain, plan_result), parse(Drain, move_result), parse(Drain, after_result)
+    stay = unselected_masters(plan, parse(Drain, all_masters))
     if not must_stop(plan, stop_on_failure) and (failure := not_approved(plan, approval or {})):
-        return {"stop": True, "failure": failure, "summary": drain_summary({"error": "expected_master_mismatch"}, stay)}
+        return {
+            "stop": True,
+            "failure": failure,
+            "summary": drain_summary(parse(Drain, {"error": "expected_master_mismatch"}), stay),
+        }
     if cause and not moved and not must_stop(plan, stop_on_failure):
         # Between the plan and the move, only the question to a person can fail.
-        return {"stop": False, "failure": cause, "summary": drain_summary({"error": NOT_CONFIRMED}, stay)}
+        return {"stop": False, "failure": cause, "summary": drain_summary(parse(Drain, {"error": NOT_CONFIRMED}), stay)}
     return {
         "stop": must_stop(plan, stop_on_failure),
-        "failure": drain_failure(plan, moved or {}, after or {}) or cause,
+        "failure": drain_failure(plan, moved, after) or cause,
         "summary": drain_summary(moved or plan, stay),
         "postscript": f"These masters were not selected, and stay on the hosts: {', '.join(stay)}." if stay else "",
     }
 
 
-def not_approved(plan: Result, approval: Result) -> str:
+def not_approved(plan: Drain, approval: Result) -> str:
     """Why this is not the plan of an earlier dry run in the same workflow; empty if it is, or if there was none."""
-    planned = {row["name"]: row["old_master"] for row in plan["masters"] if row["outcome"] == "planned"}
+    planned = {move.name: move.old_master for move in plan.masters if move.outcome == "planned"}
     approved = approval.get("masters", planned)
     others = sorted(name for name in {*planned, *approved} if planned.get(name) != approved.get(name))
     return (
@@ -55,14 +62,14 @@ def not_approved(plan: Result, approval: Result) -> str:
     ) * bool(others)
 
 
-def not_asked_for(plan: Result, all_masters: Result) -> list[str]:
+def unselected_masters(plan: Drain, all_masters: Drain) -> list[str]:
     """The masters that stay on the hosts because ``master_names`` leaves them out."""
-    asked_for = {row["name"] for row in plan.get("masters", [])}
-    on_the_hosts = (row for row in all_masters.get("masters", []) if row["outcome"] != "unchanged")
-    return [str(row["name"]) for row in on_the_hosts if row["name"] not in asked_for]
+    asked_for = {move.name for move in plan.masters}
+    on_the_hosts = (move for move in all_masters.masters if move.outcome != "unchanged")
+    return [move.name for move in on_the_hosts if move.name not in asked_for]
 
 
-def drain_failure(plan: Result, moved: Result, after: Result) -> str:
+def drain_failure(plan: Drain, moved: Drain, after: Drain) -> str:
     """Why the role fails; empty if it does not.
 
     Args:
@@ -71,51 +78,41 @@ def drain_failure(plan: Result, moved: Result, after: Result) -> str:
         after: The result of the module in check mode, after the move; empty if the role did not look again.
     """
     last = moved or plan
-    if moved and "masters" not in moved and not moved.get("error"):
+    if moved and "masters" not in moved.raw and not moved.error:
         # The module was killed or lost its connection. Ansible's message does not say what to do next, so this one does.
-        said = str(moved.get("msg") or NOT_KNOWN_WHY).strip().partition("\n")[0].rstrip(".")
+        said = moved.reason.strip().partition("\n")[0].rstrip(".")
         return f"The drain ended without a result ({said}). Run it again: the run finishes what was begun, and moves the rest."
-    if _has_failed(last):
-        return f"{last.get('msg', 'The module ended without a result.')} {last.get('remedy') or ''}".strip()
-    left_hosts = {host_part(str(row["old_master"])) for row in moved.get("masters", []) if row["outcome"] == "switched"}
+    if last.has_failed:
+        return f"{last.msg or 'The module ended without a result.'} {last.remedy}".strip()
+    left_hosts = {host_part(move.old_master) for move in moved.masters if move.outcome == "switched"}
     left = [
-        str(row["name"])
-        for row in after.get("masters", [])
+        move.name
+        for move in after.masters
         # A refused master counts only if it is on a host that others have left. On another host it is in nobody's way.
-        if row["outcome"] == "planned"
-        or (row["outcome"] == "refused" and host_part(str(row["old_master"] or "")) in left_hosts)
+        if move.outcome == "planned" or (move.outcome == "refused" and host_part(move.old_master) in left_hosts)
     ]
     if left:
         return f"These masters are still, or again, on the hosts to drain: {', '.join(left)}. Check with topology_info and run again."
-    if after and _has_failed(after) and after.get("error") != "masters_left":
-        return f"The post-check failed: {after.get('msg', 'no result')}"
+    if after and after.has_failed and after.error != "masters_left":
+        return f"The post-check failed: {after.msg or 'no result'}"
     return ""
 
 
-def must_stop(plan: Result, stop_on_failure: bool) -> bool:
+def must_stop(plan: Drain, stop_on_failure: bool) -> bool:
     """Whether the role must stop before it moves a master: the plan failed, or one master cannot be moved and ``stop_on_failure`` is set."""
-    return _has_failed(plan) and (stop_on_failure or plan.get("error") != "masters_left")
+    return plan.has_failed and (stop_on_failure or plan.error != "masters_left")
 
 
-def _has_failed(result: Result) -> bool:
-    """Whether a drain failed or returned no result. The key ``failed`` cannot tell, because it is not kept with the result."""
-    return "masters" not in result or bool(result.get("error"))
-
-
-def drain_summary(result: Result, stay: Sequence[str] = ()) -> dict[str, Any]:
+def drain_summary(result: Drain, stay: Sequence[str] = ()) -> dict[str, Any]:
     """The result that the next node of a workflow gets."""
-    failed = [
-        master for master in result.get("masters", []) if master["outcome"] not in ("switched", "unchanged", "planned")
-    ]
     return {
-        "changed": bool(result.get("changed")),
-        "counts": dict(result.get("counts", {})),
-        "left": [str(master["name"]) for master in failed],
+        "changed": result.changed,
+        "counts": dict(result.counts),
+        "left": [master.name for master in result.masters if master.is_left],
         "not_asked_for": list(stay),
-        "error": result.get("error"),
+        "error": result.error or None,
         "moved": {
-            str(master["name"]): {"old_master": master["old_master"], "new_master": master["new_master"]}
-            for master in result.get("masters", [])
-            if master["outcome"] == "switched"
+            master.name: {"old_master": master.old_master, "new_master": master.new_master}
+            for master in result.of_outcome("switched")
         },
     }

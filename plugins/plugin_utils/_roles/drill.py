@@ -8,38 +8,86 @@ Pure: results of the modules go in, decisions and text come out. This module is 
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from dataclasses import dataclass
 from typing import Any
 
 from .._common.host_match import as_listed, host_of, hosts_of
-from .._common.results import NOT_KNOWN_WHY, Result, unless_skipped, waive
-from .._common.text import address, listed
+from .._common.results import Result, waive
+from .._records.drill import Drill
+from .._records.health import Health
+from .._records.move import read_move
+from .._records.parser import Names, parse
+from .._records.switchover import Switchover
+from .._records.task import TaskResult
 from .._terminal.drill import drill_lines
-from .checks import waivers_for_a_move
+from .checks import waived_for_a_move
 from .history import read_history
 
 
-def refusal(seen: Result) -> str:
-    """Why the drill may not begin; empty if it may.
+@dataclass(frozen=True)
+class DrillRun:
+    """The options of the role, and the results of its tasks so far.
 
-    Args:
-        seen: ``allowed``, ``expected_master``, ``host``, ``hosts`` (inventory host -> its addresses), and ``precheck`` as soon as it exists.
+    Attributes:
+        hosts: Inventory host -> its addresses.
+        history: The text of the history file.
+        back: The switchover that moved the master back.
+        cause: The result of the task that failed.
     """
-    expected = str(seen.get("expected_master") or "")
-    if not seen.get("allowed"):
+
+    master_name: str
+    allowed: bool
+    expected_master: str
+    not_after: str
+    now: str
+    host: str
+    hosts: Mapping[str, tuple[str, ...]]
+    stop_command: str
+    start_command: str
+    give_back: bool
+    check_mode: bool
+    history: str
+    precheck: Health
+    precheck_waivers: Names
+    postcheck: Result
+    postcheck_waivers: Names
+    stop: TaskResult
+    start: TaskResult
+    watch: Drill
+    back: Switchover
+    failed: bool
+    cause: TaskResult
+
+    @property
+    def old_master(self) -> str:
+        """``expected_master`` as Sentinel shows it, if the operator has named a host of the inventory."""
+        return as_listed(self.expected_master, [self.precheck.snapshot.master], self.hosts)
+
+    @property
+    def host_to_stop(self) -> str:
+        """The inventory host on which the master is stopped; empty if none is known."""
+        return self.host or host_of(self.expected_master, self.hosts)
+
+
+def refusal(run: DrillRun) -> str:
+    """Why the drill may not begin; empty if it may."""
+    expected = run.expected_master
+    if not run.allowed:
         return (
             "A drill stops the master of a deployment and waits until Sentinel has moved it: writes pause for seconds, and writes that were not "
             "replicated are lost. Set drill: true (drill_allowed in a role or a survey) if this deployment may be disrupted. Nothing was done."
         )
     if not expected:
         return "Set expected_master, so that the drill stops the right server and no other. Nothing was done."
-    if seen.get("not_after") and str(seen["now"]) >= str(seen["not_after"]):
-        return f"It is past not_after ({seen['not_after']}). Run again in the next window. Nothing was done."
-    master = address_in(seen.get("precheck"))
-    if master and master != _expected(seen):
+    if run.not_after and run.now >= run.not_after:
+        return f"It is past not_after ({run.not_after}). Run again in the next window. Nothing was done."
+    master = run.precheck.snapshot.master
+    if master and master != run.old_master:
         return f"The master is {master}, not {expected} as expected. Find out what moved it. Nothing was done."
-    if not seen.get("host") and len(names := hosts_of(expected, seen.get("hosts") or {})) > 1:
+    if not run.host and len(names := hosts_of(expected, run.hosts)) > 1:
         return f"In the inventory {' and '.join(names)} have the address of {expected}. Name the right one in drill_host. Nothing was done."
-    if not host_to_stop(seen):
+    if not run.host_to_stop:
         return (
             f"No host of the inventory is known to have the address of {expected}. Name it in drill_host, or give that host the variable "
             "redis_ha_address. Nothing was done."
@@ -47,32 +95,13 @@ def refusal(seen: Result) -> str:
     return ""
 
 
-def _expected(seen: Result) -> str:
-    """``expected_master`` as Sentinel shows it, if the operator has named a host of the inventory."""
-    return as_listed(
-        str(seen.get("expected_master") or ""), [address_in(seen.get("precheck"))], seen.get("hosts") or {}
-    )
-
-
-def host_to_stop(seen: Result) -> str:
-    """The inventory host on which the master is stopped; empty if none is known."""
-    wanted = str(seen.get("host") or "")
-    return wanted or host_of(str(seen.get("expected_master") or ""), seen.get("hosts") or {})
-
-
-def address_in(health: Result | None) -> str:
-    """The master that a result of health_check names."""
-    return str(((health or {}).get("snapshot") or {}).get("master") or "")
-
-
-def plan_lines(seen: Result) -> list[str]:
+def plan_lines(run: DrillRun) -> list[str]:
     """What is about to happen, for a person."""
-    sentinels = ((seen.get("precheck") or {}).get("snapshot") or {}).get("sentinels") or ()
-    down_after_s = max((int(sentinel.get("down_after_ms") or 0) / 1000 for sentinel in sentinels), default=0)
+    down_after_s = max((sentinel.down_after_ms / 1000 for sentinel in run.precheck.snapshot.sentinels), default=0)
     lines = [
-        f"{seen.get('master_name')}: a drill of the automatic failover",
-        f"stop      {seen.get('expected_master')}, on {host_to_stop(seen)}: {seen.get('stop_command')}",
-        f"start     {seen.get('start_command')}, whatever happens",
+        f"{run.master_name}: a drill of the automatic failover",
+        f"stop      {run.expected_master}, on {run.host_to_stop}: {run.stop_command}",
+        f"start     {run.start_command}, whatever happens",
     ]
     if down_after_s:
         lines.append(f"writes    pause for some {down_after_s + 1:.0f} to {down_after_s + 4:.0f} s")
@@ -82,63 +111,52 @@ def plan_lines(seen: Result) -> list[str]:
     return lines
 
 
-def conclude(seen: Result) -> dict[str, Any]:
-    """The result of the drill: what the watch saw, whether the master was given back, and a switchover to compare with.
-
-    Args:
-        seen: ``watch``, ``stop``, ``start``, ``back``, ``give_back``, ``failed``, ``cause``, ``history``, ``precheck``, ``master_name``,
-            ``expected_master``.
-    """
-    watch, back = unless_skipped(seen.get("watch")), unless_skipped(seen.get("back"))
-    failed = bool(seen.get("failed"))
-    new = address(watch.get("new_master"))
+def conclude(run: DrillRun) -> dict[str, Any]:
+    """The result of the drill: what the watch saw, whether the master was given back, and a switchover to compare with."""
+    watch, back = run.watch, run.back
     return {
-        "changed": bool(unless_skipped(seen.get("stop"))),
-        "master_name": seen.get("master_name"),
-        "proven": not failed and bool(new),
-        "old_master": _expected(seen) or None,
-        "new_master": new or None,
-        "stopped_at": watch.get("stopped_at"),
-        "figures_ms": watch.get("figures_ms") or {},
-        "write_gap_ms": watch.get("write_gap_ms"),
-        "missing_bytes": watch.get("missing_bytes"),
-        "timeline": list(watch.get("timeline") or ()),
-        "given_back": address(back.get("new_master")) == _expected(seen) if back else None,
-        "planned": planned(back, str(seen.get("history") or ""), str(seen.get("master_name") or "")),
-        "error": (watch.get("error") or "drill_failed") if failed else None,
-        "msg": _message(seen) if failed else "",
+        "changed": bool(run.stop),
+        "master_name": run.master_name,
+        "proven": not run.failed and bool(watch.new_master),
+        "old_master": run.old_master or None,
+        "new_master": watch.new_master or None,
+        "stopped_at": watch.stopped_at or None,
+        "figures_ms": watch.figures_ms,
+        "write_gap_ms": watch.write_gap_ms,
+        "missing_bytes": watch.missing_bytes,
+        "timeline": list(watch.raw.get("timeline") or ()),
+        "given_back": back.new_master == run.old_master if back else None,
+        "planned": _comparison(run),
+        "error": (watch.error or "drill_failed") if run.failed else None,
+        "msg": _failure_message(run) if run.failed else "",
     }
 
 
-def _message(seen: Result) -> str:
-    cause, stop, start = (unless_skipped(seen.get(name)) for name in ("cause", "stop", "start"))
+def _failure_message(run: DrillRun) -> str:
+    cause, stop, start = run.cause, run.stop, run.start
     # Ansible calls a task unreachable, not failed, if it cannot reach the host, and then it gives no cause.
-    text = str(cause.get("msg") or start.get("msg") or stop.get("msg") or NOT_KNOWN_WHY).strip()
-    if stop and (not start or start.get("failed") or start.get("unreachable")):
+    text = (cause.msg or start.msg or stop.reason).strip()
+    if stop and (not start or start.failed or start.unreachable):
         # With ansible-core 2.16 the role goes on without the host, and the cause is then the check afterwards.
-        if start.get("unreachable") and (why := str(start.get("msg") or "").strip()) not in text:
+        if start.unreachable and (why := start.msg.strip()) not in text:
             text += f" {why}"
-        text += f" The master {seen.get('expected_master')} may still be stopped: run {seen.get('start_command')} on {host_to_stop(seen)}."
-    new = unless_skipped(seen.get("watch")).get("new_master")
-    if new and seen.get("give_back") and not unless_skipped(seen.get("back")):
         text += (
-            f" The master is on {address(new)} and was not moved back. Fix the error, then run the failback command."
+            f" The master {run.expected_master} may still be stopped: run {run.start_command} on {run.host_to_stop}."
         )
+    new = run.watch.new_master
+    if new and run.give_back and not run.back:
+        text += f" The master is on {new} and was not moved back. Fix the error, then run the failback command."
     return text
 
 
-def planned(back: Result, history: str, master_name: str) -> dict[str, Any] | None:
+def _comparison(run: DrillRun) -> dict[str, Any] | None:
     """The switchover to compare the drill with: the one that gave the master back, else the newest one of this master in the history."""
-    if back.get("outcome") == "switched":
-        return _figures("the move back", back)
-    for move in reversed(read_history(history).moves):
-        if move.get("master_name") == master_name and move.get("outcome") == "switched":
-            return _figures(f"the move of {move.get('ended_at')}", move)
+    stored = (read_move(line) for line in read_history(run.history).moves if line.get("master_name") == run.master_name)
+    for move in reversed([*stored, run.back]):
+        if move.outcome == "switched":
+            what = "the move back" if move is run.back else f"the move of {move.ended_at}"
+            return {"what": what, "write_gap_ms": move.write_gap_ms, "lossless": move.lossless}
     return None
-
-
-def _figures(what: str, move: Result) -> dict[str, Any]:
-    return {"what": what, "write_gap_ms": move.get("write_gap_ms"), "lossless": move.get("lossless")}
 
 
 def history_moves(result: Result, back: Result) -> list[dict[str, Any]]:
@@ -147,32 +165,32 @@ def history_moves(result: Result, back: Result) -> list[dict[str, Any]]:
     return [{**move, "name": result["master_name"]} for move in (drilled, back) if move.get("outcome")]
 
 
-def window(seen: Result, result: Result) -> dict[str, Any]:
+def window(run: DrillRun, result: Result) -> dict[str, Any]:
     """What the action ``close_window`` needs to know of a drill that has ended with this result."""
-    ended = {"failure": result["msg"], **({} if seen.get("check_mode") else {"artifact": result})}
+    ended = {"failure": result["msg"], **({} if run.check_mode else {"artifact": result})}
     if not result["changed"]:
         dry_run = {"lines": ["Nothing was stopped."], "skips_report": True}
         return {**ended, "has_plan": True, **({} if result["msg"] else dry_run)}
-    back, before = unless_skipped(seen.get("back")), seen.get("precheck") or {}
     return {
         **ended,
-        "results": history_moves(result, back),
+        "results": history_moves(result, run.back.raw),
         "drill": result,
-        "result": back or {"skipped": True},
-        "before": waive(before, waivers_for_a_move(before, listed(seen.get("precheck_waivers")))),
-        "after": waive(seen.get("postcheck") or {}, seen.get("postcheck_waivers")),
-        "lines": drill_lines(result),
+        "result": run.back.raw or {"skipped": True},
+        "before": waived_for_a_move(run.precheck, run.precheck_waivers),
+        "after": waive(run.postcheck, run.postcheck_waivers),
+        "lines": drill_lines(parse(Drill, result)),
     }
 
 
-def flow(seen: Result) -> dict[str, Any]:
+def flow(results: Result) -> dict[str, Any]:
     """Everything that the tasks of the role need to know, derived from what they have seen so far."""
-    result = conclude(seen)
+    run = parse(DrillRun, results)
+    result = conclude(run)
     return {
-        "refusal": refusal(seen),
-        "host": host_to_stop(seen),
-        "plan": plan_lines(seen),
+        "refusal": refusal(run),
+        "host": run.host_to_stop,
+        "plan": plan_lines(run),
         "result": result,
         "new_master": result["new_master"] or "",
-        "window": window(seen, result),
+        "window": window(run, result),
     }

@@ -11,14 +11,40 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Mapping
+from dataclasses import dataclass, replace
 from typing import Any
 
-from .._common.results import Result, waive
+from .._common.results import Result
 from .._common.text import clean, inert
 from .._common.variables import DEPLOYMENT_ARTIFACT_PREFIX
-from .._records.move import read_move
+from .._records.health import Health
+from .._records.move import Move
+from .._records.parser import Message, Names, parse
+from .._records.switchover import Drain
 
 LONGEST_MESSAGE = 1200
+
+
+@dataclass(frozen=True)
+class DeploymentRun:
+    """The results that a role has left for one deployment.
+
+    Attributes:
+        deployment: Its inventory host.
+        role: ``failover``, ``drain`` or ``precheck``.
+        failure: The message if the role has failed.
+    """
+
+    deployment: str
+    role: str
+    failure: Message
+    master_name: str
+    report_files: Mapping[str, str]
+    failover: Move
+    drain: Drain
+    drain_plan: Drain
+    precheck: Health
+    waivers: Names
 
 
 def fleet_entry(seen: Mapping[str, Any]) -> dict[str, Any]:
@@ -26,21 +52,15 @@ def fleet_entry(seen: Mapping[str, Any]) -> dict[str, Any]:
     return {"entry": entry(seen), "handed_on_as": artifact_name(str(seen["deployment"]))}
 
 
-def entry(seen: Result) -> dict[str, Any]:
-    """The entry that one deployment exports. It is small, and has the same keys for every role.
-
-    Args:
-        seen: ``deployment`` (its inventory host), ``role`` (``failover``, ``drain`` or ``precheck``), ``failure`` (the message if the role failed),
-            ``master_name``, ``report_files``, and the results of the role: ``failover``; ``drain`` and ``drain_plan``; ``precheck``, with its ``waivers``.
-    """
-    rows = {"failover": _of_failover, "drain": _of_drain, "precheck": _of_precheck}[str(seen["role"])](seen)
-    files = seen.get("report_files") or {}
+def entry(results: Result) -> dict[str, Any]:
+    """The entry that one deployment exports. It is small, and has the same keys for every role."""
+    run = parse(DeploymentRun, results)
     return {
-        "deployment": str(seen["deployment"]),
-        "role": str(seen["role"]),
-        "failure": _inert(seen.get("failure")),
-        "masters": rows,
-        "report": str(files.get("html") or next(iter(files.values()), "")),
+        "deployment": run.deployment,
+        "role": run.role,
+        "failure": _inert(run.failure),
+        "masters": [_row(move) for move in _moves(run)],
+        "report": run.report_files.get("html") or next(iter(run.report_files.values()), ""),
     }
 
 
@@ -54,32 +74,24 @@ def artifact_name(deployment: str) -> str:
     return f"{DEPLOYMENT_ARTIFACT_PREFIX}{plain}{mark}"
 
 
-def _of_failover(seen: Result) -> list[dict[str, Any]]:
-    move = seen.get("failover") or {}
-    return [_row(str(seen.get("master_name") or ""), move)] if move.get("outcome") else []
+def _moves(run: DeploymentRun) -> list[Move]:
+    """What the role has done with each master. A pre-check has the outcome ``fit`` or ``not_fit``."""
+    if run.role == "failover":
+        return [replace(run.failover, name=run.master_name)] if run.failover.outcome else []
+    if run.role == "drain":
+        return [move for move in (run.drain or run.drain_plan).masters if move.outcome != "unchanged"]
+    failed = run.precheck.unwaived(run.waivers)
+    checked = Move(
+        run.master_name,
+        "not_fit" if run.failure else "fit",
+        old_master=run.precheck.snapshot.master,
+        msg="; ".join(f"{check.name}: {check.detail}" for check in failed),
+        remedy=failed[0].remedy if failed else "",
+    )
+    return [checked] if "checks" in run.precheck.raw else []
 
 
-def _of_drain(seen: Result) -> list[dict[str, Any]]:
-    told = seen.get("drain") or seen.get("drain_plan") or {}
-    return [_row(str(row["name"]), row) for row in told.get("masters") or () if row.get("outcome") != "unchanged"]
-
-
-def _of_precheck(seen: Result) -> list[dict[str, Any]]:
-    health = waive(seen.get("precheck") or {}, seen.get("waivers"))
-    if "checks" not in health:
-        return []
-    failed = [check for check in health["checks"] if check["status"] == "critical"]
-    found = {
-        "outcome": "not_fit" if seen.get("failure") else "fit",
-        "old_master": (health.get("snapshot") or {}).get("master"),
-        "msg": "; ".join(f"{check['name']}: {check['detail']}" for check in failed),
-        "remedy": next((check["remedy"] for check in failed), ""),
-    }
-    return [_row(str(seen.get("master_name") or ""), found)]
-
-
-def _row(name: str, result: Result) -> dict[str, Any]:
-    move = read_move(result, name)
+def _row(move: Move) -> dict[str, Any]:
     return {
         "name": move.name,
         "outcome": move.outcome,

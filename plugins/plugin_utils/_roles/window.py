@@ -199,7 +199,7 @@ def history_of(verdict: Verdict, has_one_master: bool) -> list[Move]:
 def verdict_lines(verdict: Verdict, with_masters: bool = True) -> list[str]:
     """The verdict for the terminal: a line for each master, the headline, and the notes."""
     shown = [move for move in verdict.moves if with_masters or move.interrupted]
-    rows = [line for move in shown for line in master_lines({**move.as_result(), "planned_master": move.destination})]
+    rows = [line for move in shown for line in master_lines(replace(move, planned_master=move.destination))]
     return [*rows, verdict.headline, *(labelled("note", note) for note in shared_notes(verdict.moves))]
 
 

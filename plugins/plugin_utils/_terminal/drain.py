@@ -13,68 +13,61 @@ from collections.abc import Iterable
 from ...module_utils._model.command_line import split_at_commands
 from .._common.host_match import host_part
 from .._common.results import Result
-from .._records.move import read_clients
+from .._records.move import Move
+from .._records.switchover import Drain
 from .clients import client_lines
 
 
-def drain_lines(result: Result) -> list[str]:
+def drain_lines(result: Drain) -> list[str]:
     """The lines for a drain: the headline, each master that is not unchanged, what was restored, and the number of masters on each host."""
-    masters = result.get("masters", [])
-    actions = {row["name"]: row["action"] for row in result.get("plan", [])}
+    masters = result.masters
+    actions = {row["name"]: row["action"] for row in result.plan}
     lines = [_headline(result)]
     for master in masters:
-        if master["outcome"] != "unchanged":
-            lines += master_lines(master, actions.get(master["name"], ""))
-    lines += [f"{master['name']}: restored: {it}" for master in masters for it in master["repaired"]]
-    lines += [_host_line(host, masters) for host in result.get("hosts", [])]
-    lines += client_lines(
-        row for it in masters if it["outcome"] == "planned" for row in read_clients(it.get("clients"))
-    )
-    unknown = result.get("unknown_hosts")
+        if master.outcome != "unchanged":
+            lines += master_lines(master, actions.get(master.name, ""))
+    lines += [f"{master.name}: restored: {setting}" for master in masters for setting in master.repaired]
+    lines += [_host_line(host, masters) for host in result.hosts]
+    lines += client_lines(row for master in result.of_outcome("planned") for row in master.clients)
+    unknown = result.unknown_hosts
     return lines + ([f"No server is on {', '.join(unknown)}."] if unknown else [])
 
 
-def _headline(result: Result) -> str:
-    said = str(result.get("msg", ""))
-    return said if not result.get("masters") else said.partition(". ")[0].rstrip(".") + "."
+def _headline(result: Drain) -> str:
+    return result.msg if not result.masters else result.msg.partition(". ")[0].rstrip(".") + "."
 
 
-def master_lines(master: Result, action: str = "") -> list[str]:
+def master_lines(master: Move, action: str = "") -> list[str]:
     """What became of one master, and what to do about it.
 
     Args:
         master: Its row in the result.
         action: What the plan says is to be done with it.
     """
-    way = f"{master['name']}  {master['old_master']} -> {master['new_master']}"
-    if master["outcome"] == "planned":
+    way = f"{master.name}  {master.old_master} -> {master.new_master}"
+    if master.outcome == "planned":
         other = "wait for the failover in progress" if action == "join" else "restore leftover settings"
-        return [f"{master['name']}  {master['old_master']} -> {master['planned_master'] or other}"]
-    if master["outcome"] == "switched":
+        return [f"{master.name}  {master.old_master} -> {master.planned_master or other}"]
+    if master.outcome == "switched":
         return [f"{way}  {_write_stop_and_loss(master)}"]
-    lines = [f"{master['name']}  {master['outcome'].upper()}  {_cause(master)}"]
-    parts = split_at_commands(f"What to do: {master['remedy']}") if master["remedy"] else []
+    lines = [f"{master.name}  {master.outcome.upper()}  {master.msg.removesuffix(master.remedy).strip()}"]
+    parts = split_at_commands(f"What to do: {master.remedy}") if master.remedy else []
     return lines + [f"{'    ' if is_command else '  '}{part}" for part, is_command in parts]
 
 
-def _cause(master: Result) -> str:
-    return str(master["msg"] or "").removesuffix(str(master["remedy"] or "")).strip()
-
-
-def _write_stop_and_loss(master: Result) -> str:
-    kept = "nothing lost" if master["lossless"] else f"LOSS POSSIBLE: {master['lossless_reason']}"
-    gap_ms = master["write_gap_ms"]
+def _write_stop_and_loss(master: Move) -> str:
+    kept = "nothing lost" if master.lossless else f"LOSS POSSIBLE: {master.lossless_reason}"
+    gap_ms = master.write_gap_ms
     return kept if gap_ms is None else f"write pause {gap_ms:g} ms, {kept}"
 
 
-def _host_line(host: Result, masters: Iterable[Result]) -> str:
+def _host_line(host: Result, masters: Iterable[Move]) -> str:
     now = host["masters"] + sum(_masters_gained(master, str(host["host"]).lower()) for master in masters)
-    if now == host["masters_planned"] or not any(master["outcome"] in ("switched", "incomplete") for master in masters):
+    if now == host["masters_planned"] or not any(master.outcome in ("switched", "incomplete") for master in masters):
         return f"{host['host']}: {host['masters']} -> {host['masters_planned']} masters"
     return f"{host['host']}: {host['masters']} -> {now} masters, {host['masters_planned']} were planned"
 
 
-def _masters_gained(master: Result, host: str) -> int:
+def _masters_gained(master: Move, host: str) -> int:
     """By how much the move of this master changes the number of masters on a host: 1, 0 or -1."""
-    there, here = (host_part(str(master[name] or "")) for name in ("old_master", "new_master"))
-    return int(here == host) - int(there == host)
+    return int(host_part(master.new_master) == host) - int(host_part(master.old_master) == host)

@@ -8,17 +8,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
-from .._common.results import Result
-from .._common.text import address
-from .._records.move import read_clients
+from .._records.switchover import Switchover
 from .clients import arrival_line, client_lines
 
 
-def failover_lines(
-    result: Result, master_name: str, headline: str = "", report_files: Mapping[str, str] | None = None
-) -> list[str]:
+def failover_lines(result: Switchover, master_name: str, headline: str = "") -> list[str]:
     """What a person reads at the end, the headline first."""
     facts = [
         ("loss", _loss(result)),
@@ -26,50 +22,42 @@ def failover_lines(
         ("when", _when(result)),
         *(("plan", line) for line in _plan_lines(result)),
         *(("clients", line) for line in _client_lines(result)),
-        *(("note", str(note)) for note in result.get("notes") or ()),
-        *(("restored", str(text)) for text in result.get("repaired") or ()),
-        ("failback", str(result.get("way_back") or "")),
-        *(("report", path) for path in (report_files or {}).values()),
+        *(("note", note) for note in result.notes),
+        *(("restored", text) for text in result.repaired),
     ]
     return [headline or _headline(result, master_name), *(f"{label:<9} {text}" for label, text in facts if text)]
 
 
-def _headline(result: Result, master_name: str) -> str:
-    outcome = result.get("outcome")
-    old, new = address(result.get("old_master")), address(result.get("new_master"))
+def _headline(result: Switchover, master_name: str) -> str:
+    old, new = result.old_master, result.new_master
     way = f": {old} to {new}" if old and new else ""
-    return f"{master_name}: {outcome}{way}"
+    return f"{master_name}: {result.outcome}{way}"
 
 
-def _loss(result: Result) -> str:
-    if result.get("lossless") is None or not result.get("lossless_reason"):
+def _loss(result: Switchover) -> str:
+    if result.lossless is None or not result.lossless_reason:
         return ""
-    if result["lossless"]:
-        return f"none, verified: {result['lossless_reason']}"
-    return f"NOT RULED OUT: {result['lossless_reason']}"
+    if result.lossless:
+        return f"none, verified: {result.lossless_reason}"
+    return f"NOT RULED OUT: {result.lossless_reason}"
 
 
-def _writes(result: Result) -> str:
-    gap_ms = result.get("write_gap_ms")
+def _writes(result: Switchover) -> str:
+    gap_ms = result.write_gap_ms
     return "" if gap_ms is None else f"paused for {gap_ms:g} ms"
 
 
-def _when(result: Result) -> str:
-    steps = (("started", "started_at"), ("writes paused", "fenced_at"), ("ended", "ended_at"))
-    return ", ".join(f"{label} {result[key]}" for label, key in steps if result.get(key))
+def _when(result: Switchover) -> str:
+    steps = (("started", result.started_at), ("writes paused", result.fenced_at), ("ended", result.ended_at))
+    return ", ".join(f"{label} {moment}" for label, moment in steps if moment)
 
 
-def _client_lines(result: Result) -> list[str]:
-    clients = read_clients(result.get("clients"))
-    return client_lines(clients) if result.get("outcome") == "planned" else [arrival_line(clients)]
+def _client_lines(result: Switchover) -> list[str]:
+    return client_lines(result.clients) if result.outcome == "planned" else [arrival_line(result.clients)]
 
 
-def _plan_lines(result: Result) -> Sequence[str]:
-    if result.get("outcome") != "planned" or not result.get("plan"):
+def _plan_lines(result: Switchover) -> Sequence[str]:
+    if result.outcome != "planned":
         return ()
-    plan = result["plan"]
-    steps = [
-        str(step.get("text", step.get("name", step)) if isinstance(step, Mapping) else step) for step in plan["steps"]
-    ]
-    longest = plan.get("worst_case_write_stop_ms")
-    return [*steps, *([f"writes pause for {longest:g} ms at most"] if longest else [])]
+    longest_ms = result.plan.worst_case_write_stop_ms
+    return [*result.plan.steps, *([f"writes pause for {longest_ms:g} ms at most"] if longest_ms else [])]

@@ -48,14 +48,14 @@ __rolling_seen:
   began_at: "{{ __rolling_began_at }}"
   not_after: "{{ __rolling_of_the_run.not_after }}"
   run: "{{ hostvars['localhost'].__rolling_guard.began_s | default(__rolling_began_at) }} {{ __rolling_batch | join(',') }}"
-  finished: "{{ __rolling_finished }}"
-  look: "{{ __rolling_topology }}"
+  finished: "{{ __rolling_finished.results | default([]) }}"
+  topology: "{{ __rolling_topology }}"
   cordon: "{{ __rolling_cordon }}"
   uncordon: "{{ __rolling_uncordon }}"
   drain: "{{ __rolling_drain }}"
   wait: "{{ __rolling_wait }}"
-  health: "{{ __rolling_health }}"
-  hurt: "{{ dict(__rolling_batch | zip(__rolling_batch | map('extract', hostvars, '__rolling_task_failures'))) }}"
+  health: "{{ __rolling_health.results | default([]) }}"
+  task_failures: "{{ dict(__rolling_batch | zip(__rolling_batch | map('extract', hostvars, '__rolling_task_failures'))) }}"
 __rolling_flow: "{{ __rolling_seen | redis_ha.sentinel.decide('rolling_host') }}"
 
 # The same at the end.

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.drill import PARTS as DRILL_PARTS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.drill import PARTS as DRILL_PARTS
 
 from lab import Deployment, Process
 from lab.jobs import survey_answers

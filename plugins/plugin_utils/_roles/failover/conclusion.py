@@ -14,7 +14,9 @@ from typing import Any
 from ....module_utils._model.error_table import ERRORS
 from ....module_utils._model.no_log import is_masked
 from ..._common.results import NOT_KNOWN_WHY, Result
-from .results import DONE, EMPTY_RESULT, TaskResults, is_late
+from ..._records.switchover import Switchover
+from ..._records.task import TaskResult
+from .results import DONE, EMPTY_RESULT, TaskResults
 from .retry import module_result
 
 CRASH: dict[str, Any] = {
@@ -48,21 +50,21 @@ def conclude(results: TaskResults, failed: bool) -> Conclusion:
         failed: Whether a task has failed. If none has, the result of the module decides.
     """
     result = module_result(results)
-    if not failed and (result.get("outcome") in DONE or results.checked_after):
-        if is_late(result):
-            result = {**result, **_in_time_after_all(result, results.restore)}
-        return Conclusion({**EMPTY_RESULT, **result, "failed": False}, {})
+    if not failed and (result.outcome in DONE or results.checked_after):
+        if result.awaits_replicas:
+            result = result.updated(**_after_late_replicas(result, results.finish))
+        return Conclusion({**EMPTY_RESULT, **result.raw, "failed": False}, {})
     stage = stage_of(results)
     messages = _messages(results, result, failed)
     started = results.plan if stage in ("plan", "confirm", "before") else result
     concluded = {
         **EMPTY_RESULT,
-        **started,
+        **started.raw,
         "failed": True,
         "msg": messages[-1],
         **_verdict(stage, results, result),
     }
-    task = results.task if failed else "Move"
+    task = results.error.task if failed else "Move"
     return Conclusion(concluded, {"stage": stage, "task": task, "msg": "\n".join(dict.fromkeys(messages))})
 
 
@@ -70,50 +72,48 @@ def stage_of(results: TaskResults) -> str:
     """The stage in which the role failed: ``precheck``, ``plan``, ``confirm``, ``before``, ``failover``, ``postcheck`` or ``after``."""
     if results.hook_failed:
         return "after"
-    if results.move:
+    if results.first or results.move:
         return "postcheck" if results.checked_after else "failover"
     if not results.plan:
         return "precheck"
-    if results.plan.get("outcome") not in DONE:
+    if results.plan.outcome not in DONE:
         return "plan"
     return "confirm" if results.confirm and not results.confirmed else "before"
 
 
-def _messages(results: TaskResults, result: Result, failed: bool) -> list[str]:
+def _messages(results: TaskResults, result: Switchover, failed: bool) -> list[str]:
     # The module's message about what is left comes first, then the message of the check after the move.
-    message = [str(result["msg"])] if result.get("msg") and (is_late(result) or not failed) else []
+    message = [result.msg] if result.msg and (result.awaits_replicas or not failed) else []
     if failed or not message:
-        message.append(message_of(results.cause, results))
+        message.append(message_of(results.error.cause, results))
     return [text.strip() for text in message]
 
 
-def message_of(cause: Result, results: TaskResults) -> str:
-    text = str(cause.get("msg") or NOT_KNOWN_WHY)
+def message_of(cause: TaskResult | Switchover, results: TaskResults) -> str:
+    text = cause.msg or NOT_KNOWN_WHY
     if results.hook_failed:
-        return f"The outcome of the move is {module_result(results).get('outcome')}; failover_after_tasks have failed: {text}"
+        return f"The outcome of the move is {module_result(results).outcome}; failover_after_tasks have failed: {text}"
     return text
 
 
-def _verdict(stage: str, results: TaskResults, result: Result) -> dict[str, Any]:
+def _verdict(stage: str, results: TaskResults, result: Switchover) -> dict[str, Any]:
     """What a failure in this stage changes in the result. If the module itself has failed with an outcome, that outcome stands."""
     return {
         "precheck": _refused(
             "precheck",
-            str(results.cause.get("error") or "precheck_failed"),
-            str(results.cause.get("remedy") or "Fix the failed checks, or waive them by name in precheck_waivers."),
+            results.error.cause.error or "precheck_failed",
+            results.error.cause.remedy or "Fix the failed checks, or waive them by name in precheck_waivers.",
         ),
-        "plan": {}
-        if results.plan.get("outcome")
-        else {**CRASH, "changed": False, "outcome": "refused", "phase": "plan"},
+        "plan": {} if results.plan.outcome else {**CRASH, "changed": False, "outcome": "refused", "phase": "plan"},
         "confirm": _refused("confirm", "not_confirmed", "Run it again and type yes, or run it without confirm."),
         "before": _refused(
             "before", _invalid(results) or "vetoed", "Check the output of failover_before_tasks, and run it again."
         ),
-        "failover": {} if result.get("outcome") else CRASH,
+        "failover": {} if result.outcome else CRASH,
         "postcheck": {
-            "outcome": "incomplete" if result.get("outcome") == "switched" else result.get("outcome", "unknown"),
+            "outcome": "incomplete" if result.outcome == "switched" else result.outcome or "unknown",
             "phase": "postcheck",
-            "error": result.get("error") or "postcheck_failed",
+            "error": result.error or "postcheck_failed",
             "remedy": "Fix the reported problems, then rerun the post-check. If a replica is only slow, wait for it.",
         },
         "after": {
@@ -126,28 +126,28 @@ def _verdict(stage: str, results: TaskResults, result: Result) -> dict[str, Any]
 
 def _invalid(results: TaskResults) -> str:
     """The error of a task file that was not found; empty after any other failure."""
-    return "option_invalid" if results.cause.get("error") == "option_invalid" else ""
+    return "option_invalid" if results.error.cause.error == "option_invalid" else ""
 
 
 def _refused(phase: str, error: str, remedy: str) -> dict[str, Any]:
     return {"changed": False, "outcome": "refused", "phase": phase, "error": error, "remedy": remedy}
 
 
-def _in_time_after_all(result: Result, restore: Result) -> dict[str, Any]:
+def _after_late_replicas(result: Switchover, restore: Switchover) -> dict[str, Any]:
     """What changes in a result if the replicas came after the module had run out of time."""
     replicas = [
         row if row.get("excused") else {**row, "following": True, "detail": "follows after a delay"}
-        for row in result.get("replicas", ())
+        for row in result.raw.get("replicas", ())
     ]
-    note = f"the module timed out with steps left: {result.get('msg')} The post-check found it done"
+    note = f"the module timed out with steps left: {result.msg} The post-check found it done"
     return {
         "outcome": "switched",
         "error": None,
         "remedy": None,
         "seen": {},
         "replicas": replicas,
-        "repaired": [*result.get("repaired", ()), *restore.get("repaired", ())],
-        "notes": [*result.get("notes", ()), note],
+        "repaired": [*result.repaired, *restore.repaired],
+        "notes": [*result.notes, note],
     }
 
 

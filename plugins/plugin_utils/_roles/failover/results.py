@@ -8,11 +8,14 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any
 
-from ..._common.results import Result, unless_skipped
+from ..._common.results import Result
+from ..._records.health import Health
+from ..._records.parser import Names
+from ..._records.switchover import Switchover
+from ..._records.task import TaskResult
 
 DONE = frozenset({"switched", "unchanged", "planned"})
 """Outcomes of a module that did not fail."""
@@ -53,74 +56,84 @@ EMPTY_RESULT: dict[str, Any] = {
 
 
 @dataclass(frozen=True)
+class Failure:
+    """A task that has failed: its result, its name, and the hook that it belongs to."""
+
+    raw: Result
+    cause: TaskResult
+    task: str
+    hook: str
+
+
+@dataclass(frozen=True)
+class Request:
+    """Where the caller wants the master."""
+
+    raw: Result
+    target: str
+    avoid: Names
+    expected_master: str
+
+
+@dataclass(frozen=True)
 class TaskResults:
     """The results that a run of the role has so far. What has not run yet is empty.
 
     Attributes:
-        request: ``target``, ``avoid`` and ``expected_master`` as the caller gave them.
         confirm: Whether the role asks a person before the move.
-        confirmed: Whether a person has typed yes.
-        checked_after: Whether the checks afterwards were begun.
+        answer: What that person has typed.
         plan: What the module returned in check mode, before the move.
-        move: What the module returned.
-        retry: What the module returned in its second run. There is one if it is not known how the first one ended.
-        location_check: What the module returned in check mode after its second run, when it was asked for ``target`` and ``avoid`` again.
-        restore: What the module returned when it was called to restore what was left.
-        before: What health_check returned before the move.
-        after: What health_check returned after the move.
-        cause: The result of the task that failed.
-        task: The name of that task.
-        hook_failed: Whether that task is one of the hooks after the move.
+        first: What the module returned in a first run whose end is not known.
+        move: What the module returned in its last run.
+        place: What the module returned in check mode after its second run, when it was asked for ``target`` and ``avoid`` again.
+        finish: What the module returned when it was called to restore what was left.
+        look: The snapshot that stands for a pre-check that is switched off. ``look_after`` stands for the post-check.
+        look_now: The snapshot before the second run.
+        error: The task that failed before the window was closed.
+        hook_error: The task that failed in a hook after that.
     """
 
-    request: Result = field(default_factory=dict)
-    confirm: bool = False
-    confirmed: bool = False
-    checked_after: bool = False
-    plan: Result = field(default_factory=dict)
-    move: Result = field(default_factory=dict)
-    retry: Result = field(default_factory=dict)
-    location_check: Result = field(default_factory=dict)
-    restore: Result = field(default_factory=dict)
-    before: Result = field(default_factory=dict)
-    after: Result = field(default_factory=dict)
-    cause: Result = field(default_factory=dict)
-    task: str = ""
-    hook_failed: bool = False
+    master_name: str
+    check_mode: bool
+    request: Request
+    confirm: bool
+    answer: Result
+    plan: Switchover
+    first: Switchover
+    move: Switchover
+    place: Switchover
+    finish: Switchover
+    precheck: Health
+    precheck_waivers: Names
+    want_postcheck: bool
+    postcheck: Health
+    postcheck_waivers: Names
+    wait: TaskResult
+    marker: Result
+    look: Health
+    look_now: Health
+    look_after: Health
+    error: Failure
+    hook_error: Failure
 
+    @property
+    def confirmed(self) -> bool:
+        return str(self.answer.get("user_input", "")).strip().lower() == "yes"
 
-def read_results(variables: Mapping[str, Any]) -> TaskResults:
-    """Read the input of the filter. A task that was skipped counts as one that has not run."""
+    @property
+    def before(self) -> Health:
+        return self.precheck or self.look
 
-    def result(name: str) -> Result:
-        return unless_skipped(variables.get(name))
+    @property
+    def has_retried(self) -> bool:
+        return bool(self.first and self.move)
 
-    first, move = result("first"), result("move")
-    return TaskResults(
-        request=result("request"),
-        confirm=bool(variables.get("confirm")),
-        confirmed=str(result("answer").get("user_input", "")).strip().lower() == "yes",
-        checked_after=bool(result("wait") or result("postcheck")),
-        plan=result("plan"),
-        move=first or move,
-        retry=move if first else {},
-        location_check=result("place"),
-        restore=result("finish"),
-        before=result("precheck") or result("look"),
-        after=result("postcheck") or result("look_after"),
-    )
+    @property
+    def checked_after(self) -> bool:
+        """Whether the post-check was begun."""
+        return bool(self.wait or self.postcheck)
 
-
-def is_interrupted(move: Result) -> bool:
-    """Whether it is not known how the module ended: it was killed, lost its connection, or could not find out itself."""
-    ran = bool(move) and not move.get("skipped")
-    return ran and move.get("outcome", "unknown") == "unknown"
-
-
-def is_late(move: Result) -> bool:
-    """Whether the master was moved and the module has left something to do, usually a replica that is still on its way.
-
-    A file that cannot be written is not late: time does not fix it, and the check afterwards does not see it.
-    """
-    is_left = move.get("outcome") == "incomplete" and move.get("error") == "left_to_do"
-    return is_left and not (move.get("seen") or {}).get("unwritable")
+    @property
+    def hook_failed(self) -> bool:
+        """Whether ``failover_after_tasks`` have failed."""
+        return self.hook_error.hook == "after_tasks"

@@ -8,14 +8,17 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import replace
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ..._common.host_match import host_part
-from ..._common.results import NOT_KNOWN_WHY, Result, unless_skipped
-from ..._common.text import listed
-from ..._records.move import intent, read_moves
+from ..._common.results import Result
+from ..._records.health import Health, Topology
+from ..._records.move import intent
+from ..._records.parser import Message, Names, parse
+from ..._records.switchover import Drain
+from ..._records.task import TaskResult
 from .moves import finishing_drains, with_results
 from .order import (
     RefusalError,
@@ -29,16 +32,45 @@ from .plan import failed_checks, too_late
 from .state_file import Record, finish, read_record
 
 
-def step(seen: Result) -> dict[str, Any]:
-    """What to do with the hosts of this batch, or why to stop.
+@dataclass(frozen=True)
+class Batch:
+    """The hosts that are taken down together, and the results of their maintenance so far.
 
-    Args:
-        seen: ``batch``, ``topology`` (result of topology_info), ``hosts`` (inventory host -> its addresses), ``state`` (text of the state file),
-            ``min_replicas``, ``min_sentinels``, ``waivers``, ``lost`` (the hosts that Ansible can no longer reach). As soon as they exist: the
-            results ``finished`` (of an interrupted run's moves), ``cordon``, ``drain``, ``wait``, ``health`` and ``uncordon``,
-            and in ``hurt`` the messages of failed tasks, by host and stage.
+    Attributes:
+        batch: The hosts.
+        lost: Those that Ansible can no longer reach.
+        hosts: Inventory host -> its addresses.
+        state: The text of the state file.
+        run: What tells this visit of the hosts from all others.
+        finished: The drains that have finished the moves of an interrupted run.
+        health: The post-check of each master.
+        task_failures: The messages of the user's failed tasks, by host and stage.
     """
-    batch = [str(host) for host in seen["batch"]]
+
+    batch: tuple[str, ...]
+    lost: tuple[str, ...]
+    hosts: Mapping[str, tuple[str, ...]]
+    min_replicas: int
+    min_sentinels: int
+    waivers: Names
+    not_after: str
+    state: object
+    run: str
+    began_at: str
+    now: str
+    finished: tuple[Drain, ...]
+    topology: Topology
+    cordon: TaskResult
+    drain: Drain
+    wait: TaskResult
+    health: tuple[Health, ...]
+    uncordon: TaskResult
+    task_failures: Mapping[str, Mapping[str, Message]]
+
+
+def step(seen: Batch) -> dict[str, Any]:
+    """What to do with the hosts of this batch, or why to stop."""
+    batch = seen.batch
     found: dict[str, Any] = {
         "refusal": "",
         "leave": [],
@@ -50,19 +82,18 @@ def step(seen: Result) -> dict[str, Any]:
         "is_down": False,
         "lines": [],
     }
-    topology = seen.get("look") or {}
-    if "masters" not in topology:
-        return {**found, "refusal": str(topology.get("msg") or NOT_KNOWN_WHY)}
+    if "masters" not in seen.topology.raw:
+        return {**found, "refusal": seen.topology.reason}
     try:
-        record = read_record(seen.get("state"))
+        record = read_record(seen.state)
     except RefusalError as refusal:
         return {**found, "refusal": str(refusal)}
-    groups = read_groups(topology["masters"], these_first(record.hosts, seen["hosts"]))
+    groups = read_groups(seen.topology.masters, these_first(record.hosts, seen.hosts))
     leaving = [group for group in groups if group.master_on(batch)]
     chosen = targets(groups, batch, record.done)
-    back = expected(groups, batch, int(seen.get("min_sentinels") or 0))
+    back = expected(groups, batch, seen.min_sentinels)
     return {
-        "refusal": why_not(groups, batch, int(seen["min_replicas"])),
+        "refusal": why_not(groups, batch, seen.min_replicas),
         "leave": sorted({host_part(node.address) for group in groups for node in group.on(batch)}),
         "master_names": [group.name for group in leaving],
         "targets": chosen,
@@ -99,85 +130,48 @@ STAGES = {
 """Stage at which the maintenance of a host can stop -> how the message names it."""
 
 
-def stop(seen: Result) -> dict[str, str]:
-    """Where the maintenance has stopped (``stage``) and why (``msg``); both are empty if it has not.
-
-    Args:
-        seen: As for ``step``.
-    """
+def stop(seen: Batch) -> dict[str, str]:
+    """Where the maintenance has stopped (``stage``) and why (``msg``); both are empty if it has not."""
     found = [
-        ("late", too_late(seen, str(seen.get("began_at") or ""))),
-        ("drain", "; ".join(filter(None, map(_left_masters, _finished(seen))))),
+        ("late", too_late(seen.not_after, seen.began_at)),
+        ("drain", "; ".join(filter(None, map(_left_masters, seen.finished)))),
         ("look", step(seen)["refusal"]),
-        ("lost", ", ".join(seen.get("lost") or ())),
+        ("lost", ", ".join(seen.lost)),
         ("before", _task_failures(seen, "before")),
-        ("cordon", _failure(unless_skipped(seen.get("cordon")), "nodes")),
-        ("drain", _left_masters(seen.get("drain"))),
+        ("cordon", seen.cordon.failure("nodes")),
+        ("drain", _left_masters(seen.drain)),
         ("maintenance", _task_failures(seen, "maintenance")),
-        ("wait", _not_back(seen.get("wait"))),
-        ("postcheck", "; ".join(f"{name}: {text}" for name, text in failed_checks(*_postcheck(seen)))),
+        ("wait", seen.wait.failure("settled")),
+        ("postcheck", _postcheck_failures(seen)),
         ("after", _task_failures(seen, "after")),
-        ("uncordon", _failure(unless_skipped(seen.get("uncordon")), "nodes")),
+        ("uncordon", seen.uncordon.failure("nodes")),
     ]
     return next(({"stage": stage, "msg": text} for stage, text in found if text), {"stage": "", "msg": ""})
 
 
-def _finished(seen: Result) -> Sequence[Result]:
-    """The results of the drains that have finished the moves of an interrupted run."""
-    return (seen.get("finished") or {}).get("results") or ()
+def _postcheck_failures(seen: Batch) -> str:
+    return "; ".join(f"{health.item}: {text}" for health in seen.health for text in failed_checks(health, seen.waivers))
 
 
-def _postcheck(seen: Result) -> tuple[Sequence[Result], Sequence[str]]:
-    return (seen.get("health") or {}).get("results") or (), listed(seen.get("waivers"))
-
-
-def _task_failures(seen: Result, stage: str) -> str:
+def _task_failures(seen: Batch, stage: str) -> str:
     """The messages of the failed tasks of a stage, host by host."""
-    found = ((host, (of_host or {}).get(stage)) for host, of_host in (seen.get("hurt") or {}).items())
-    return "; ".join(f"{host}: {text}" for host, text in found if text)
+    return "; ".join(f"{host}: {failed[stage]}" for host, failed in seen.task_failures.items() if failed.get(stage))
 
 
-def _left_masters(drain: Any) -> str:
+def _left_masters(drain: Drain) -> str:
     """Which masters could not be moved, and why."""
-    result = unless_skipped(drain)
-    left = [
-        f"{row['name']}: {row['outcome']}: {row['msg']}"
-        for row in result.get("masters") or ()
-        if row.get("outcome") not in ("switched", "unchanged", "planned")
-    ]
-    return "; ".join(left) or _failure(result, "masters")
+    left = [f"{move.name}: {move.outcome}: {move.msg}" for move in drain.masters if move.is_left]
+    return "; ".join(left) or drain.failure("masters")
 
 
-def _not_back(wait: Any) -> str:
-    """Which servers have not come back."""
-    return _failure(unless_skipped(wait), "settled")
-
-
-def _failure(result: Result, always: str) -> str:
-    """Why a module has failed; empty if it has not.
-
-    The tasks set ``failed_when: false``, so ``failed`` does not tell it. A module that was killed or crashed returns no ``error`` either.
-
-    Args:
-        result: What it has returned.
-        always: A key that it returns whenever it comes to its end.
-    """
-    failed = bool(result) and (always not in result or result.get("error") or result.get("failed"))
-    return str(result.get("msg") or NOT_KNOWN_WHY) if failed else ""
-
-
-def conclude(seen: Result) -> dict[str, Any]:
-    """The record after this batch, and the message if the maintenance has stopped.
-
-    Args:
-        seen: As for ``step``.
-    """
+def conclude(seen: Batch) -> dict[str, Any]:
+    """The record after this batch, and the message if the maintenance has stopped."""
     try:
-        record = with_moves(read_record(seen.get("state")), seen)
+        record = with_moves(read_record(seen.state), seen)
     except RefusalError as refusal:
         return {"state": {}, "done": [], "left": [], "stage": "look", "msg": str(refusal)}
     where = stop(seen)
-    batch = [str(host) for host in seen["batch"]]
+    batch = list(seen.batch)
     after = _visited(record if where["stage"] else finish(record, batch), seen, where["stage"])
     left = [host for host in after.hosts if host not in after.done]
     message = ""
@@ -190,53 +184,52 @@ def conclude(seen: Result) -> dict[str, Any]:
     return {"state": after.as_result(), "done": list(after.done), "left": left, "stage": where["stage"], "msg": message}
 
 
-def _visited(record: Record, seen: Result, stage: str) -> Record:
+def _visited(record: Record, seen: Batch, stage: str) -> Record:
     """The record with the time that this batch took, unless nothing was done to its hosts."""
-    if stage in ("late", "look") or not seen.get("began_at"):
+    if stage in ("late", "look") or not seen.began_at:
         return record
     visit = {
-        "hosts": [str(host) for host in seen["batch"]],
+        "hosts": list(seen.batch),
         "outcome": f"stopped {STAGES[stage]}" if stage else "done",
-        "began_at": seen["began_at"],
-        "ended_at": seen["now"],
+        "began_at": seen.began_at,
+        "ended_at": seen.now,
     }
     return replace(record, visits=(*record.visits, visit))
 
 
-def with_moves(record: Record, seen: Result) -> Record:
+def with_moves(record: Record, seen: Batch) -> Record:
     """The record with what the drains of this batch have returned so far."""
-    run = str(seen.get("run") or "")
+    run = seen.run
     own = [move for move in record.pending if move == move.of_run(run)]
     earlier = [move for move in record.pending if move not in own]
-    record = with_results(record, earlier, read_moves(_finished(seen)), f"{run} finished", is_later=True)
-    drain = unless_skipped(seen.get("drain"))
-    record = with_results(record, own, read_moves([drain]), run, is_later=False)
+    record = with_results(
+        record, earlier, [move for drain in seen.finished for move in drain.masters], f"{run} finished", is_later=True
+    )
+    drain = seen.drain
+    record = with_results(record, own, drain.masters, run, is_later=False)
     return replace(record, is_drained=True) if drain and not _left_masters(drain) else record
 
 
-def _begun(record: Record, seen: Result, to_do: Result) -> Record:
+def _begun(record: Record, seen: Batch, to_do: Result) -> Record:
     """The record with the hosts of this batch in hand, and with an intent for each master that is to leave them."""
-    began_at, run = str(seen.get("began_at") or ""), str(seen.get("run") or "")
+    began_at, run = seen.began_at, seen.run
     intents = (intent(name, old, began_at, to_do["targets"].get(name, "")) for name, old in to_do["places"].items())
     return replace(
         record,
-        in_hand=tuple(map(str, seen["batch"])),
+        in_hand=seen.batch,
         is_drained=to_do["is_down"] or not to_do["touched"],
         pending=tuple(move.of_run(run) for move in intents),
     )
 
 
-def flow(seen: Result) -> dict[str, Any]:
-    """Everything that the tasks of a host need to know: what to do, whether to stop, and the state to store at each point.
-
-    Args:
-        seen: As for ``step``, and ``run``, which tells this visit of the hosts from all others.
-    """
+def flow(results: Result) -> dict[str, Any]:
+    """Everything that the tasks of a host need to know: what to do, whether to stop, and the state to store at each point."""
+    seen = parse(Batch, results)
     to_do, ended = step(seen), conclude(seen)
     found = {"step": to_do, "stop": stop(seen), "end": ended, "finish": [], "begun": {}, "drained": {}}
     if not ended["state"]:
         return found
-    stored = read_record(seen.get("state"))
+    stored = read_record(seen.state)
     record = with_moves(stored, seen)
     return {
         **found,

@@ -14,8 +14,8 @@ from typing import Any
 
 from ....module_utils._model.condition import Condition
 from ..._common.host_match import host_of, hosts_of
-from ..._common.results import Result
 from ..._common.text import listed
+from ..._records.health import MasterView, NodeRow
 
 
 @dataclass(frozen=True)
@@ -80,8 +80,12 @@ class MasterGroup:
         return replace(
             self,
             master=self.master or old_master,
-            nodes=tuple(replace(it, is_eligible=True) if old_master or it.host in hosts else it for it in self.nodes),
-            sentinels=tuple(replace(it, is_reachable=True) if it.host in hosts else it for it in self.sentinels),
+            nodes=tuple(
+                replace(node, is_eligible=True) if old_master or node.host in hosts else node for node in self.nodes
+            ),
+            sentinels=tuple(
+                replace(peer, is_reachable=True) if peer.host in hosts else peer for peer in self.sentinels
+            ),
         )
 
 
@@ -89,7 +93,7 @@ class RefusalError(Exception):
     """The maintenance cannot go on. The message says why, in one sentence."""
 
 
-def read_groups(masters: Mapping[str, Result], hosts: Mapping[str, Iterable[str]]) -> list[MasterGroup]:
+def read_groups(masters: Mapping[str, MasterView], hosts: Mapping[str, Iterable[str]]) -> list[MasterGroup]:
     """The masters that ``topology_info`` returned, with the inventory host of each server.
 
     Args:
@@ -99,22 +103,21 @@ def read_groups(masters: Mapping[str, Result], hosts: Mapping[str, Iterable[str]
     return [_group(name, view, hosts) for name, view in masters.items()]
 
 
-def _group(name: str, view: Result, hosts: Mapping[str, Iterable[str]]) -> MasterGroup:
-    master = str(view.get("master") or "")
-    nodes = tuple(_node(row, master, hosts) for row in view.get("nodes") or () if not row.get("foreign"))
-    rows = view.get("sentinels") or ()
-    sentinels = tuple(Sentinel(row["address"], host_of(row["address"], hosts), not row["error"]) for row in rows)
-    known = max((1 + len(row.get("sentinels") or ()) for row in rows), default=0)
-    quorum = max((int(row.get("quorum") or 0) for row in rows), default=0)
+def _group(name: str, view: MasterView, hosts: Mapping[str, Iterable[str]]) -> MasterGroup:
+    master = view.master
+    nodes = tuple(_node(row, master, hosts) for row in view.nodes if not row.foreign)
+    rows = view.sentinels
+    sentinels = tuple(Sentinel(row.address, host_of(row.address, hosts), not row.error) for row in rows)
+    known = max((1 + len(row.sentinels) for row in rows), default=0)
+    quorum = max((row.quorum for row in rows), default=0)
     return MasterGroup(name, master, nodes, sentinels, max(quorum, known // 2 + 1))
 
 
-def _node(row: Result, master: str, hosts: Mapping[str, Iterable[str]]) -> Node:
-    replication = row.get("replication") or {}
+def _node(row: NodeRow, master: str, hosts: Mapping[str, Iterable[str]]) -> Node:
     # Lag passes: the move and the wait judge it, by the user's max_lag_bytes.
-    is_eligible = row["in_sync"] or row["state"] in (Condition.MASTER, Condition.CANNOT_SAVE, Condition.BEHIND)
-    priority = 100 if replication.get("priority") is None else int(replication["priority"])
-    return Node(row["address"], host_of(row["address"], hosts), is_eligible, priority, bool(row.get("cordoned")))
+    is_eligible = row.in_sync or row.state in (Condition.MASTER, Condition.CANNOT_SAVE, Condition.BEHIND)
+    priority = 100 if row.replication.priority is None else row.replication.priority
+    return Node(row.address, host_of(row.address, hosts), is_eligible, priority, row.cordoned)
 
 
 def named_hosts(asked: Any, groups: Mapping[str, Iterable[str]], inventory: Sequence[str]) -> list[str]:
@@ -141,7 +144,7 @@ def these_first(names: Iterable[str], hosts: Mapping[str, Iterable[str]]) -> dic
     return {**{name: hosts[name] for name in names if name in hosts}, **hosts}
 
 
-def refuse_second_names(masters: Mapping[str, Result], hosts: Mapping[str, Iterable[str]]) -> None:
+def refuse_second_names(masters: Mapping[str, MasterView], hosts: Mapping[str, Iterable[str]]) -> None:
     """Refuse two hosts with one address. Only one of them would be maintained.
 
     Args:
@@ -152,11 +155,11 @@ def refuse_second_names(masters: Mapping[str, Result], hosts: Mapping[str, Itera
         RefusalError: There are two such hosts.
     """
     for view in masters.values():
-        for row in (*(view.get("nodes") or ()), *(view.get("sentinels") or ())):
-            names = hosts_of(row["address"], hosts)
+        for address in (*(node.address for node in view.nodes), *(sentinel.address for sentinel in view.sentinels)):
+            names = hosts_of(address, hosts)
             if len(names) > 1:
                 raise RefusalError(
-                    f"In the inventory {' and '.join(names)} have the address of {row['address']}. Correct the address that is wrong. "
+                    f"In the inventory {' and '.join(names)} have the address of {address}. Correct the address that is wrong. "
                     "If they are one machine, name the hosts to maintain in rolling_hosts, each by one name."
                 )
 

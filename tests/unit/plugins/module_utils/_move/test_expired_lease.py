@@ -9,9 +9,10 @@ A master that is demoted then asks its replica for a full copy, which overwrites
 from __future__ import annotations
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.switchover import Switchover
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import render
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import is_interrupted
 from unit.builders import L0, L1, NAME, OM, R, S
 from unit.faults import Fault
 from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, run, world_with_quick_copies
@@ -117,7 +118,9 @@ def test_a_copy_that_came_before_the_roll_back_is_told_as_a_loss() -> None:
     result = run(world)
     assert world.lost() > 0
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "writes_lost", False)
-    assert not is_interrupted(result), "the role would run the module again, and show only the second result"
+    assert not parse(Switchover, result).has_unknown_end, (
+        "the role would run the module again, and show only the second result"
+    )
     assert_truthful(world, result)
     pages = render(read_run(result, {}, {}))
     for page in (pages.html, pages.markdown):

@@ -17,7 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kin
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.text import LONGEST_TEXT, clean
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import (
     MOST_ENTRIES,
-    Health,
+    NOT_CHECKED,
     read_run,
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import render
@@ -56,19 +56,19 @@ def test_text_is_not_endless() -> None:
 def test_fields_of_a_switch() -> None:
     run = read_run(SWITCHED, checks(), checks("quorum"))
     assert (run.outcome, run.moved, run.lossless) == ("switched", True, True)
-    assert (run.master_before, run.master_after, run.master_name) == (OLD, NEW, "orders")
+    assert (run.old_master, run.master_after, run.name) == (OLD, NEW, "orders")
     assert run.write_gap_ms == 12.0
     assert (run.started_at, run.fenced_at) == ("2026-11-27 01:02:03.456 UTC", "2026-11-27 01:02:04.492 UTC")
-    assert run.request == (("avoid", "192.0.2.21"), ("strategy", "auto"), ("timeout", "120"))
+    assert run.options == (("avoid", "192.0.2.21"), ("strategy", "auto"), ("timeout", "120"))
     assert dict(run.server_versions)[OLD] == "redis 7.0.15"
     assert len(run.timeline) == len(SWITCHED["timeline"])
     assert [check.name for check in run.after.problems] == ["quorum"]
 
 
 def test_the_name_of_the_master_is_found() -> None:
-    assert read_run(SWITCHED).master_name == "orders"
-    assert read_run(SWITCHED, master_name="payments").master_name == "payments"
-    assert read_run({"outcome": "refused"}).master_name == ""
+    assert read_run(SWITCHED).name == "orders"
+    assert read_run(SWITCHED, master_name="payments").name == "payments"
+    assert read_run({"outcome": "refused"}).name == ""
 
 
 def test_a_run_that_lost_nothing_but_its_name_of_the_outcome_is_unknown() -> None:
@@ -104,9 +104,9 @@ def test_something_left_to_do_does_not_mean_that_it_was_moved() -> None:
 
 
 def test_health_that_nobody_asked_and_health_that_failed() -> None:
-    assert read_run({}, None, {}).before == Health()
-    assert read_run({}, {"skipped": True}).before == Health()
-    assert read_run({}, {"failed": True, "msg": "no Sentinel answers"}).before.error == "no Sentinel answers"
+    assert read_run({}, None, {}).before == NOT_CHECKED
+    assert read_run({}, {"skipped": True}).before == NOT_CHECKED
+    assert read_run({}, {"failed": True, "msg": "no Sentinel answers"}).before.why_unchecked == "no Sentinel answers"
 
 
 def test_a_long_timeline_loses_its_middle_and_says_so() -> None:

@@ -9,6 +9,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.progress import DrainFormatter
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.switchover import Drain
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.drain import flow
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.drain import drain_lines
 
@@ -49,7 +51,9 @@ REFUSED = master("b", "refused", msg="It lags. Wait.", remedy="Wait.")
 
 
 def test_each_that_was_moved_and_each_that_was_not_has_its_line() -> None:
-    assert drain_lines(result(master("a", "switched"), REFUSED, master("c", "unchanged"), unknown_hosts=["db-9"])) == [
+    assert drain_lines(
+        parse(Drain, result(master("a", "switched"), REFUSED, master("c", "unchanged"), unknown_hosts=["db-9"]))
+    ) == [
         f"Masters on {A}: told.",
         f"a  {A}:6379 -> {B}:6379  write pause 12.5 ms, nothing lost",
         "b  REFUSED  It lags.",
@@ -66,11 +70,14 @@ def test_the_masters_of_a_host_are_counted_where_its_address_is_an_ipv6_one() ->
         {"host": "FD00::1", "masters": 1, "masters_planned": 0},
         {"host": "fd00::2", "masters": 0, "masters_planned": 1},
     ]
-    assert drain_lines(result(moved, hosts=hosts))[-2:] == ["FD00::1: 1 -> 0 masters", "fd00::2: 0 -> 1 masters"]
+    assert drain_lines(parse(Drain, result(moved, hosts=hosts)))[-2:] == [
+        "FD00::1: 1 -> 0 masters",
+        "fd00::2: 0 -> 1 masters",
+    ]
 
 
 def test_a_plan_says_who_would_go_where() -> None:
-    assert drain_lines(result(master("a", "planned"), master("b", "planned"))) == [
+    assert drain_lines(parse(Drain, result(master("a", "planned"), master("b", "planned")))) == [
         f"Masters on {A}: told.",
         f"a  {A}:6379 -> {B}:6379",
         f"b  {A}:6379 -> {B}:6379",
@@ -82,7 +89,7 @@ def test_a_plan_says_who_would_go_where() -> None:
 def test_a_plan_without_a_new_master_says_what_would_be_done() -> None:
     joined, repaired = (master(name, "planned", planned_master=None) for name in ("a", "b"))
     rows = [{"name": "a", "action": "join"}, {"name": "b", "action": "repair"}]
-    assert drain_lines(result(joined, repaired, plan=rows))[1:3] == [
+    assert drain_lines(parse(Drain, result(joined, repaired, plan=rows)))[1:3] == [
         f"a  {A}:6379 -> wait for the failover in progress",
         f"b  {A}:6379 -> restore leftover settings",
     ]
@@ -90,15 +97,17 @@ def test_a_plan_without_a_new_master_says_what_would_be_done() -> None:
 
 def test_a_loss_is_not_hidden() -> None:
     lost = master("a", "switched", lossless=False, lossless_reason="it was down", write_gap_ms=None)
-    assert f"a  {A}:6379 -> {B}:6379  LOSS POSSIBLE: it was down" in drain_lines(result(lost))
+    assert f"a  {A}:6379 -> {B}:6379  LOSS POSSIBLE: it was down" in drain_lines(parse(Drain, result(lost)))
 
 
 def test_what_was_put_back_is_told() -> None:
-    assert "a: restored: a priority" in drain_lines(result(master("a", "unchanged", repaired=["a priority"])))
+    assert "a: restored: a priority" in drain_lines(
+        parse(Drain, result(master("a", "unchanged", repaired=["a priority"])))
+    )
 
 
 def test_an_error_of_the_whole_is_its_message() -> None:
-    assert drain_lines({"msg": "No server is on x. Name it."}) == ["No server is on x. Name it."]
+    assert drain_lines(parse(Drain, {"msg": "No server is on x. Name it."})) == ["No server is on x. Name it."]
 
 
 PLANNED = result(master("a", "planned"))

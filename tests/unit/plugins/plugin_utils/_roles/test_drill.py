@@ -10,16 +10,18 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.host_match import host_addresses, host_of
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.drill import Drill
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.drill import DrillPage, read_drill
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.main import report
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.wording import duration
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.drill import (
+    DrillRun,
     conclude,
     drill_lines,
     flow,
     plan_lines,
-    planned,
     refusal,
 )
 from unit.report_runs import SWITCHED
@@ -81,23 +83,23 @@ BACK = {
     ],
 )
 def test_what_speaks_against_it(more: dict[str, Any], reason: str) -> None:
-    found = refusal(seen(**more))
+    found = refusal(parse(DrillRun, seen(**more)))
     assert reason in found
     assert bool(found) is bool(reason)
 
 
 def test_the_plan_names_the_host_both_commands_and_how_long_writes_stand_still() -> None:
-    told = "\n".join(plan_lines(seen()))
+    told = "\n".join(plan_lines(parse(DrillRun, seen())))
     assert f"{OLD}, on redis-1: stop it" in told
     assert "start it, whatever happens" in told
     assert "some 6 to 9 s" in told
 
 
 def test_the_figures_stand_beside_those_of_the_move_back() -> None:
-    result = conclude(seen(watch=watched(), stop={"rc": 0}, start={"rc": 0}, back=BACK))
+    result = conclude(parse(DrillRun, seen(watch=watched(), stop={"rc": 0}, start={"rc": 0}, back=BACK)))
     assert (result["proven"], result["given_back"], result["error"], result["msg"]) == (True, True, None, "")
     assert result["planned"] == {"what": "the move back", "write_gap_ms": 12.1, "lossless": True}
-    told = drill_lines(result)
+    told = drill_lines(parse(Drill, result))
     assert told[0] == f"shop: Sentinel moved the master by itself from {OLD} to {NEW}"
     assert any(line.endswith("6,400 ms") for line in told)
     assert any(line.endswith("12 ms, nothing lost") for line in told)
@@ -112,14 +114,14 @@ def test_without_a_move_back_the_newest_move_of_the_history_stands_beside_it() -
         {"master_name": "cart", "outcome": "switched", "write_gap_ms": 13, "ended_at": "Thursday"},
     ]
     history = "\n".join([*map(json.dumps, moves), "not JSON"])
-    found = planned({}, history, "shop")
+    found = flow(seen(history=history))["result"]["planned"]
     assert found is not None
     assert (found["what"], found["write_gap_ms"]) == ("the move of Tuesday", 11)
-    assert planned({}, "", "shop") is None
+    assert flow(seen())["result"]["planned"] is None
 
 
 def test_loss_is_said_with_its_size() -> None:
-    told = "\n".join(drill_lines(conclude(seen(watch=watched(missing_bytes=812)))))
+    told = "\n".join(drill_lines(parse(Drill, conclude(parse(DrillRun, seen(watch=watched(missing_bytes=812)))))))
     assert "at least 812 bytes of the replication stream" in told
 
 
@@ -130,7 +132,9 @@ def test_loss_is_said_with_its_size() -> None:
     ids=["started", "could not be started", "host could not be reached", "not come to"],
 )
 def test_a_master_that_may_still_be_stopped_is_said_to_be(start: dict[str, Any], left: bool) -> None:
-    result = conclude(seen(failed=True, cause={"msg": "the watch failed."}, stop={"rc": 0}, start=start))
+    result = conclude(
+        parse(DrillRun, seen(failed=True, cause={"msg": "the watch failed."}, stop={"rc": 0}, start=start))
+    )
     assert result["msg"].startswith("the watch failed.")
     assert ("run start it on redis-1" in result["msg"]) is left
     assert (result["proven"], result["error"]) == (False, "drill_failed")
@@ -139,15 +143,22 @@ def test_a_master_that_may_still_be_stopped_is_said_to_be(start: dict[str, Any],
 def test_a_host_that_could_not_be_reached_is_the_cause() -> None:
     """Ansible gives the tasks of a rescue no cause then."""
     lost = {"unreachable": True, "msg": "no route to host"}
-    assert conclude(seen(failed=True, stop=lost, start={"rc": 0, "msg": ""}))["msg"] == "no route to host"
-    assert conclude(seen(failed=True, stop={"rc": 0}, start=lost))["msg"].startswith("no route to host")
+    assert (
+        conclude(parse(DrillRun, seen(failed=True, stop=lost, start={"rc": 0, "msg": ""})))["msg"] == "no route to host"
+    )
+    assert conclude(parse(DrillRun, seen(failed=True, stop={"rc": 0}, start=lost)))["msg"].startswith(
+        "no route to host"
+    )
 
 
 def test_a_host_that_could_not_be_reached_is_told_once_beside_any_other_cause() -> None:
     lost = {"unreachable": True, "msg": "no route to host"}
     for cause in ({}, {"msg": "the check failed."}):
         assert (
-            conclude(seen(failed=True, cause=cause, stop={"rc": 0}, start=lost))["msg"].count("no route to host") == 1
+            conclude(parse(DrillRun, seen(failed=True, cause=cause, stop={"rc": 0}, start=lost)))["msg"].count(
+                "no route to host"
+            )
+            == 1
         )
 
 
@@ -163,17 +174,17 @@ def test_a_host_that_could_not_be_reached_is_told_once_beside_any_other_cause() 
 )
 def test_a_master_that_was_not_moved_back_is_named(more: dict[str, Any], said: bool) -> None:
     given = seen(failed=True, cause={"msg": "1 check failed."}, stop={"rc": 0}, start={"rc": 0}, give_back=True)
-    message = conclude({**given, "watch": watched(), **more})["msg"]
+    message = conclude(parse(DrillRun, {**given, "watch": watched(), **more}))["msg"]
     assert message.startswith("1 check failed.")
     assert (f"The master is on {NEW} and was not moved back." in message) is said
 
 
 def test_of_two_hosts_with_the_address_of_the_master_one_must_be_named() -> None:
     hosts = {"redis-1": ["192.0.2.21", "redis-1"], "cache-1": ["192.0.2.21", "cache-1"]}
-    assert refusal(seen(hosts=hosts)) == (
+    assert refusal(parse(DrillRun, seen(hosts=hosts))) == (
         f"In the inventory redis-1 and cache-1 have the address of {OLD}. Name the right one in drill_host. Nothing was done."
     )
-    assert refusal(seen(hosts=hosts, host="cache-1")) == ""
+    assert refusal(parse(DrillRun, seen(hosts=hosts, host="cache-1"))) == ""
 
 
 def test_a_drill_that_was_refused_has_stopped_nothing() -> None:
@@ -209,7 +220,7 @@ def drilled(**more: Any) -> dict[str, Any]:
         "followed": None,
     }
     watch = watched(figures_ms=figures, timeline=[{"at_ms": 5100.4, "who": "sentinel s:1", "what": "+sdown <b>"}])
-    return conclude(seen(watch=watch, stop={"rc": 0}, start={"rc": 0}, back=BACK, **more))
+    return conclude(parse(DrillRun, seen(watch=watch, stop={"rc": 0}, start={"rc": 0}, back=BACK, **more)))
 
 
 def parts(page: DrillPage) -> dict[str, tuple[str, str]]:
@@ -237,15 +248,17 @@ def test_in_the_report_each_part_stands_beside_that_of_the_planned_move() -> Non
 
 def test_without_a_move_back_the_move_of_the_history_stands_beside_it_with_what_is_known_of_it() -> None:
     move = {"master_name": "shop", "outcome": "switched", "write_gap_ms": 11, "lossless": True, "ended_at": "Tuesday"}
-    result = conclude(seen(watch=watched(), stop={"rc": 0}, start={"rc": 0}, history=json.dumps(move)))
+    result = conclude(parse(DrillRun, seen(watch=watched(), stop={"rc": 0}, start={"rc": 0}, history=json.dumps(move))))
     page = read_drill(result, read_run({}, master_name="shop"))
-    assert page.beside == "the move of Tuesday"
+    assert page.drill.planned.what == "the move of Tuesday"
     assert parts(page)["every Sentinel reports it"] == ("6.40 s", "")
     assert parts(page)["clients can write again"] == ("6.40 s", "11 ms")
 
 
 def test_a_drill_that_failed_says_so_first_and_what_to_do() -> None:
-    result = conclude(seen(failed=True, cause={"msg": "the watch failed."}, stop={"rc": 0}, start={"failed": True}))
+    result = conclude(
+        parse(DrillRun, seen(failed=True, cause={"msg": "the watch failed."}, stop={"rc": 0}, start={"failed": True}))
+    )
     page = read_drill(result, read_run({}, master_name="shop"))
     assert (page.tone, page.word, page.parts[-1].automatic) == ("bad", "Not proven", "not seen")
     assert "run start it on redis-1" in page.todos[0].what

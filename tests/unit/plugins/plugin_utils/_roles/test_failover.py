@@ -11,6 +11,8 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ERRORS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan import plan as _plan
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import read_move
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.switchover import Switchover
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.flow import flow
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import EMPTY_RESULT
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import summary
@@ -483,21 +485,21 @@ def test_the_headline_comes_first_and_loss_before_all_else() -> None:
         "notes": ["look here"],
         "way_back": "ansible-playbook redis_ha.sentinel.failover -e target=192.0.2.21:6379",
     }
-    assert failover_lines(result, "mymaster", "It was moved.", {"html": "/r.html"}) == [
+    assert failover_lines(parse(Switchover, result), "mymaster", "It was moved.") == [
         "It was moved.",
         "loss      NOT RULED OUT: plain loses writes",
         "writes    paused for 12 ms",
         "when      started 2026-10-05T03:12:45Z, writes paused 2026-10-05T03:12:46Z",
         "note      look here",
-        "failback  ansible-playbook redis_ha.sentinel.failover -e target=192.0.2.21:6379",
-        "report    /r.html",
     ]
-    assert failover_lines(result, "mymaster", "", {})[0] == f"mymaster: switched: {OLD_TEXT} to {NEW_TEXT}"
+    assert (
+        failover_lines(parse(Switchover, result), "mymaster", "")[0] == f"mymaster: switched: {OLD_TEXT} to {NEW_TEXT}"
+    )
 
 
 def test_a_plan_shows_its_steps_and_the_longest_write_stop() -> None:
-    plan = {"steps": ["fence", {"name": "demote", "text": "demote the old master"}], "worst_case_write_stop_ms": 1100.0}
-    lines = failover_lines({**EMPTY_RESULT, **PLANNED, "plan": plan}, "mymaster", "A plan.", {})
+    plan = {"steps": ["fence", "demote the old master"], "worst_case_write_stop_ms": 1100.0}
+    lines = failover_lines(parse(Switchover, {**EMPTY_RESULT, **PLANNED, "plan": plan}), "mymaster", "A plan.")
     assert lines == [
         "A plan.",
         "plan      fence",

@@ -10,6 +10,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.health import Topology
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import way_back
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.flow import (
     end,
@@ -320,11 +322,11 @@ def at(batch: Sequence[str], done: Sequence[str] = (), **more: Any) -> dict[str,
         "waivers": [],
         "state": state(done),
         "now": NOW,
-        "look": {"masters": MIXED},
+        "topology": {"masters": MIXED},
         "drain": {},
         "wait": {},
         "health": {},
-        "hurt": {host: {} for host in batch},
+        "task_failures": {host: {} for host in batch},
         **more,
     }
 
@@ -346,14 +348,14 @@ def test_a_master_goes_to_a_host_that_is_done_so_that_it_moves_once() -> None:
 def test_a_sentinel_that_may_be_down_is_not_waited_for(min_sentinels: int, batch: str, waited_for: list[int]) -> None:
     sentinels = [sentinel(1, 2, 2), sentinel(2, 2, 2, error="refused"), sentinel(3, 2, 2)]
     look = {"masters": {"shop": {**MIXED["shop"], "sentinels": sentinels}}}
-    step = flow(at([batch], look=look, min_sentinels=min_sentinels))["step"]
+    step = flow(at([batch], topology=look, min_sentinels=min_sentinels))["step"]
     assert step["expected"]["shop"]["sentinels"] == [f"192.0.2.{number}:26379" for number in waited_for]
 
 
 def test_a_replica_that_was_out_of_sync_before_is_not_waited_for_unless_its_host_is_maintained() -> None:
     look = {"masters": {"shop": master(6379, (1, 2, 3, 4), state="dead")}}
     for host, waited_for in (("redis-3", [1, 2, 3]), ("redis-4", [1, 2, 3, 4])):
-        step = flow(at([host], look=look))["step"]
+        step = flow(at([host], topology=look))["step"]
         assert step["expected"]["shop"]["nodes"] == [f"192.0.2.{number}:6379" for number in waited_for]
 
 
@@ -374,28 +376,39 @@ def test_where_no_host_is_done_the_choice_is_left_to_the_drain() -> None:
 
 def test_a_target_is_one_that_sentinel_would_take_as_gladly() -> None:
     later = master(6379, (1, 2, 3), replication={"priority": 200})
-    assert targets(read_groups({"shop": later}, HOSTS), ["redis-1"], ["redis-3"]) == {}
+    assert (
+        targets(read_groups(parse(Topology, {"masters": {"shop": later}}).masters, HOSTS), ["redis-1"], ["redis-3"])
+        == {}
+    )
     never = master(6379, (1, 2, 3), replication={"priority": 0})
-    assert targets(read_groups({"shop": never}, HOSTS), ["redis-1"], ["redis-3"]) == {}
+    assert (
+        targets(read_groups(parse(Topology, {"masters": {"shop": never}}).masters, HOSTS), ["redis-1"], ["redis-3"])
+        == {}
+    )
     apart = master(6379, (1, 2, 3), state="link_down")
-    assert targets(read_groups({"shop": apart}, HOSTS), ["redis-1"], ["redis-3"]) == {}
+    assert (
+        targets(read_groups(parse(Topology, {"masters": {"shop": apart}}).masters, HOSTS), ["redis-1"], ["redis-3"])
+        == {}
+    )
 
 
 def test_masters_that_leave_together_are_spread_over_the_hosts_that_are_done() -> None:
     masters = {f"m{number}": master(6400 + number, (1, 2, 3)) for number in range(4)}
-    chosen = targets(read_groups(masters, HOSTS), ["redis-1"], ["redis-2", "redis-3"])
+    chosen = targets(
+        read_groups(parse(Topology, {"masters": masters}).masters, HOSTS), ["redis-1"], ["redis-2", "redis-3"]
+    )
     assert sorted(address.split(":")[0] for address in chosen.values()) == ["192.0.2.2"] * 2 + ["192.0.2.3"] * 2
 
 
 STOPPED: dict[str, tuple[dict[str, Any], str, str]] = {
-    "nobody can be asked": ({"look": {"msg": "no Sentinel answers"}}, "look", "no Sentinel answers"),
+    "nobody can be asked": ({"topology": {"msg": "no Sentinel answers"}}, "look", "no Sentinel answers"),
     "quorum about to be lost": (
-        {"look": {"masters": {"shop": master(6379, (1, 2, 3), (1, 2, 3), 3)}}},
+        {"topology": {"masters": {"shop": master(6379, (1, 2, 3), (1, 2, 3), 3)}}},
         "look",
         "2 of 3 Sentinels of shop would be left",
     ),
     "a host that is lost": ({"lost": ["redis-3"]}, "lost", "redis-3"),
-    "the hook before": ({"hurt": {"redis-3": {"before": "no silence"}}}, "before", "redis-3: no silence"),
+    "the hook before": ({"task_failures": {"redis-3": {"before": "no silence"}}}, "before", "redis-3: no silence"),
     "a master that stays": (
         {"drain": {"failed": False, "masters": [{"name": "shop", "outcome": "refused", "msg": "lagging"}]}},
         "drain",
@@ -407,7 +420,11 @@ STOPPED: dict[str, tuple[dict[str, Any], str, str]] = {
         "drain",
         "no Sentinel answers",
     ),
-    "the maintenance": ({"hurt": {"redis-3": {"maintenance": "no space"}}}, "maintenance", "redis-3: no space"),
+    "the maintenance": (
+        {"task_failures": {"redis-3": {"maintenance": "no space"}}},
+        "maintenance",
+        "redis-3: no space",
+    ),
     "it does not come back": (
         {
             "wait": {
@@ -422,17 +439,13 @@ STOPPED: dict[str, tuple[dict[str, Any], str, str]] = {
     ),
     "a wait that crashed": ({"wait": {"failed": False, "rc": 1, "msg": "MODULE FAILURE"}}, "wait", "MODULE FAILURE"),
     "the check afterwards": (
-        {
-            "health": {
-                "results": [{"item": "shop", "checks": [{"name": "replica", "status": "critical", "detail": "gone"}]}]
-            }
-        },
+        {"health": [{"item": "shop", "checks": [{"name": "replica", "status": "critical", "detail": "gone"}]}]},
         "postcheck",
         "shop: replica: gone",
     ),
     "the cordon": ({"cordon": {"nodes": [], "error": "cordon_incomplete", "msg": "Left: a"}}, "cordon", "Left: a"),
     "lifting the cordon": ({"uncordon": {"rc": 1, "msg": "MODULE FAILURE"}}, "uncordon", "MODULE FAILURE"),
-    "the hook after": ({"hurt": {"redis-3": {"after": "no ticket"}}}, "after", "redis-3: no ticket"),
+    "the hook after": ({"task_failures": {"redis-3": {"after": "no ticket"}}}, "after", "redis-3: no ticket"),
 }
 
 
@@ -462,7 +475,7 @@ def test_a_host_that_went_well_is_done_and_the_last_one_ends_it() -> None:
 
 
 def test_a_check_afterwards_that_nobody_wanted_stops_nothing() -> None:
-    left_out = {"skipped": True, "results": [{"item": "shop", "skipped": True, "changed": False}]}
+    left_out = [{"item": "shop", "skipped": True, "changed": False}]
     assert flow(at(["redis-3"], ["redis-4"], health=left_out))["stop"] == {"stage": "", "msg": ""}
 
 
@@ -503,7 +516,7 @@ def test_the_next_run_finishes_the_moves_that_have_no_result() -> None:
         {"host": "192.0.2.1", "master_names": ["shop", "cart"], "prefer": ["192.0.2.3"]}
     ]
     rows = [row("shop", "unchanged", 3, 3), row("cart", "refused", 1, 1, 6380)]
-    stopped = visit(begun, "two", finished={"results": [{"masters": rows}]})["end"]
+    stopped = visit(begun, "two", finished=[{"masters": rows}])["end"]
     found, refused = stopped["state"]["moves"]
     assert (found["new_master"], found["interrupted"], found["lossless"]) == ("192.0.2.3:6379", True, False)
     assert (stopped["stage"], refused["outcome"]) == ("drain", "refused")
@@ -518,7 +531,7 @@ def test_a_host_whose_servers_are_stopped_is_named_and_comes_first() -> None:
     found = plan(asked(masters, state=stored, health=[unfit("shop", "sentinels_reachable")]))
     assert found["order"] == ["redis-1", "redis-3", "redis-2"]
     assert "not finished: redis-1. The run resumes there, and repeats its tasks." in found["lines"]
-    assert visit(stored, "two", look={"masters": masters})["step"]["is_down"]
+    assert visit(stored, "two", topology={"masters": masters})["step"]["is_down"]
     assert len(connection({"sentinels": ["192.0.2.1:26379"]}, stored)["sentinels"]) == 3
     for other, text in (("198.51.100.1", stored), ("192.0.2.1", begun), ("192.0.2.1", "{")):
         assert connection({"sentinels": other}, text) == {"sentinels": other}

@@ -8,7 +8,9 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import read_clients, read_move
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import read_move
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.switchover import Switchover
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.checks import precheck
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.clients import (
     arrival_line,
@@ -30,14 +32,14 @@ LINES = [
 
 
 def test_plan_and_precheck_show_the_table() -> None:
-    planned = failover_lines({"outcome": "planned", "clients": [group()]}, "m")
+    planned = failover_lines(parse(Switchover, {"outcome": "planned", "clients": [group()]}), "m")
     assert planned[1:] == [f"clients   {line}" for line in LINES]
     assert precheck({"checks": [], "clients": [group()]}, {"waivers": [], "master_name": "m"})["lines"] == LINES
 
 
 def test_after_a_move_one_line_says_who_has_arrived() -> None:
     clients = [group(reached_new_master=True), group("10.7.0.2", reached_new_master=False)]
-    lines = failover_lines({"outcome": "switched", "clients": clients}, "m")
+    lines = failover_lines(parse(Switchover, {"outcome": "switched", "clients": clients}), "m")
     assert lines[1:] == ["clients   1 of 2 hosts have reached the new master; not yet: 10.7.0.2"]
     assert [row[-1] for row in client_table(clients)] == ["On the new master", "yes", "not yet"]
     assert arrival_line([group()]) == ""
@@ -55,7 +57,7 @@ def test_the_name_of_a_library_stays_text() -> None:
 
 @pytest.mark.parametrize("clients", [None, "text", [1], {"host": "h"}])
 def test_a_result_without_a_table_has_no_lines(clients: object) -> None:
-    assert client_lines(read_clients(clients)) == []
+    assert client_lines(read_move({"clients": clients}).clients) == []
 
 
 def test_clients_are_not_stored_with_a_move() -> None:

@@ -4,6 +4,7 @@
 """A remedy is printed once, and its command can be pasted."""
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.command_line import module_command
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import read_move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.checks import WIDTH, check_lines
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.drain import master_lines
 
@@ -24,7 +25,7 @@ def test_a_command_has_a_line_of_its_own():
 def test_a_command_has_a_line_of_its_own_in_a_drain():
     master = {"name": "a", "outcome": "refused", "msg": "It is down.", "remedy": REMEDY, "repaired": [], "notes": []}
     master |= {"old_master": None, "new_master": None, "planned_master": None}
-    assert COMMAND in [line.strip() for line in master_lines(master)]
+    assert COMMAND in [line.strip() for line in master_lines(read_move(master))]
 
 
 def test_only_the_remedy_right_above_is_not_repeated():

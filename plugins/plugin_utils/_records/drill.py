@@ -1,0 +1,60 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The result of the role drill, and that of the module watch_failover, which has a part of its fields.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from .parser import HostPort
+from .task import TaskResult
+
+PARTS = (
+    ("detected", "the first Sentinel marks the master as down"),
+    ("agreed", "the Sentinels agree on that"),
+    ("elected", "a Sentinel is elected to lead"),
+    ("promoted", "a replica is promoted"),
+    ("named", "every Sentinel reports it"),
+    ("followed", "every other replica follows it"),
+)
+"""The parts of an automatic failover, as the module watch_failover times them."""
+
+
+@dataclass(frozen=True)
+class DrillEvent:
+    """One line of what the Sentinels and the nodes said."""
+
+    at_ms: float | None
+    who: str
+    what: str
+
+
+@dataclass(frozen=True)
+class Comparison:
+    """The switchover that a drill is compared with. ``what`` names it, and is empty if there is none."""
+
+    what: str
+    write_gap_ms: float | None
+    lossless: bool | None
+
+
+@dataclass(frozen=True)
+class Drill(TaskResult):
+    """An automatic failover. ``given_back`` is ``None`` if no failback was tried."""
+
+    master_name: str
+    proven: bool
+    old_master: HostPort
+    new_master: HostPort
+    stopped_at: str
+    figures_ms: Mapping[str, float | None]
+    write_gap_ms: float | None
+    missing_bytes: int | None
+    timeline: tuple[DrillEvent, ...]
+    given_back: bool | None
+    planned: Comparison

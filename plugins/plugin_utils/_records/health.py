@@ -1,0 +1,120 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The results of topology_info and health_check. The modules document each field.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+
+from .._common.results import Result
+from .task import TaskResult
+
+OK = "ok"
+WARNING = "warning"
+CRITICAL = "critical"
+DIFFERENCE_COLUMNS = ("setting", "master", "replica", "consequence")
+
+
+@dataclass(frozen=True)
+class Replication:
+    """The replication settings of a node."""
+
+    priority: int | None
+
+
+@dataclass(frozen=True)
+class NodeRow:
+    """A data node in a snapshot."""
+
+    address: str
+    role: str
+    run_id: str
+    state: str
+    in_sync: bool
+    cordoned: bool
+    foreign: bool
+    replication: Replication
+
+
+@dataclass(frozen=True)
+class SentinelRow:
+    """A Sentinel in a snapshot. ``sentinels`` are the others that it knows."""
+
+    address: str
+    error: str
+    quorum: int
+    down_after_ms: int
+    sentinels: tuple[object, ...]
+
+
+@dataclass(frozen=True)
+class MasterView:
+    """The snapshot of one master. ``master`` is empty if the Sentinels do not agree on one."""
+
+    raw: Result
+    master: str
+    nodes: tuple[NodeRow, ...]
+    sentinels: tuple[SentinelRow, ...]
+
+
+@dataclass(frozen=True)
+class Topology(TaskResult):
+    """The result of topology_info."""
+
+    masters: Mapping[str, MasterView]
+
+
+@dataclass(frozen=True)
+class Check:
+    """One check of health_check, or one reason for a refusal. Each row of ``differences`` has setting, master, replica and consequence."""
+
+    name: str
+    status: str
+    detail: str
+    remedy: str
+    differences: tuple[Mapping[str, str], ...]
+
+    @property
+    def headline(self) -> str:
+        """The detail, without what the table of differences says."""
+        return f"{self.detail.partition(' ')[0]} differs from the master" if self.differences else self.detail
+
+    @property
+    def difference_rows(self) -> list[list[str]]:
+        return [[row.get(column, "") for column in DIFFERENCE_COLUMNS] for row in self.differences]
+
+
+@dataclass(frozen=True)
+class Health(TaskResult):
+    """The result of health_check."""
+
+    checks: tuple[Check, ...]
+    snapshot: MasterView
+    clients: tuple[Result, ...]
+
+    def of_status(self, *statuses: str) -> tuple[Check, ...]:
+        return tuple(check for check in self.checks if check.status in statuses)
+
+    def unwaived(self, waivers: Collection[str]) -> list[Check]:
+        """The checks that failed and are not waived."""
+        return [check for check in self.problems if check.name not in waivers]
+
+    @property
+    def passed(self) -> int:
+        """How many checks have passed. One that looks at each replica counts once."""
+        return len({check.name for check in self.of_status(OK)})
+
+    @property
+    def problems(self) -> tuple[Check, ...]:
+        """The checks that failed."""
+        return self.of_status(CRITICAL)
+
+    @property
+    def why_unchecked(self) -> str:
+        """Why the module ran and returned no checks; otherwise empty."""
+        return (self.msg or "no checks were returned") if self and not self.checks else ""

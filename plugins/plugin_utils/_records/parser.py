@@ -1,0 +1,123 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Parse a result into a dataclass. Each field takes the key of its name, and its annotation says how the value is read.
+
+Results come from killed modules, stored files and users' variables. So a value that is missing or of another type becomes empty, never an error.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import functools
+import math
+import re
+import sys
+from collections.abc import Mapping, Sequence
+from typing import Any, Callable, TypeVar
+
+from .._common.results import Result, unless_skipped
+from .._common.text import address, listed
+
+HostPort = str
+"""A server. A result gives it as ``host:port``, or as a dictionary with ``host`` and ``port``."""
+Message = str
+"""The ``msg`` of a task. A user's task may return a list or a dictionary there."""
+Names = tuple[str, ...]
+"""A list of names, which may be given as one text with commas."""
+
+_Record = TypeVar("_Record")
+_Sanitizer = Callable[[str], str]
+_Reader = Callable[[Any, _Sanitizer], Any]
+
+
+def parse(kind: type[_Record], result: object, sanitize: _Sanitizer = str, /, **known: Any) -> _Record:
+    """The record of a result. A nested result of a skipped task counts as empty. A field named ``raw`` gets the whole result.
+
+    Args:
+        kind: The dataclass.
+        result: The result.
+        sanitize: Is applied to every text, at any depth.
+        known: Values for fields that are not to be read from the result.
+    """
+    source = _mapping(result)
+    values = {
+        name: source if name == "raw" else read(source.get(name), sanitize)
+        for name, read in _readers(kind).items()
+        if name not in known
+    }
+    return kind(**values, **known)
+
+
+def read_number(value: object) -> float | None:
+    """The value as a number; ``None`` if it is not a finite one."""
+    if isinstance(value, bool) or not isinstance(value, (int, float)):
+        return None
+    return float(value) if math.isfinite(value) else None
+
+
+def _text(value: object) -> str:
+    return str(value) if isinstance(value, (str, int, float)) else ""
+
+
+def _host_port(value: object) -> str:
+    if not isinstance(value, Mapping):
+        return _text(value)
+    return address(value) if _text(value.get("host")) and _text(value.get("port")) else ""
+
+
+def _integer(value: object) -> int | None:
+    """Ansible up to 2.18 turns a templated number into text."""
+    return int(str(value)) if re.fullmatch(r"-?\d{1,30}", _text(value)) else None
+
+
+def _mapping(value: object) -> Result:
+    return value if isinstance(value, Mapping) else {}
+
+
+def _sequence(value: object) -> Sequence[Any]:
+    return value if isinstance(value, Sequence) and not isinstance(value, (str, bytes)) else ()
+
+
+_TEXTS: Mapping[str, Callable[[Any], str]] = {
+    "str": _text,
+    "HostPort": _host_port,
+    "Message": lambda value: str(value or ""),
+}
+_VALUES: Mapping[str, Callable[[Any], Any]] = {
+    "bool": lambda value: value is True,
+    "bool | None": lambda value: value if isinstance(value, bool) else None,
+    "int": lambda value: _integer(value) or 0,
+    "int | None": _integer,
+    "float": lambda value: read_number(value) or 0.0,
+    "float | None": read_number,
+    "Names": listed,
+    "Result": _mapping,
+    "object": lambda value: value,
+}
+
+
+def _readers(kind: type) -> dict[str, _Reader]:
+    return {
+        name: _reader(annotation, base.__module__)
+        for base in reversed(kind.__mro__[:-1])
+        for name, annotation in base.__annotations__.items()
+    }
+
+
+@functools.cache
+def _reader(annotation: str, module: str) -> _Reader:
+    """The reader for an annotation in a module. Annotations are matched as text, because Python 3.9 cannot evaluate ``bool | None``."""
+    if annotation in _TEXTS:
+        return lambda value, sanitize: sanitize(_TEXTS[annotation](value))
+    if annotation in _VALUES:
+        return lambda value, _sanitize: _VALUES[annotation](value)
+    if match := re.fullmatch(r"tuple\[(.+), \.\.\.\]", annotation):
+        read = _reader(match[1], module)
+        return lambda rows, sanitize: tuple(filter(None, (read(row, sanitize) for row in _sequence(rows) if row)))
+    if match := re.fullmatch(r"Mapping\[str, (.+)\]", annotation):
+        read = _reader(match[1], module)
+        return lambda rows, sanitize: {sanitize(str(key)): read(row, sanitize) for key, row in _mapping(rows).items()}
+    kind = getattr(sys.modules[module], annotation)
+    return lambda value, sanitize: parse(kind, unless_skipped(value), sanitize)

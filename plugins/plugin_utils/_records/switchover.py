@@ -1,0 +1,114 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The results of the modules failover and drain. The modules document each field.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from .._common.results import Result
+from .._common.text import address
+from .health import Check
+from .move import Move
+from .parser import HostPort, parse
+from .task import TaskResult
+
+
+@dataclass(frozen=True)
+class MovePlan:
+    """What the run has decided to do."""
+
+    action: str = ""
+    strategy: str = ""
+    new_master: HostPort = ""
+    siblings: tuple[str, ...] = ()
+    lagging: tuple[str, ...] = ()
+    leaders: tuple[str, ...] = ()
+    steps: tuple[str, ...] = ()
+    fence: str = ""
+    expected_write_stop_ms: float | None = None
+    worst_case_write_stop_ms: float | None = None
+    write_stop_if_killed_ms: float | None = None
+
+
+@dataclass(frozen=True)
+class Replica:
+    """A replica after the move."""
+
+    host: str
+    port: str
+    following: bool
+    detail: str
+    resync: str
+    excused: bool
+
+    @property
+    def address(self) -> str:
+        return address(vars(self)) if self.host and self.port else ""
+
+
+@dataclass(frozen=True)
+class Findings:
+    """What a failed move has seen: the reasons for a refusal, and the nodes that cannot rewrite their configuration."""
+
+    reasons: tuple[Check, ...] = ()
+    unwritable: object = None
+
+
+@dataclass(frozen=True)
+class Switchover(Move):
+    """The result of the module failover. It is false if the module has not run, and ``outcome`` is empty if the module was killed."""
+
+    raw: Result = field(default_factory=dict)
+    failed: bool = False
+    phase: str = ""
+    fenced_at: str = ""
+    plan: MovePlan = MovePlan()
+    seen: Findings = Findings()
+    request: Result = field(default_factory=dict)
+    replicas: tuple[Replica, ...] = ()
+
+    def __bool__(self) -> bool:
+        return bool(self.raw)
+
+    def updated(self, **changes: Any) -> Switchover:
+        """This result with some keys changed, in ``raw`` too."""
+        return parse(Switchover, {**self.raw, **changes})
+
+    @property
+    def has_unknown_end(self) -> bool:
+        """Whether it is not known how the module ended: it was killed, lost its connection, or could not find out itself."""
+        return bool(self) and self.outcome in ("", "unknown")
+
+    @property
+    def awaits_replicas(self) -> bool:
+        """Whether the master was moved and the module timed out with steps left, usually for a replica that is still syncing.
+
+        A file that cannot be written does not count: time does not fix it, and the post-check does not see it.
+        """
+        return self.outcome == "incomplete" and self.error == "left_to_do" and not self.seen.unwritable
+
+
+@dataclass(frozen=True)
+class Drain(TaskResult):
+    """The result of the module drain."""
+
+    masters: tuple[Move, ...]
+    plan: tuple[Result, ...]
+    hosts: tuple[Result, ...]
+    unknown_hosts: tuple[str, ...]
+    counts: Mapping[str, int]
+
+    def of_outcome(self, *outcomes: str) -> list[Move]:
+        return [move for move in self.masters if move.outcome in outcomes]
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether the drain failed or returned no result. The key ``failed`` cannot tell, because it is not kept with the result."""
+        return "masters" not in self.raw or bool(self.error)
