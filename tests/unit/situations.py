@@ -91,7 +91,6 @@ def probes(snapshot: Snapshot, **changes: Any) -> ProbeResults:
         "sentinel_refused": {node.address: {"default": ()} for node in reachable},
         "later": {node.address: node.replication for node in reachable if node.replication is not None},
         "write_rate_bytes_s": 0.0,
-        "clocks_ahead_ms": {node.address: 0 for node in reachable if not node.is_master},
     }
     return ProbeResults(**{**fields, **changes})
 

@@ -86,7 +86,8 @@ def _planned(plan: Result, name: str, old: str, new: str) -> str:
         return f"A run for {name} would {plan['action']}: {'; '.join(plan['notes'] or plan['repairs'])}".rstrip(": ")
     stop_ms = plan["expected_write_stop_ms"]
     pause = f"; writes would pause for about {stop_ms:g} ms" if stop_ms else ""
-    return f"{name} would be moved from {old} to {new}, with the strategy {plan['strategy']}{pause}"
+    warned = "".join(f". Warning: {text.partition('. ')[0].rstrip('.')}" for text in warnings_of(plan))
+    return f"{name} would be moved from {old} to {new}, with the strategy {plan['strategy']}{pause}{warned}"
 
 
 def _brief_move(result: Result, *more: str) -> dict[str, Any]:

@@ -22,6 +22,7 @@ NONE_GIVEN = "no Sentinel was given, and this is the default address"
 IS_A_DATA_NODE = "this is a data node, not a Sentinel"
 IS_A_SENTINEL = "this is a Sentinel, not a data node"
 BREAKS_RFC_5280 = "Python 3.13 and later reject its certificate chain, which does not follow RFC 5280"
+NO_REPLY = "the reply timed out"
 EXPIRED = "its certificate has expired"
 NOT_YET_VALID = "its certificate is not valid yet"
 
@@ -44,6 +45,16 @@ _UNREACHABLE_REMEDIES = {
     "to each node.",
     "unreachable": "Start it, or make it reachable; behind NAT or a container network set address_map.",
 }
+
+STALLED_SENTINEL = (
+    "A Sentinel that accepts connections and does not answer is stalled, not down. With resolve-hostnames it waits for every DNS look-up: on its "
+    "host, check that the names of all servers resolve at once, also those of dead ones (getent hosts NAME), or put them into /etc/hosts. "
+    "Otherwise look for a stopped process, a slow disk or an overloaded host."
+)
+_STALLED_NODE = (
+    "A node that accepts connections and does not answer is stalled, not down. Look for a slow command, CLIENT PAUSE, a stopped process, an "
+    "overloaded host, or a DNS look-up of its master's name that times out."
+)
 
 PROTECTED_MODE = (
     "It is in protected mode, and so serves only its own host. Give it a password (requirepass), and set {password}. Or, if its network is "
@@ -82,6 +93,8 @@ def access_check(kind: str, address: Address, error: str, error_code: str) -> Ch
     """
     remedy = _UNREACHABLE_REMEDIES.get(error_code, _UNREACHABLE_REMEDIES["unreachable"])
     remedy = next((text for cause, text in _TLS_REMEDIES.items() if cause in error), remedy)
+    if NO_REPLY in error:
+        remedy = STALLED_SENTINEL if kind == "sentinel" else _STALLED_NODE
     if _is_another_service(error):
         remedy = "Another service seems to answer there: check the host, the port and address_map."
     if IS_A_DATA_NODE in error:
@@ -120,8 +133,8 @@ def node_check(snapshot: Snapshot, address: Address, error: str, error_code: str
     if check.name != "node_unreachable" or "protected mode" in error:
         return check
     if may_be_master(snapshot, address):
-        return replace(check, remedy=f"{_REACH_IT} {DEAD_MASTER}")
-    if _is_another_service(error):
+        return replace(check, remedy=f"{check.remedy if NO_REPLY in error else _REACH_IT} {DEAD_MASTER}")
+    if _is_another_service(error) or NO_REPLY in error:
         return check
     return replace(check, remedy=_REACH_IT if heard_by(snapshot, address) else _START_IT)
 

@@ -8,28 +8,78 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterator
+
+from .._model.identity import own_nodes
+from .._model.snapshot import NodeView
 from .context import CheckContext
+from .difference import Difference, Pair, Weight
 from .result import WARNING, Check, finding, joined, not_known, ok
 from .spec import CheckSpec
 
 CLOCKS_APART_MS = 1_000
 """Clocks that differ by this much get a warning. Most applications give the life of a key in whole seconds."""
+CLOCKS = "clocks"
+_REMEDY = (
+    "Synchronize the clocks of the hosts (NTP) before the move. A Sentinel whose clock jumps does nothing for 30 s."
+)
+
+
+def clock_ahead_ms(replica: NodeView, master: NodeView) -> int | None:
+    """By how much a replica's clock is at least ahead of the master's; negative if it is behind, ``None`` if one of them does not tell.
+
+    The time that the answers took counts in favour of equal clocks, so a slow answer never looks like a wrong clock.
+    """
+    if replica.clock_offset_ms is None or master.clock_offset_ms is None:
+        return None
+    (least_ms, most_ms), (masters_least_ms, masters_most_ms) = replica.clock_offset_ms, master.clock_offset_ms
+    return max(0, least_ms - masters_most_ms) + min(0, most_ms - masters_least_ms)
+
+
+def compare_clocks(pair: Pair) -> Iterator[Difference]:
+    """The difference of the clocks. It is slight if nothing on the master has a TTL."""
+    ahead_ms = clock_ahead_ms(pair.replica, pair.master) or 0
+    if abs(ahead_ms) >= CLOCKS_APART_MS:
+        weight = Weight.HARMFUL if _has_ttls(pair.master) else Weight.SLIGHT
+        consequence = f"keys would expire that much too {'early' if ahead_ms > 0 else 'late'}"
+        yield Difference(CLOCKS, weight, "clock", "0 s", f"{ahead_ms / 1000:+.1f} s", consequence, _REMEDY)
+
+
+def early_expiry(pair: Pair) -> str:
+    """Why the replica, once promoted, deletes keys that the master would have kept; empty if it does not."""
+    ahead_ms = clock_ahead_ms(pair.replica, pair.master) or 0
+    if ahead_ms < CLOCKS_APART_MS or not _has_ttls(pair.master):
+        return ""
+    return (
+        f"the clock of {pair.replica.address} is {ahead_ms / 1000:.1f} s ahead of that of {pair.master.address}:"
+        " as the master it deletes keys with a TTL that much too early"
+    )
+
+
+def _has_ttls(node: NodeView) -> bool:
+    return any(re.search("(expires|subexpiry|volatile_items)=[1-9]", value) for value in node.info.values())
 
 
 @CheckSpec(
-    "clocks",
-    "Every replica's clock is within a second of the master's. Otherwise keys would expire too early or too late.",
+    CLOCKS,
+    "Every replica's clock is within a second of the master's. Otherwise keys would expire too early or too late, and another replica is preferred.",
     before=370,
     statuses=(WARNING,),
 )
 def check_clocks(context: CheckContext) -> list[Check]:
-    found = context.probes.clocks_ahead_ms
+    master = context.master
+    found = {
+        node.address: clock_ahead_ms(node, master)
+        for node in own_nodes(context.snapshot)
+        if master is not None and node.reachable and node.address != master.address
+    }
     apart = [
         finding(
             WARNING,
             f"the clock of {address} is {abs(ahead_ms) / 1000:.1f} s {'ahead of' if ahead_ms > 0 else 'behind'} the master's: "
             f"if it is promoted, keys expire that much too {'early' if ahead_ms > 0 else 'late'}",
-            "Synchronize the clocks of the hosts (NTP) before the move. A Sentinel whose clock jumps does nothing for 30 s.",
+            _REMEDY,
         )
         for address, ahead_ms in found.items()
         if ahead_ms is not None and abs(ahead_ms) >= CLOCKS_APART_MS

@@ -42,7 +42,6 @@ class ProbeResults:
         refusals: For each node: what it has refused by the end of the sampling. Only after a move.
         later: A later sample of the replication of each node.
         write_rate_bytes_s: How fast the master's offset grew between the first and the last sample.
-        clocks_ahead_ms: For each replica: by how much its clock is at least ahead of the master's. It is negative for a clock that is behind.
         coordination_refused: For each node and user of the Sentinels: the commands of a coordinated failover that it may not send.
         full_sync_refused: For each node: the users of replicas that could not get a full synchronization from it.
     """
@@ -56,7 +55,6 @@ class ProbeResults:
     refusals: Mapping[Address, Refusals] = field(default_factory=dict)
     later: Mapping[Address, Replication] = field(default_factory=dict)
     write_rate_bytes_s: float | None = None
-    clocks_ahead_ms: Mapping[Address, int | None] = field(default_factory=dict)
     coordination_refused: Mapping[tuple[Address, str], tuple[str, ...]] = field(default_factory=dict)
     full_sync_refused: Mapping[Address, tuple[str, ...]] = field(default_factory=dict)
 

@@ -12,7 +12,7 @@ from .._model.address import Address
 from .._model.identity import equal_ids, is_name
 from .._model.replies import PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
-from .access import DEAD_MASTER, FORGET, FORGET_REPLACED, access_check
+from .access import DEAD_MASTER, FORGET, FORGET_REPLACED, NO_REPLY, STALLED_SENTINEL, access_check
 from .context import CheckContext
 from .result import OK, WARNING, Check, counted, critical, finding, joined, ok, refusal
 from .spec import CheckSpec, Required
@@ -82,10 +82,19 @@ def _enough_answer(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]
             "sentinels_missing",
             f"{answering} of the {known} known Sentinels answer, {wanted} are required; "
             + "; ".join(reason.detail for reason in reasons),
-            "Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let "
-            f"Sentinel forget it ({FORGET}) and remove it from sentinels, or set min_sentinels to accept that fewer answer.",
+            _remedy_for_missing(missing),
         )
     ]
+
+
+def _remedy_for_missing(missing: list[SentinelView]) -> str:
+    stalled = [view for view in missing if NO_REPLY in view.error]
+    if stalled == missing:
+        return f"{STALLED_SENTINEL} Set min_sentinels to accept that fewer answer."
+    return (f"{STALLED_SENTINEL} " if stalled else "") + (
+        "Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let "
+        f"Sentinel forget it ({FORGET}) and remove it from sentinels, or set min_sentinels to accept that fewer answer."
+    )
 
 
 def sentinels_wanted(snapshot: Snapshot, min_sentinels: int | None) -> int:

@@ -14,6 +14,7 @@ from typing import Callable, NamedTuple
 
 from .._model.address import Address
 from .._model.snapshot import Snapshot
+from .clocks import compare_clocks, early_expiry
 from .context import CheckContext, once_per_context
 from .difference import Difference, Pair, Weight, as_check, described
 from .eligibility import assess_replicas
@@ -84,12 +85,14 @@ class Comparison(NamedTuple):
         differences: The differences, the heaviest first.
         unread: For each check that could not compare: why not.
         made: Whether both nodes could be asked. If not, nothing is known.
+        early_expiry: Why it would delete keys too early as the master; empty if it would not.
     """
 
     address: Address
     differences: tuple[Difference, ...] = ()
     unread: tuple[tuple[str, str], ...] = ()
     made: bool = False
+    early_expiry: str = ""
 
     def at_least(self, weight: Weight) -> list[Difference]:
         return [it for it in self.differences if it.weight >= weight]
@@ -101,9 +104,9 @@ class Comparison(NamedTuple):
 
     @property
     def loss(self) -> str:
-        """Why it is known to lack data; empty if it is not."""
+        """Why a move to it is not lossless; empty if no reason is known."""
         lost = self.at_least(Weight.LOSS)
-        return f"{self.address} lacked data before the move: {described(lost)}" if lost else ""
+        return f"{self.address} lacked data before the move: {described(lost)}" if lost else self.early_expiry
 
     def obstacles(self, waivers: Collection[str] = (), accept_loss: bool = False) -> list[Check]:
         """The failed checks that keep it from being promoted. No waiver accepts a loss."""
@@ -135,12 +138,15 @@ def compare(snapshot: Snapshot, address: Address) -> Comparison:
     if not master.is_master or replica.is_master or snapshot.master_is_down:
         return Comparison(address)
     pair = Pair(master, replica, master.profile, replica.profile)
-    found = sorted((it for aspect in ASPECTS.values() for it in aspect.compare(pair)), key=lambda it: -it.weight)
+    comparisons = (*(aspect.compare for aspect in ASPECTS.values()), compare_clocks)
+    found = sorted((row for find in comparisons for row in find(pair)), key=lambda row: -row.weight)
     # A setting that two comparisons name stands once, with the greater weight.
     heaviest: dict[str, Difference] = {}
     for difference in found:
         heaviest.setdefault(difference.setting, difference)
-    return Comparison(address, tuple(heaviest.values()), tuple(_unread(pair)), made=True)
+    return Comparison(
+        address, tuple(heaviest.values()), tuple(_unread(pair)), made=True, early_expiry=early_expiry(pair)
+    )
 
 
 def _unread(pair: Pair) -> Iterable[tuple[str, str]]:

@@ -12,6 +12,7 @@ from collections.abc import Iterator
 
 from .._model.profile import keys_by_database
 from .._model.snapshot import NodeView
+from .._model.versions import skipped_commands
 from .difference import Difference, Pair, Weight, counter
 from .eligibility import skipped_writes
 
@@ -25,6 +26,7 @@ COPY_AGAIN = "force a full sync: stop it, remove its data files, start it as a r
 
 def compare_data(pair: Pair) -> Iterator[Difference]:
     """What the replica lacks of the master's data, and what it has of its own."""
+    yield from _version(pair)
     yield from list(_databases(pair)) or _keys(pair)
     yield from _scripts(pair)
 
@@ -33,6 +35,20 @@ def databases_beyond(master: NodeView, databases: str) -> dict[int, int]:
     """The number of keys in each database of a master that a server with this setting ``databases`` lacks."""
     in_use = keys_by_database(master.info)
     return {number: keys for number, keys in in_use.items() if databases.isdecimal() and number >= int(databases)}
+
+
+def _version(pair: Pair) -> Iterator[Difference]:
+    """Neither the number of keys nor the replica's count of errors need show what an older version has skipped."""
+    if skipped := skipped_commands(pair.replica, pair.master, pair.of_master.commands):
+        yield Difference(
+            DATA,
+            Weight.LOSS,
+            "version",
+            pair.master.program,
+            pair.replica.program,
+            f"it skips every {', '.join(skipped)} of this master, and these writes would be lost",
+            f"Upgrade {pair.replica.address} to the master's version, and {COPY_AGAIN}.",
+        )
 
 
 def _databases(pair: Pair) -> Iterator[Difference]:

@@ -13,6 +13,7 @@ import socket
 import ssl
 from collections.abc import Iterable
 
+from .._checks.access import NO_REPLY
 from .._model.address import Address
 from .._model.errors import AuthError, LinkError, ReplyError, TlsError
 from .options import Access
@@ -138,7 +139,9 @@ def _handshake_error(name: str, causes: Iterable[BaseException]) -> LinkError | 
 
 def _network_error(name: str, causes: Iterable[BaseException], sent: bool) -> LinkError | None:
     if any(isinstance(cause, (redis_errors.TimeoutError, socket.timeout)) for cause in causes):
-        return LinkError(name, "the reply timed out" if sent else "the connection timed out", sent)
+        # A login that gets no answer is part of connecting, but shows that the server has accepted the connection.
+        is_connected = sent or any("Timeout reading" in str(cause) for cause in causes)
+        return LinkError(name, NO_REPLY if is_connected else "the connection timed out", sent)
     for cause in causes:
         if isinstance(cause, socket.gaierror):
             return LinkError(name, f"the name cannot be resolved: {cause.strerror}", sent=False)

@@ -8,6 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
@@ -189,14 +190,20 @@ def ask_node(client: Client) -> NodeView:
         LinkError: The node cannot be asked.
         ReplyError: The node does not permit INFO or ROLE.
     """
+    asked_ms = round(1000 * time.monotonic())
     info_reply, role = client.query_many([("INFO",), ("ROLE",)], keep_errors=True)
+    answered_ms = round(1000 * time.monotonic())
     for reply in (info_reply, role):
         if isinstance(reply, ReplyError):
             raise reply
     info = parse_info(info_reply)
     if "sentinel_masters" in info:
         raise LinkError(str(client.address), IS_A_SENTINEL, sent=False)
-    return node_of(client.address, info, role)
+    node, time_us = node_of(client.address, info, role), info.get("server_time_usec", "")
+    if not time_us.isdecimal():
+        return node
+    time_ms = int(time_us[:20]) // 1000
+    return replace(node, clock_offset_ms=(time_ms - answered_ms, time_ms - asked_ms))
 
 
 def node_of(address: Address, info: Mapping[str, str], role: Any) -> NodeView:

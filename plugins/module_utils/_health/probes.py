@@ -8,7 +8,7 @@ Nothing here changes a role, a setting or a key. This module is private to the c
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from itertools import islice
 
@@ -79,7 +79,7 @@ def run_probes(
         pool: The clients.
         snapshot: What every server replied.
         clock: The clock.
-        moving_soon: Also check what matters before a move: the logins between nodes, their clocks, and the permissions of Sentinel's user.
+        moving_soon: Also check what matters before a move: the logins between nodes, and the permissions of Sentinel's user.
         promoted: The replica that a move would promote. Sentinel may choose one that cannot be asked from here.
     """
     reachable = [node for node in own_nodes(snapshot) if node.reachable]
@@ -110,7 +110,6 @@ def run_probes(
         coordination_refused=coordination_refused(pool, snapshot, addresses) if coordinates else {},
         full_sync_refused=full_sync_refused(pool, snapshot, addresses),
         logins=try_logins(pool, *possible_links(snapshot, promoted)),
-        clocks_ahead_ms=_clocks_ahead_ms(pool, snapshot, addresses),
         sentinel_refused={
             address: None if isinstance(answer, Exception) else answer for address, answer in refused.items()
         },
@@ -199,33 +198,6 @@ def _sentinel_refused(
     answers = {user: dry_run(pool, address, user, commands) for user in users}
     known = {user: refused for user, refused in answers.items() if refused is not None}
     return known if len(known) == len(answers) else None
-
-
-def _clocks_ahead_ms(pool: ConnectionPool, snapshot: Snapshot, nodes: Sequence[Address]) -> dict[Address, int | None]:
-    """By how much the clock of each replica is at least ahead of the master's. It is negative for a clock that is behind.
-
-    The master is asked before and after the replicas. A time between its two answers counts as equal, so a slow answer never looks like a wrong clock.
-    """
-    master = snapshot.node(snapshot.master_address)
-    if master is None or not master.reachable:
-        return {}
-    (first_ms,) = _clocks_ms(pool, [master.address]).values()
-    replicas = _clocks_ms(pool, [address for address in nodes if address != master.address])
-    (last_ms,) = _clocks_ms(pool, [master.address]).values()
-    if first_ms is None or last_ms is None:
-        return dict.fromkeys(replicas)
-    return {
-        address: None if at_ms is None else at_ms - min(max(at_ms, first_ms), last_ms)
-        for address, at_ms in replicas.items()
-    }
-
-
-def _clocks_ms(pool: ConnectionPool, nodes: Iterable[Address]) -> dict[Address, int | None]:
-    """The time of each node, in milliseconds since 1970. INFO has it from Redis 6.2 on. TIME would need one more permission."""
-    answers = pool.gather(
-        nodes, lambda address: parse_info(pool.node(address).query("INFO", "server")).get("server_time_usec")
-    )
-    return {address: int(it) // 1000 if isinstance(it, str) else None for address, it in answers.items()}
 
 
 def sample_replication(

@@ -17,7 +17,7 @@ from .._checks.takeover_modules import compare_modules
 from .._model.errors import failure
 from .._model.identity import holds_data
 from .._model.snapshot import NodeView, Snapshot
-from .._model.versions import can_copy
+from .._model.versions import can_copy, has_expiring_fields
 
 
 def is_member(snapshot: Snapshot, node: NodeView) -> bool:
@@ -34,10 +34,11 @@ def require_compatible(master: NodeView, node: NodeView, speaks_tls: bool) -> No
     """
     # An older release of the same product may load the data, and then silently skip commands that it does not know.
     if not can_copy(node, master) or (node.product == master.product and node.older_than(master)):
+        holding = " and has hash fields with a TTL" if has_expiring_fields(master) else ""
         raise failure(
             "replica_incompatible",
-            f"{node.address} runs {_program(node)}, which cannot replicate a master that runs {_program(master)}",
-            remedy=f"Run {_program(master)} or later on it. docs/compatibility.md says which version can replicate which.",
+            f"{node.address} runs {node.program}, which cannot replicate a master that runs {master.program}{holding}",
+            remedy=f"Run {master.program} or later on it. docs/compatibility.md says which version can replicate which.",
         )
     if beyond := databases_beyond(master, node.setting("databases")):
         raise failure(
@@ -60,7 +61,7 @@ def risks(master: NodeView, node: NodeView) -> list[str]:
     found = []
     if node.older_than(master):
         found.append(
-            f"{node.address} runs {_program(node)} and the master {_program(master)}: it skips commands that it does not know"
+            f"{node.address} runs {node.program} and the master {master.program}: it skips commands that it does not know"
         )
     ours, its = master.setting("databases"), node.setting("databases")
     if ours.isdecimal() and its.isdecimal() and int(its) < int(ours):
@@ -70,10 +71,6 @@ def risks(master: NodeView, node: NodeView) -> list[str]:
         if missing := joined(it.setting for it in differences if it.weight >= Weight.HARMFUL):
             found.append(f"{node.address} lacks the master's {missing}: it cannot load keys of such a module")
     return found
-
-
-def _program(node: NodeView) -> str:
-    return f"{node.product.capitalize()} {node.dotted_version}"
 
 
 def what_is_at_stake(snapshot: Snapshot, master: NodeView, node: NodeView) -> list[str]:

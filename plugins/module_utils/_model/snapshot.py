@@ -70,7 +70,8 @@ class NodeView:
 
     ``watchers`` counts the subscriptions of each Sentinel on this node, by the first eight digits of its run id. A Sentinel has one for each
     name under which it monitors the node. ``None`` means that the node does not report it. A node of another deployment is asked only for INFO and
-    ROLE; its other fields keep their defaults. ``profile`` is asked for only before a move.
+    ROLE; its other fields keep their defaults. ``profile`` is asked for only before a move. ``clock_offset_ms`` has the least and the
+    greatest amount by which its clock can be ahead of this process's monotonic one; ``None`` before Redis 6.2, whose INFO lacks the time.
     """
 
     address: Address
@@ -91,6 +92,7 @@ class NodeView:
     write_pause: bool = False
     watchers: Mapping[str, int] | None = None
     profile: Profile | None = None
+    clock_offset_ms: tuple[int, int] | None = field(default=None, compare=False)
 
     @property
     def reachable(self) -> bool:
@@ -143,6 +145,11 @@ class NodeView:
     @property
     def dotted_version(self) -> str:
         return ".".join(map(str, self.version))
+
+    @property
+    def program(self) -> str:
+        """Product and version, for example ``Redis 7.0.15``."""
+        return f"{self.product.capitalize()} {self.dotted_version}"
 
     def same_series(self, other: NodeView) -> bool:
         """Whether both run the same version, apart from the patch level. The patch level does not change what nodes send each other."""

@@ -3,12 +3,15 @@
 
 """Which version of Redis or Valkey can replicate which.
 
-``tests/integration/modules/test_versions.py`` compares ``can_copy`` with real servers. Pure. This module is private to the collection
-redis_ha.sentinel.
+``tests/integration/modules/test_versions.py`` compares ``can_copy`` and ``skipped_commands`` with real servers.
+
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
+import re
+from collections.abc import Collection, Mapping
 from typing import Protocol
 
 _RDB_VERSIONS = (((8, 8), 14), ((8, 6), 13), ((7, 4), 12), ((7, 2), 11), ((7, 0), 10), ((0, 0), 9))
@@ -19,7 +22,10 @@ _SHARED_RDB_VERSION = 11
 
 _VALKEY_WITH_OWN_FORMAT = (9, 0)
 _VALKEY_THAT_ADAPTS = (9, 1)
-"""From this version on, Valkey sends the shared format to a replica that cannot read its own."""
+"""From this version on, Valkey sends the shared format to a replica that cannot read its own, unless a hash field has a TTL."""
+
+_NEW_IN_6_2 = ("blmove", "copy", "geosearchstore", "lmove", "zdiffstore", "zrangestore")
+"""Writes that Redis 6.0 does not know, and that a master does not translate for its replicas."""
 
 
 class Server(Protocol):
@@ -33,14 +39,44 @@ class Server(Protocol):
     def version(self) -> tuple[int, int, int]:
         """Major, minor and patch version."""
 
+    @property
+    def info(self) -> Mapping[str, str]:
+        """Its parsed ``INFO``."""
+
 
 def can_copy(replica: Server, master: Server) -> bool:
     """Whether a replica can load the master's full synchronization. True if a version is not known."""
     if not (any(replica.version) and any(master.version)):
         return True
-    if _has_own_format(master) and master.version[:2] < _VALKEY_THAT_ADAPTS:
+    if _has_own_format(master) and (master.version[:2] < _VALKEY_THAT_ADAPTS or has_expiring_fields(master)):
         return _has_own_format(replica)
     return _rdb_version(replica) >= _rdb_version(master)
+
+
+def has_expiring_fields(server: Server) -> bool:
+    """Whether a Valkey holds a hash field with a TTL, which only its own format can express."""
+    return any(re.search("keys_with_volatile_items=[1-9]", value) for value in server.info.values())
+
+
+def skipped_commands(replica: Server, master: Server, in_use: Collection[str]) -> list[str]:
+    """The ordinary writes that the master replicates in a form that the replica does not know. The replica's offset advances all the same.
+
+    Args:
+        replica: The replica.
+        master: The master.
+        in_use: The commands that the master has run, in lower case. They do not show whether a ``SET`` had an expiry, so that always counts.
+    """
+    if not (any(replica.version) and is_older(replica, master)):
+        return []
+    found = []
+    if replica.version < (6, 2, 0):
+        found += ["SET with an expiry"] if master.version >= (7, 0, 0) else []
+        found += [name.upper() for name in _NEW_IN_6_2 if name in in_use]
+    sends_hsetex = master.product == "redis" and master.version >= (8, 2, 0)
+    knows_hsetex = replica.version >= ((8, 0, 0) if replica.product == "redis" else (9, 0, 0))
+    if sends_hsetex and not knows_hsetex and "hincrbyfloat" in in_use:
+        found.append("HINCRBYFLOAT")
+    return found
 
 
 def is_older(node: Server, other: Server) -> bool:

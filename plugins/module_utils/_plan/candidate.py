@@ -8,7 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -22,8 +22,9 @@ from .._checks.result import Check, critical, refusal, refuse
 from .._checks.takeover import Comparison, compare
 from .._model.address import Address
 from .._model.identity import known_replicas
+from .._model.notes import warning
 from .._model.request import Request
-from .._model.snapshot import SentinelView, Snapshot
+from .._model.snapshot import SentinelView, Snapshot, runs_older_version
 from .._model.strategy import PromotedBy, Promoter
 from .leader import eligible_leaders
 from .plan import PriorityOverride
@@ -121,7 +122,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
         notes=(
             *preference_notes(snapshot, request, target.address, eligibility, compared),
             *preference,
-            *_warning_of(snapshot, target.address),
+            *_risks_to_data(snapshot, old_master, compared[target.address]),
             *_notes_on(compared[target.address]),
         ),
         # The priority of a hidden replica cannot be raised, so it has to be waited for.
@@ -139,9 +140,17 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
     return move
 
 
-def _warning_of(snapshot: Snapshot, target: Address) -> tuple[str, ...]:
-    skipped = skipped_writes(snapshot.node(target))
-    return (f"{target} may lack writes: {skipped}",) if skipped else ()
+def _risks_to_data(snapshot: Snapshot, old_master: Address, target: Comparison) -> Iterator[str]:
+    """A note for each reason why the move will not be lossless."""
+    replica, master = snapshot.node(target.address), snapshot.node(old_master)
+    if replica and master and runs_older_version(snapshot, target.address, old_master):
+        yield warning(
+            f"{target.address} may lack writes: it runs {replica.program}, and skips what it does not know of {master.program}"
+        )
+    if target.early_expiry:
+        yield warning(target.early_expiry)
+    if skipped := skipped_writes(replica):
+        yield f"{target.address} may lack writes: {skipped}"
 
 
 def _notes_on(target: Comparison) -> list[str]:

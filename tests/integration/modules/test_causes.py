@@ -228,3 +228,16 @@ def test_renamed_commands(server: str) -> None:
         moved = module("failover", deployment, renamed_commands=renamed, strategy="fenced")
         assert (moved["outcome"], moved["lossless"]) == ("switched", True), str(moved)
         assert "ADMIN" not in str(health) + str(moved), "who renames a command often does so to hide it"
+
+
+@pytest.mark.parametrize("password", [None, "s3cret-of-sentinel"])
+def test_a_sentinel_that_accepts_and_is_silent_is_not_told_to_start(password: str | None) -> None:
+    login = {"sentinel_config": [f"requirepass {password}"], "sentinel_auth": (None, password)} if password else {}
+    with Deployment(replicas=0, sentinels=1, **login) as deployment:
+        deployment.sentinels[0].pause()
+        options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "sentinel_password": password}
+        for module in ("failover", "topology_info"):
+            result = run_module(module, connect_timeout=0.5, **options)
+            assert result["error"] == "sentinel_unreachable", result
+            assert "DNS" in result["remedy"]
+            assert "Start" not in result["remedy"]

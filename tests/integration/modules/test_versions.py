@@ -11,12 +11,12 @@ from contextlib import suppress
 import pytest
 import redis
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.versions import can_copy
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.versions import can_copy, skipped_commands
 
 from lab import Deployment
 from lab.modules import run_module
 from lab.process import Process
-from lab.servers import MAIN_SPECS, known_specs, specs_to_test
+from lab.servers import MAIN_SPECS, find_server, known_specs, specs_to_test
 from lab.spares import Spares
 
 SPECS = specs_to_test(*MAIN_SPECS)
@@ -49,6 +49,94 @@ def test_which_version_can_copy_a_master(server: str) -> None:
         replicas = [spares.node(server=it, lines=[f"replicaof {master.host} {master.port}"]) for it in others]
         seen = {it.server.name: has_copied(deployment, it) for it in replicas}
         assert seen == {it.server.name: can_copy(view(it), view(master)) for it in replicas}
+
+
+def wait_linked(deployment: Deployment, replicas: list[Process]) -> None:
+    deployment.wait_for(lambda: all(node.command("ROLE")[3] == "connected" for node in replicas), 60, "the links")
+
+
+WRITES = {
+    "SET with an expiry": "SET {key} v EX 900",
+    "SET": "SET {key} v",
+    "INCRBYFLOAT": "INCRBYFLOAT {key} 1.5",
+    "HINCRBYFLOAT": "HINCRBYFLOAT {key} f 1.5",
+    "XADD": "XADD {key} MAXLEN ~ 10 * f v",
+    "BRPOPLPUSH": "BRPOPLPUSH list {key} 1",
+    "BLMOVE": "BLMOVE list {key} LEFT LEFT 1",
+    "LMOVE": "LMOVE list {key} LEFT LEFT",
+    "COPY": "COPY list {key}",
+    "GEOSEARCHSTORE": "GEOSEARCHSTORE {key} places FROMLONLAT 1 1 BYRADIUS 1 km",
+    "ZDIFFSTORE": "ZDIFFSTORE {key} 1 places",
+    "ZRANGESTORE": "ZRANGESTORE {key} places 0 -1",
+}
+"""Writes that each make the key of their name."""
+
+
+@pytest.mark.parametrize("server", specs_to_test(*known_specs()))
+def test_which_version_skips_which_write(server: str) -> None:
+    with (
+        Deployment("redis-6.0", replicas=0, sentinels=0, node_config=["repl-ping-replica-period 3600"]) as deployment,
+        Spares(deployment) as spares,
+    ):
+        # As in an upgrade, all have copied an old master. So the new one sends them only its commands.
+        follow = [f"replicaof {deployment.master().host} {deployment.master().port}"]
+        specs = dict.fromkeys((server, *MAIN_SPECS, *SPECS))
+        master, *replicas = nodes = [spares.node(server=spec, lines=follow) for spec in specs]
+        wait_linked(deployment, nodes)
+        deployment.master().kill()
+        master.command("REPLICAOF", "NO", "ONE")
+        for replica in replicas:
+            replica.command("REPLICAOF", master.host, master.port)
+        wait_linked(deployment, replicas)
+        master.command("RPUSH", "list", *"abcde")
+        master.command("GEOADD", "places", 1, 1, "here")
+        for name, write in WRITES.items():
+            with suppress(redis.ResponseError):
+                master.command(*(word.format(key=name) for word in write.split()))
+        master.command("SET", "end", 1)
+        deployment.wait_for(lambda: all(node.command("EXISTS", "end") for node in replicas), 30, "the last write")
+        written = set(master.command("KEYS", "*"))
+        for replica in replicas:
+            expected = skipped_commands(view(replica), view(master), [name.lower() for name in written])
+            assert written - set(replica.command("KEYS", "*")) == set(expected), replica.server.name
+
+
+@pytest.mark.exhaustive
+def test_a_move_to_a_version_that_skips_writes_is_refused_until_the_remedy_is_followed() -> None:
+    newer = find_server("redis-7.0")
+    with Deployment("redis-6.0", sentinel_server=newer, replicas=1, sentinels=1, down_after_ms=20000) as deployment:
+        deployment.ask_every_second()
+        old, upgraded = deployment.nodes()
+        options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+        old.command("SET", "session", "before")
+        upgraded.restart(newer)
+        deployment.wait_ready(60)
+        # A ping between the catch-up and the demotion would force a full sync, which the old version cannot read.
+        old.command("CONFIG", "SET", "repl-ping-replica-period", 3600)
+        assert run_module("failover", **options)["lossless"]
+        deployment.wait_ready(60)
+        upgraded.command("SET", "session", "after", "EX", 900)
+        refused = run_module("failover", target=old.address, waivers=["takeover_data"], **options)
+        assert (refused["error"], refused["changed"], old.command("GET", "session")) == (
+            "takeover_data",
+            False,
+            "before",
+        )
+        assert view(old).program in run_module("failover", accept_loss=True, check_mode=True, **options)["msg"]
+        old.restart(newer)
+        old.come_back_empty()
+        deployment.wait_ready(60)
+        assert run_module("failover", target=old.address, **options)["lossless"]
+        assert old.command("GET", "session") == "after"
+
+
+@pytest.mark.exhaustive
+def test_redis_is_not_attached_to_a_valkey_that_has_hash_fields_with_a_ttl() -> None:
+    with Deployment("valkey-9.1", replicas=0, sentinels=1) as deployment, Spares(deployment) as spares:
+        deployment.master().command("HSETEX", "key", "EX", 900, "FIELDS", 1, "field", "value")
+        options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+        result = run_module("replica", address=spares.node(server="redis-8.2").address, **options)
+        assert (result["error"], result["changed"]) == ("replica_incompatible", False), result
 
 
 def test_redis_beside_valkey_at_their_defaults_differ_in_no_setting() -> None:

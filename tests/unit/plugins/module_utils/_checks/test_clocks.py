@@ -6,21 +6,47 @@
 from __future__ import annotations
 
 import pytest
-from unit.builders import R, S
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
+from unit.builders import R, S, master_node, replica_node
 from unit.situations import Case, before
+
+Offset = tuple[int, int] | None
+
+
+def with_clocks(first: Offset, second: Offset, master: Offset = (0, 0)) -> list[NodeView]:
+    return [
+        master_node(clock_offset_ms=master),
+        replica_node(R, clock_offset_ms=first),
+        replica_node(S, clock_offset_ms=second),
+    ]
+
 
 CASES = [
     Case(
+        "slow replicas",
+        "clocks",
+        before(nodes=with_clocks((0, 2500), (-2500, 0))),
+        "ok",
+        ("every reachable replica's clock matches the master's",),
+    ),
+    Case(
+        "a slow master",
+        "clocks",
+        before(nodes=with_clocks((0, 0), (0, 0), (-2500, 0))),
+        "ok",
+        ("every reachable replica's clock matches the master's",),
+    ),
+    Case(
         "clocks nearly agree",
         "clocks",
-        before(clocks_ahead_ms={R: 999, S: -999}),
+        before(nodes=with_clocks((999, 999), (-999, -999))),
         "ok",
         ("every reachable replica's clock matches the master's",),
     ),
     Case(
         "clocks differ",
         "clocks",
-        before(clocks_ahead_ms={R: 90_000, S: -1000}),
+        before(nodes=with_clocks((90_000, 90_020), (-1020, -1000))),
         "warning",
         (
             "the clock of 10.0.0.2:6379 is 90.0 s ahead of the master's: if it is promoted, keys expire that much too early",
@@ -30,7 +56,7 @@ CASES = [
     Case(
         "a clock cannot be read",
         "clocks",
-        before(clocks_ahead_ms={R: 0, S: None}),
+        before(nodes=with_clocks((0, 0), None)),
         "ok",
         ("not known: the time of 10.0.0.3:6379 cannot be compared with the master's",),
     ),

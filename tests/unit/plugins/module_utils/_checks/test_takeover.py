@@ -19,6 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.profile import profile_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError, ReplyError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import warnings_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
@@ -489,3 +490,34 @@ def test_the_default_backlogs_of_redis_and_valkey_are_no_difference() -> None:
     valkey = {"product": "valkey", "version": (8, 1, 1)}
     assert weights(small, {**large, **valkey}) == weights({**large, **valkey}, small) == []
     assert weights(small, large) == weights(large, {**small, **valkey}) == [SLIGHT]
+
+
+@pytest.mark.parametrize(
+    ("ahead_ms", "expires", "loses"), [(600_000, 5, True), (600_000, 0, False), (-600_000, 5, False)]
+)
+def test_a_replica_with_a_wrong_clock_is_passed_over(ahead_ms: int, expires: int, loses: bool) -> None:
+    on_time: Node = {"clock_offset_ms": (0, 1), "info": {"db0": f"keys=5,expires={expires},avg_ttl=0"}}
+    seen = deployment(on_time, {**on_time, "clock_offset_ms": (ahead_ms, ahead_ms + 1)}, on_time)
+    chosen, named = decide(seen, Request(NAME)), decide(seen, Request(NAME, target=R))
+    assert (chosen.new_master, chosen.known_loss(S), warnings_of(chosen.as_result())) == (S, "", [])
+    assert (named.new_master, bool(named.known_loss(R)), bool(warnings_of(named.as_result()))) == (R, loses, loses)
+
+
+@pytest.mark.parametrize(
+    ("master", "replica", "ran", "loses"),
+    [
+        ((7, 0, 15), (6, 0, 16), [], True),
+        ((7, 0, 15), (6, 2, 6), ["set", "lmove", "hincrbyfloat"], False),
+        ((6, 2, 6), (6, 0, 16), ["set"], False),
+        ((6, 2, 6), (6, 0, 16), ["lmove"], True),
+        ((8, 2, 3), (7, 4, 7), ["set"], False),
+        ((8, 2, 3), (7, 4, 7), ["hincrbyfloat"], True),
+        ((8, 2, 3), (8, 0, 2), ["hincrbyfloat"], False),
+    ],
+)
+def test_an_older_version_gets_a_warning_and_is_a_loss_if_it_skips_writes(
+    master: tuple[int, ...], replica: tuple[int, ...], ran: list[str], loses: bool
+) -> None:
+    seen = deployment({"version": master, "ran": ran}, {"version": replica})
+    assert bool(compare(seen, R).obstacles(waivers=["takeover_data"])) == loses
+    assert len(warnings_of(decide(seen, Request(NAME, accept_loss=loses)).as_result())) == 1

@@ -69,10 +69,6 @@ class NodeScript:
     settings: dict[str, str] = field(default_factory=dict)
     rewrite: Any = "OK"
     began_s: float = 50.0
-    ahead_s: float | None = 0.0
-    """By how much its clock is ahead. With ``None`` it does not tell the time, as Redis 6.0."""
-    slow_s: float = 0.0
-    """How long it takes until it reads its clock."""
 
     def __call__(self, command: Sequence[object]) -> Any:
         words = [str(word) for word in command]
@@ -80,7 +76,6 @@ class NodeScript:
             "PING": lambda _words: "PONG",
             "CLIENT LIST": lambda _words: self.clients,
             "INFO replication": lambda _words: self._replication(),
-            "INFO server": lambda _words: self._time(),
             "PFCOUNT": lambda _words: self._count(),
             "ACL DRYRUN": self._dry_run,
             "CONFIG GET": lambda words: [words[2], self.settings[words[2]]] if words[2] in self.settings else [],
@@ -101,10 +96,6 @@ class NodeScript:
             f"role:slave\r\nmaster_host:{OM.host}\r\nmaster_port:{OM.port}\r\nmaster_link_status:{self.link}\r\n"
             f"master_repl_offset:{offset}\r\nslave_repl_offset:{offset}"
         )
-
-    def _time(self) -> str:
-        self.clock.sleep(self.slow_s)
-        return "" if self.ahead_s is None else f"server_time_usec:{round((self.clock.at_s + self.ahead_s) * 1e6)}"
 
     def _count(self) -> Any:
         if isinstance(self.held, Exception) and not isinstance(self.held, ReplyError):
@@ -452,25 +443,3 @@ def test_each_node_saves_its_file_and_says_why_not(pool: ProbedFleet) -> None:
     pool.nodes[R].rewrite = ReplyError(str(R), "ERR", "The server is running without a config file")
     assert save_role(pool, [OM, R]) == {OM: "", R: "ERR The server is running without a config file"}
     assert pool.asked(S) == 0
-
-
-# ---- clocks ----------------------------------------------------------------------------------------------------------
-
-
-def test_clocks_are_compared_with_that_of_the_master(pool: ProbedFleet) -> None:
-    pool.nodes[OM].ahead_s, pool.nodes[R].ahead_s = 2.0, 92.0
-    assert evidence(pool).clocks_ahead_ms == {R: 90_000, S: -2000}
-
-
-@pytest.mark.parametrize("slow", [OM, R], ids=["master", "replica"])
-def test_a_slow_answer_is_no_wrong_clock(pool: ProbedFleet, slow: Address) -> None:
-    pool.nodes[slow].slow_s = 2.5
-    assert evidence(pool).clocks_ahead_ms == {R: 0, S: 0}
-
-
-@pytest.mark.parametrize(
-    ("silent", "found"), [(OM, {R: None, S: None}), (R, {R: None, S: 0})], ids=["master", "replica"]
-)
-def test_a_clock_that_is_not_told_is_not_known(pool: ProbedFleet, silent: Address, found: object) -> None:
-    pool.nodes[silent].ahead_s = None
-    assert evidence(pool).clocks_ahead_ms == found

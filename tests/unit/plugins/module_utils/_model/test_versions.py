@@ -47,3 +47,10 @@ def test_valkey_9_is_newer_than_every_redis(valkey: str) -> None:
 
 def test_valkey_8_is_of_the_series_of_redis_7_2_alone() -> None:
     assert [it for it in COPIED if node(it).same_series(node("valkey-8.1"))] == ["redis-7.2", "valkey-8.1"]
+
+
+@pytest.mark.parametrize(("hashes", "like"), [(0, "valkey-9.1"), (10, "valkey-9.0")])
+def test_only_valkey_9_copies_hash_fields_with_a_ttl(hashes: int, like: str) -> None:
+    info = {"db3": f"keys=10,expires=0,avg_ttl=0,keys_with_volatile_items={hashes}"}
+    master = NodeView(R, product="valkey", version=(9, 1, 2), info=info)
+    assert "".join("x" if can_copy(node(spec), master) else "." for spec in COPIED) == COPIED[like]

@@ -522,9 +522,10 @@ def test_a_move_to_an_older_version_is_not_called_lossless_and_has_no_way_back_f
     """Redis 7.0 sends `SET ... PXAT` to its replicas. Redis 6.0 does not know it, skips it, and counts it all the same."""
     world = World()
     world.nodes[R].modern = False
-    there = run(world, target=R)
+    assert run(world, target=R)["error"] == "takeover_data"
+    there = run(world, target=R, accept_loss=True)
     assert (there["outcome"], there["lossless"]) == ("switched", False)
-    assert "runs an older version than" in there["lossless_reason"]
+    assert "6.0.16" in there["lossless_reason"]
     world.advance(60)
     back = run(world, target=OM)
     assert (back["outcome"], back["lossless"], back["way_back"]) == ("switched", True, None)
