@@ -37,16 +37,20 @@ from lab.modules import run_in_subprocess
 
 _READY_S = 90.0
 _AFTER_A_JOB_S = 0.3
-_OF_THE_MOVE = ("outcome", "msg", "promotion", "write_gap_ms", "notes", "timeline")
+_START_OF_THE_MODULE_S = 0.5
+"""The applications work for about this long before the module moves, so the control waits, too."""
+_OF_THE_MOVE = ("outcome", "msg", "promotion", "write_gap_ms", "notes", "clients", "timeline")
+CONTROL = "sentinel"
+"""The baseline that is no commit: the master is moved by a bare `SENTINEL FAILOVER`."""
 _interrupted = threading.Event()
 
 
 @dataclass(frozen=True)
 class Code:
-    """A version of the collection, and the further options that its module gets."""
+    """A version of the collection, and the further options that its module gets. Without `collections`, Sentinel alone moves the master."""
 
     name: str
-    collections: Path
+    collections: Path | None
     options: Mapping[str, Any]
     is_baseline: bool = False
 
@@ -85,7 +89,9 @@ def _measure_all(options: argparse.Namespace) -> list[Line]:
     with ExitStack() as stack:
         collections, name = stack.enter_context(collections_folder(options.commit))
         codes = [Code(name, collections, dict(options.option))]
-        if options.baseline:
+        if options.baseline == CONTROL:
+            codes.append(Code("SENTINEL FAILOVER", None, {}, is_baseline=True))
+        elif options.baseline:
             collections, name = stack.enter_context(collections_folder(options.baseline))
             codes.append(Code(name, collections, {}, is_baseline=True))
         out = stack.enter_context(options.out.open("w"))
@@ -157,7 +163,11 @@ def _move(deployment: Deployment, applications: Sequence[Application], code: Cod
     for application in applications:
         application.go()
     asked = {"sentinels": deployment.sentinel_addresses, "master_name": MASTER, **code.options}
-    result = run_in_subprocess("failover", collections=code.collections, **asked)
+    result = (
+        run_in_subprocess("failover", collections=code.collections, **asked)
+        if code.collections
+        else _sentinel_failover(deployment)
+    )
     if result.get("outcome") != SWITCHED and not result.get("changed"):
         raise LabError(f"{code.name} did not move the master: {result.get('msg')}")
     ended_s = time.time()
@@ -167,6 +177,15 @@ def _move(deployment: Deployment, applications: Sequence[Application], code: Cod
         if found:
             application.restart(list(found))
     return _Move(code, began_s, {key: result.get(key) for key in _OF_THE_MOVE}, troubles)
+
+
+def _sentinel_failover(deployment: Deployment) -> dict[str, Any]:
+    """Send `SENTINEL FAILOVER`, and wait until Sentinel has made the old master a replica, some ten seconds later."""
+    old_master = deployment.master()
+    time.sleep(_START_OF_THE_MODULE_S)
+    deployment.sentinels[0].command("SENTINEL", "FAILOVER", MASTER)
+    deployment.wait_for(lambda: deployment.master() is not old_master, _READY_S, "the demotion of the old master")
+    return {"outcome": SWITCHED}
 
 
 def _lines(application: Application, index: int, moves: Sequence[_Move], patience_s: float) -> Iterator[Line]:
@@ -237,7 +256,11 @@ def _parser() -> argparse.ArgumentParser:
     add("--servers", type=lambda text: text.split(","), default=["redis-8.2"], metavar="NAME,...", help="(redis-8.2)")
     add("--moves", type=_count, default=3, help="with each version of the collection (%(default)s)")
     add("--commit", help="measure the plugins of this commit (the working tree)")
-    add("--baseline", metavar="COMMIT", help="compare with this commit, in alternating moves")
+    add(
+        "--baseline",
+        metavar="COMMIT",
+        help=f"compare with this commit, in alternating moves; `{CONTROL}` for SENTINEL FAILOVER",
+    )
     add(
         "--option",
         type=_option,

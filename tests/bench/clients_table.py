@@ -37,6 +37,7 @@ _COLUMNS: Mapping[str, Callable[[Sequence[Line]], float]] = {
     "lost": _total("lost"),
     "doubled": _total("doubled"),
     "split": _total("split"),
+    "stops": lambda lines: sum(bool(line["stops"]) for line in lines),
     "exits": _troubles(EXIT),
     "hangs": _troubles(HANG),
     "longest ms": lambda lines: round(max(line["longest_ms"] for line in lines)),
@@ -91,7 +92,7 @@ def _about_the_moves(lines: Sequence[Line]) -> Iterator[str]:
 
 def _texts(lines: Sequence[Line]) -> Iterator[str]:
     for (library, work, code), own in _grouped(lines, "library", "work", "code").items():
-        texts = [text for line in own for text in line["errors"]]
+        texts = [text for line in own for text in (*line["errors"], *line["stops"])]
         ends = [it["trouble"] for it in own if it["trouble"]]
         texts += [f"{it['kind']}: {_last_error(it['said'])}" for it in ends]
         # Ports and the numbers of calls would make each text unique.

@@ -15,9 +15,13 @@ A lane calls at multiples of PAUSE_MS on the wall clock, while GO_FILE exists. I
     pipeline      RPUSH KEY N.0, RPUSH KEY N.1 and so on, WRITES in all, in one pipeline
     transaction   the same between MULTI and EXEC
     pop           BLPOP KEY 2; it does not wait for GO_FILE, and pauses only after an error
+    append        XADD KEY-stream * element N.0
+    listen        like pop, but from a listener of a consumer group of that stream
+    lock          holds a lock for PAUSE_MS, which all such lanes share
     enqueue       adds a job with the argument N.0 to the queue KEY; the job takes WRITES milliseconds
 
 Each call prints a line with tabs between KEY, N, its start and its end in milliseconds since 1970, and `ok`, `error` and its text, or `got` and the
 element. A pop that fails prints KEY! for KEY. A job prints such a line with `got`.
+`stopped` and a text say that a listener or a lock would not have gone on by itself, and that the program has reset it.
 The variable LAB_SETTINGS has the settings that differ from the library's defaults, as JSON.
 """

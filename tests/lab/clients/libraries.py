@@ -15,7 +15,7 @@ from lab.haproxy import AS_ADVISED, AS_IN_CHARTS
 OF_A_CLIENT = ("single", "pool", "pipeline", "transaction", "blocking")
 OF_A_QUEUE = ("idle", "light", "busy")
 """While the master moves, the worker gets no job, five jobs a second, or more than it can do."""
-USUAL_WORKS = (*OF_A_CLIENT, *OF_A_QUEUE)
+USUAL_WORKS = (*OF_A_CLIENT, *OF_A_QUEUE, "stream", "lock")
 WORKS = (*USUAL_WORKS, "unawaited")
 """The last one keeps a processor busy, so it is done only when it is asked for."""
 _OF_AN_EVENT_LOOP = (*OF_A_CLIENT, "unawaited")
@@ -58,8 +58,17 @@ AT_THEIR_DEFAULTS = (
     Library("node-redis", "node", "redis", "redis", _OF_AN_EVENT_LOOP),
     Library("lettuce", "java", "lettuce", "lettuce-core", _OF_AN_EVENT_LOOP),
     Library("spring-data-redis", "java", "spring", "spring-data-redis"),
+    Library("spring-boot", "spring", "spring-boot", "spring-boot", ("single", "stream")),
+    Library(
+        "spring-boot-replicas",
+        "spring",
+        "spring-boot",
+        "spring-boot",
+        ("single",),
+        settings={"spring.data.redis.lettuce.read-from": "replica-preferred"},
+    ),
     Library("jedis", "java", "jedis", "jedis", pooled=True),
-    Library("redisson", "java", "redisson", "redisson", pooled=True),
+    Library("redisson", "java", "redisson", "redisson", (*OF_A_CLIENT, "lock"), pooled=True),
     Library("go-redis", "go", "go-redis", "github.com/redis/go-redis/v9", pooled=True),
     Library("redis-rb", "ruby", "redis", "ruby-redis"),
     Library("redis-rb-4", "ruby-older", "redis", "ruby-redis"),
@@ -73,6 +82,7 @@ AT_THEIR_DEFAULTS = (
     # RQ starts a process for each job.
     Library("rq", "python", "rq", "rq", OF_A_QUEUE, job_ms=50),
     Library("rq-2.6", "python-older", "rq", "rq", OF_A_QUEUE, job_ms=50),
+    Library("arq", "arq", "arq", "arq", OF_A_QUEUE, job_ms=100),
     Library("bullmq", "node", "bullmq", "bullmq", OF_A_QUEUE),
     Library("sidekiq", "ruby", "sidekiq", "ruby-sidekiq", OF_A_QUEUE),
 )
@@ -89,6 +99,7 @@ AS_THE_MANUAL_ADVISES = (
     _with("celery-5.5", "channel-retry", broker_channel_error_retry=True),
     _with("ioredis", "reconnectOnError", reconnect_on_readonly=True),
     _with("iovalkey", "reconnectOnError", reconnect_on_readonly=True),
+    _with("spring-boot", "cancelOnError", keep_listening=True),
     _with("redis.pm", "new-client", new_client=True),
     _with("redis-py-haproxy", "shutdown-sessions", proxy=AS_ADVISED),
 )

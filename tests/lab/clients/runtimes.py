@@ -63,7 +63,11 @@ def _python(requirements: Sequence[str], folder: Path) -> Runtime:
         (python, str(SOURCES / "python" / "application.py")),
         dict(name.split("-", 1) for name in installed),
         {"PYTHONPATH": str(SOURCES / "python")},
-        {"celery": (python, *celery), "rq": (python, "-m", "rq.cli", "worker", "--config", "rq_settings")},
+        {
+            "celery": (python, *celery),
+            "rq": (python, "-m", "rq.cli", "worker", "--config", "rq_settings"),
+            "arq": (python, "-m", "arq_app"),
+        },
     )
 
 
@@ -88,16 +92,17 @@ def _node(folder: Path) -> Runtime:
 
 
 def _java(folder: Path) -> Runtime:
-    pom, source = SOURCES / "java" / "pom.xml", SOURCES / "java" / "Application.java"
+    pom = SOURCES / folder.name / "pom.xml"
+    sources = [pom.with_name("Application.java"), SOURCES / "java" / "Client.java", SOURCES / "java" / "Lanes.java"]
     tools = _tools("maven", "mvn", "javac")
 
     def install() -> None:
         maven = ["mvn", "--batch-mode", "--quiet", f"-Dmaven.repo.local={_CACHE / 'maven-repository'}"]
         shutil.copy(pom, folder)
         _run([*maven, "dependency:copy-dependencies", "-DoutputDirectory=jars"], folder, tools)
-        _run(["javac", "-proc:none", "-cp", "jars/*", "-d", ".", str(source)], folder, tools)
+        _run(["javac", "-proc:none", "-cp", "jars/*", "-d", ".", *map(str, sources)], folder, tools)
 
-    _make(folder, pom.read_text() + source.read_text(), install)
+    _make(folder, "".join(path.read_text() for path in (pom, *sources)), install)
     jars = (re.fullmatch(r"(.+?)-(\d[\d.]*\d).*", path.stem) for path in folder.glob("jars/*.jar"))
     # The optimising compiler would take the processor from the servers.
     frugal = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m")
@@ -149,8 +154,10 @@ def _perl(folder: Path) -> Runtime:
 RUNTIMES: Mapping[str, Callable[[Path], Runtime]] = {
     "python": partial(_python, ("redis==8.1.0", "valkey==6.2.0", "coredis==6.9.0", "celery==5.7.0", "rq==2.12.0")),
     "python-older": partial(_python, ("redis==5.2.1", "celery==5.5.3", "kombu==5.5.4", "rq==2.6.0")),
+    "arq": partial(_python, ("arq==0.28.0", "redis==5.3.1")),
     "node": _node,
     "java": _java,
+    "spring": _java,
     "go": _go,
     "ruby": partial(_ruby, "trixie", "ruby ruby-redis ruby-sidekiq"),
     "ruby-older": partial(_ruby, "bookworm", "ruby ruby-redis"),

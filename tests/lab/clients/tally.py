@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 
 from lab.clients.works import Lane, Work
 
-OK, ERROR, GOT = "ok", "error", "got"
+OK, ERROR, GOT, STOPPED = "ok", "error", "got", "stopped"
 _OUTSIDE_A_TRANSACTION = "without MULTI"
 """The server says this to an EXEC whose MULTI went over another connection. The writes between the two were then applied one by one."""
 
@@ -45,6 +45,7 @@ class Tally:
     Attributes:
         connections: Among how many callers the errors are shared.
         errors: The texts of the errors that reached the application.
+        stops: Why a listener or a lock would not have gone on by itself.
         lost: Acknowledged calls of which a write is missing. For a queue: accepted jobs that have not run.
         doubled: Calls of which a write was applied twice, or jobs that ran twice.
         split: Transactions that were applied in part, or not as one.
@@ -54,6 +55,7 @@ class Tally:
     connections: int = 1
     acknowledged: int = 0
     errors: list[str] = field(default_factory=list)
+    stops: list[str] = field(default_factory=list)
     lost: int = 0
     doubled: int = 0
     split: int = 0
@@ -84,9 +86,16 @@ def tally(
                 if call.status == ERROR and not work.reader:
                     tallies[move - 1].errors.append(call.text)
     for call in calls:
-        if work.reader and call.key == failures_key(work.reader) and (move := bisect_right(moves_ms, call.ended_ms)):
-            tallies[move - 1].errors.append(call.text)
+        if move := bisect_right(moves_ms, call.ended_ms):
+            _count_failure(tallies[move - 1], work, call)
     return tallies
+
+
+def _count_failure(into: Tally, work: Work, call: Call) -> None:
+    if call.status == STOPPED:
+        into.stops.append(call.text)
+    elif work.reader and call.key == failures_key(work.reader):
+        into.errors.append(call.text)
 
 
 def failures_key(reader: Lane) -> str:
@@ -97,7 +106,7 @@ def failures_key(reader: Lane) -> str:
 def _count(into: Tally, lane: Lane, call: Call, applied: Mapping[str, int]) -> None:
     times = [applied[f"{call.number}.{part}"] for part in range(1 if lane.call == "enqueue" else lane.writes)]
     into.acknowledged += call.status == OK
-    into.lost += call.status == OK and min(times) == 0
-    into.doubled += max(times) > 1
+    into.lost += call.status == OK and 0 in times
+    into.doubled += max(times, default=0) > 1
     if lane.call == "transaction":
         into.split += min(times) != max(times) or (_OUTSIDE_A_TRANSACTION in call.text and max(times) > 0)

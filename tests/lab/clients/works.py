@@ -11,6 +11,7 @@ from lab.clients.libraries import Library
 
 POOL_SIZE = 8
 _POOL_MS, _MESSAGE_MS, _TURN_MS = 250, 200, 10
+_STREAM_MS, _LOCK_MS = 50, 20
 _WRITES_OF_A_TRANSACTION = 3
 
 
@@ -76,10 +77,15 @@ def work_of(library: Library, name: str, pace: Pace) -> Work:
     if name == "pool":
         clients = [name if library.pooled else f"{name}{number}" for number in range(POOL_SIZE)]
         return Work(name, tuple(Lane("single", _POOL_MS, 1, it, f"{key}{n}") for n, it in enumerate(clients)))
-    if name == "blocking":
-        return Work(name, (Lane("single", _MESSAGE_MS, 1, "sender", key),), Lane("pop", 10, 0, name, key))
-    if name == "unawaited":
-        return Work(name, (Lane(name, _TURN_MS, 1, name, key),))
+    fixed = (
+        Work("blocking", (Lane("single", _MESSAGE_MS, 1, "sender", key),), Lane("pop", 10, 0, name, key)),
+        Work("stream", (Lane("append", _STREAM_MS, 1, "sender", key),), Lane("listen", 10, 0, name, key)),
+        Work("lock", tuple(Lane("lock", _LOCK_MS, 0, name, f"{key}{number}") for number in range(2))),
+        Work("unawaited", (Lane("unawaited", _TURN_MS, 1, name, key),)),
+    )
+    for work in fixed:
+        if work.name == name:
+            return work
     if name in ("idle", "light"):
         return Work(name, (Lane("enqueue", _MESSAGE_MS, 0, name, key),), queue=key)
     if name == "busy":

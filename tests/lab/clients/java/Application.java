@@ -5,17 +5,12 @@ import io.lettuce.core.LettuceFutures;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisURI;
-import java.io.File;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.redisson.Redisson;
 import org.redisson.api.BatchOptions;
 import org.redisson.client.codec.StringCodec;
@@ -32,22 +27,6 @@ import redis.clients.jedis.Response;
 /** The application for the libraries of Java. lab.clients describes its arguments and its output. */
 public class Application {
   static final int POP_S = 2;
-  static final int REST_MS = 50;
-
-  interface Client {
-    void single(String key, String element) throws Exception;
-
-    void pipeline(String key, List<String> elements) throws Exception;
-
-    void transaction(String key, List<String> elements) throws Exception;
-
-    /** Returns null if nothing came in time. */
-    String pop(String key) throws Exception;
-
-    default CompletionStage<?> unawaited(String key, String element) {
-      throw new UnsupportedOperationException();
-    }
-  }
 
   /** Each client is one connection that stays open. */
   static Supplier<Client> lettuce(List<String> sentinels, String name) {
@@ -176,73 +155,28 @@ public class Application {
         return client.<String>getBlockingQueue(key).poll(POP_S, TimeUnit.SECONDS);
       }
 
+      public void lock(int holdMs) throws Exception {
+        var lock = client.getLock("redisson-lock");
+        lock.lock();
+        int holds;
+        try {
+          holds = lock.getHoldCount();
+          Thread.sleep(holdMs);
+        } finally {
+          lock.unlock();
+        }
+        if (holds > 1) {
+          lock.forceUnlock();
+          throw new Stopped("no other thread would get the lock: its hold count is " + holds);
+        }
+      }
+
       void batch(String key, List<String> elements, BatchOptions.ExecutionMode mode) {
         var batch = client.createBatch(BatchOptions.defaults().executionMode(mode));
         elements.forEach(it -> batch.getList(key).addAsync(it));
         batch.execute();
       }
     };
-  }
-
-  record Lane(String call, int pauseMs, int writes, String client, String key) {
-    static Lane parse(String text) {
-      var words = text.split(":");
-      return new Lane(words[0], Integer.parseInt(words[1]), Integer.parseInt(words[2]), words[3], words[4]);
-    }
-
-    long waitMs() {
-      return call.equals("unawaited") ? 1 : pauseMs - System.currentTimeMillis() % pauseMs;
-    }
-
-    /** Returns what is to be printed of the call, or null. */
-    String once(Client client, long number) throws Exception {
-      var elements = IntStream.range(0, writes).mapToObj(part -> number + "." + part).toList();
-      switch (call) {
-        case "single" -> client.single(key, elements.get(0));
-        case "pipeline" -> client.pipeline(key, elements);
-        case "transaction" -> client.transaction(key, elements);
-        case "unawaited" -> {
-          long beganMs = System.currentTimeMillis();
-          client.unawaited(key, elements.get(0))
-              .whenComplete((reply, error) -> print(key, number, beganMs, error == null ? "ok" : describe(error)));
-          return null;
-        }
-        default -> {
-          var element = client.pop(key);
-          return element == null ? null : "got\t" + element;
-        }
-      }
-      return "ok";
-    }
-
-    void run(Client client, File go, long first) throws InterruptedException {
-      boolean pops = call.equals("pop");
-      boolean failed = false;
-      for (long number = first; ; number++) {
-        if (!pops || failed) Thread.sleep(waitMs());
-        while (!pops && !go.exists()) Thread.sleep(Math.max(REST_MS, waitMs()));
-        long beganMs = System.currentTimeMillis();
-        String said;
-        try {
-          said = once(client, number);
-          failed = false;
-        } catch (Exception error) {
-          said = describe(error);
-          failed = true;
-        }
-        if (said != null) print(pops && failed ? key + "!" : key, number, beganMs, said);
-      }
-    }
-  }
-
-  static void print(String key, long number, long beganMs, String said) {
-    System.out.print(key + "\t" + number + "\t" + beganMs + "\t" + System.currentTimeMillis() + "\t" + said + "\n");
-  }
-
-  static String describe(Throwable error) {
-    while (error.getCause() != null) error = error.getCause();
-    var text = (error.getClass().getSimpleName() + ": " + error.getMessage()).replaceAll("\\s+", " ");
-    return "error\t" + text.substring(0, Math.min(text.length(), 300));
   }
 
   public static void main(String[] words) {
@@ -254,19 +188,6 @@ public class Application {
       case "jedis" -> () -> jedis(sentinels, name);
       default -> redisson(sentinels, name);
     };
-    Map<String, Client> clients = new HashMap<>();
-    var threads = new ArrayList<Thread>();
-    for (var text : List.of(words).subList(5, words.length)) {
-      var lane = Lane.parse(text);
-      var client = clients.computeIfAbsent(lane.client(), unused -> connect.get());
-      threads.add(new Thread(() -> {
-        try {
-          lane.run(client, new File(words[3]), Long.parseLong(words[4]));
-        } catch (InterruptedException error) {
-          Thread.currentThread().interrupt();
-        }
-      }));
-    }
-    threads.forEach(Thread::start);
+    Lanes.start(words, connect);
   }
 }

@@ -81,6 +81,8 @@ def call(client: Any, lane: Lane, number: int) -> Any:
         return client.blpop([lane.key], _POP_S)
     if lane.call == "enqueue":
         arguments = (lane.key, f"{number}.0", lane.writes)
+        if DRIVER == "arq":
+            return importlib.import_module("arq_app").enqueue(client, *arguments)
         if DRIVER == "celery":
             return client.apply_async(arguments, queue=lane.key)
         return importlib.import_module("rq").Queue(lane.key, connection=client).enqueue("jobs.run", *arguments)
@@ -140,6 +142,8 @@ async def in_a_task(client: Any, lane: Lane) -> None:
 
 
 async def connect_in(stack: AsyncExitStack) -> Any:
+    if DRIVER == "arq":
+        return await importlib.import_module("arq_app").connect()
     if DRIVER != "coredis":
         return connect()
     coredis = importlib.import_module("coredis")
@@ -164,7 +168,7 @@ def run_threads(lanes: list[Lane]) -> None:
 
 
 if __name__ == "__main__":
-    if DRIVER.endswith(("asyncio", "coredis")):
+    if DRIVER.endswith(("asyncio", "coredis", "arq")):
         asyncio.run(run_tasks(list(map(Lane, LANES))))
     else:
         run_threads(list(map(Lane, LANES)))

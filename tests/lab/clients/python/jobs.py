@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The job that the workers of Celery and RQ run, and where they find the deployment."""
+"""The job that the workers of Celery, RQ and arq run, and where they find the deployment."""
 
 from __future__ import annotations
 
