@@ -427,7 +427,9 @@ clients:
       description: What these clients see of a move, at their library's default settings. Empty without a fence.
       type: str
     reached_new_master:
-      description: Whether the host had a connection to the new master when the run ended. An idle client connects later. Null if it is not known.
+      description:
+        - True if these clients have made a new connection to the new master, and have left the old one. False if the old master still refuses them.
+        - Null if neither was seen when the run ended. Many clients reconnect later than that.
       type: bool
   sample: []
 repaired:

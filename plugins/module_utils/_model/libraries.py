@@ -45,12 +45,14 @@ class Library:
         may_wait: Whether its writes may wait until the Sentinels report the new master. A library that closes busy connections itself on that
             news would resend a pipeline of which a part has run.
         reconnects_if_refused: Whether it asks Sentinel again after ``-READONLY``. A quick move is over by then, so a held pause would only delay it.
+        stays_if: With which setting it reconnects to the old master without asking Sentinel, and what it sees then. No server shows the setting.
     """
 
     sees: str
     closed: Closed = Closed.LAST
     may_wait: bool = False
     reconnects_if_refused: bool = False
+    stays_if: str = ""
 
 
 _ERRORS = "errors until its connections are closed"
@@ -60,7 +62,7 @@ _RETRIES = "usually no error for single commands: the library retries"
 UNKNOWN = Library("depends on the library: see docs/clients.md")
 LIBRARIES = {
     "ioredis": Library(_ERRORS, Closed.WITH_DEMOTION, may_wait=True),
-    "lettuce": Library(_ERRORS, Closed.IF_WAITING, may_wait=True),
+    "lettuce": Library(_ERRORS, Closed.IF_WAITING, may_wait=True, stays_if="with read-from, 5 s of errors"),
     "redis-py": Library(_ONE_ERROR, may_wait=True, reconnects_if_refused=True),
     "valkey-py": Library(_ONE_ERROR, may_wait=True, reconnects_if_refused=True),
     "jedis": Library(_FEW_ERRORS, may_wait=True),

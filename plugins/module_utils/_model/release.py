@@ -110,9 +110,11 @@ def plan_release(rows: Sequence[ClientRow], cost: ClosingCost, lease_ms: int, pa
         is_quick: Whether the module promotes. If Sentinel does, writes would wait for over a second.
     """
     resenders = sum(may_close_early(row) and row.idle_s <= ACTIVE_S and not _is_worker(row) for row in rows)
+    # Spring's stream listener connects anew for each poll. The wait for resenders lets it arrive, so that it is closed and not refused.
+    listens = any(row.command == "xreadgroup" and library_of(row).closed == Closed.IF_WAITING for row in rows)
     workers = sum(map(_is_worker, rows))
     most_closed = cost.most_within(LEASE_SHARE_FOR_ALL * lease_ms)
-    closes_resenders = resenders > 0 and pause_ms >= 4 * READ_TIME_MS and workers < most_closed
+    closes_resenders = (resenders > 0 or listens) and pause_ms >= 4 * READ_TIME_MS and workers < most_closed
     needed = workers + (resenders if closes_resenders else 0)
     if len(_candidates(rows, closes_resenders)) > most_closed:
         fitting = max(count for count in (0, workers, needed) if count <= most_closed)

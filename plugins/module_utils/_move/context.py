@@ -76,6 +76,7 @@ class Run:
         clients: The connections of the old master right before the fence.
         end_held_pause: Ends the pause on the old master if it is held beyond the demotion, and returns whether it was. Before that it does nothing.
         stranded: The clients that may come back to the old master. ``None`` before its connections are closed.
+        refused_clients: Those that it still refused when the run gave up on them. ``None`` if a drain goes on watching.
         run_ids: The run id of each candidate when it was seen to have caught up. A restart before that has cost it nothing.
         announced_in_vain: A replica that a hello of this move named, and that was not promoted. Sentinel's ``+switch-master`` to it shows no master.
         restart_fences: The replicas that have restarted while Sentinel promoted, each with the settings to restore. Empty ones if it is not fenced.
@@ -93,6 +94,7 @@ class Run:
     clients: Sequence[ClientRow] = ()
     end_held_pause: Callable[[], bool] = lambda: False
     stranded: Stranded | None = None
+    refused_clients: tuple[ClientRow, ...] | None = ()
     run_ids: dict[Address, str] = field(default_factory=dict)
     announced_in_vain: Address | None = None
     restart_fences: dict[Address, FenceSettings] = field(default_factory=dict)

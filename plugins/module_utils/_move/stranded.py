@@ -30,6 +30,7 @@ from .._model.refusals import (
     writers,
 )
 from .._model.replies import ClientRow, parse_info
+from .._plan.clients import group_key
 
 LONGEST_S = 15.0
 """How long clients are sent away at most. keepalived needs up to ten seconds to move an address."""
@@ -101,12 +102,20 @@ class Stranded:
         self._latest_s = self._began_s + min(longest_s, LONGEST_S)
         self.closed = self._unexplained = 0
         self._last: Sequence[ClientRow] = ()
+        self._last_of_group: dict[tuple[str, str, str], tuple[float, ClientRow]] = {}
+        self._quits_at_start = refusals.quits
         self._is_refusing = self._is_master = self._is_over = False
 
     @property
     def is_pending(self) -> bool:
         """Whether a client may still come back."""
         return not self._is_over and self._polled_at_s < self._quiet_at_s
+
+    @property
+    def still_refused(self) -> tuple[ClientRow, ...]:
+        """One connection of each host, user and library that was refused too recently to count as gone."""
+        recent = (row for at_s, row in self._last_of_group.values() if self._polled_at_s < at_s + QUIET_S)
+        return tuple(recent) if self._is_refusing else ()
 
     def poll_if_due(self, client: Client) -> None:
         """Close the connections of the clients that were refused since the last poll, if it is time. It never waits, and raises no error."""
@@ -147,6 +156,7 @@ class Stranded:
             client.query_many(closing(rows), ANSWER_S, keep_errors=True)
             self.closed += len(rows)
             self._last = rows
+            self._last_of_group.update({group_key(row): (self._polled_at_s, row) for row in rows})
         if rows or self._unexplained:
             self._refused_at_s = self._clock.now_s()
             self._quiet_at_s = self._refused_at_s + QUIET_S
@@ -174,7 +184,12 @@ class Stranded:
                 f"{self.address} still refused writes after {took_s:.1f} s, of {clients_in_words(self._last)}:"
                 " closing their connections did not help; point these clients to the new master"
             )
+        advice = (
+            "A proxy that checks more often shortens this"
+            if self._refusals.quits > self._quits_at_start
+            else "They reconnect without asking Sentinel, as Lettuce does with read-from"
+        )
         return (
             f"clients came back to {self.address} and could not write for {took_s:.1f} s ({clients_in_words(self._last)}); their"
-            " connections were closed again. A proxy that checks more often shortens this (docs/clients.md)"
+            f" connections were closed again. {advice} (docs/clients.md)"
         )

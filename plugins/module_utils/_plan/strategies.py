@@ -35,7 +35,7 @@ from .._model.release import ClosingCost, Release, plan_release, release_warning
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .candidate import Move
-from .clients import celery_notes, client_groups, rows_of
+from .clients import client_groups, framework_notes, rows_of
 from .fence import FenceKind, fence_budget_ms, fence_kind, lease_ms
 from .plan import Action, Plan, PriorityOverride, Repair, self_recovery_within_ms
 from .write_pause import COORDINATED_WRITE_PAUSE_MS, PLAIN_WRITE_PAUSE_MS, clients_pause_ms, promotion_pause_ms
@@ -90,7 +90,7 @@ def _with_clients(move: Move, plan: Plan) -> Plan:
         release=release,
         clients=client_groups(rows, release),
         write_pause_ms=plan.write_pause_ms + clients_pause_ms(rows, release),
-        notes=(*plan.notes, *release_warnings(release), *celery_notes(rows)),
+        notes=(*plan.notes, *release_warnings(release), *framework_notes(master, rows)),
     )
 
 

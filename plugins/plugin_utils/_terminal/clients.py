@@ -47,8 +47,13 @@ def client_lines(clients: Iterable[Mapping[str, Any]]) -> list[str]:
 
 
 def arrival_line(clients: Sequence[Mapping[str, Any]]) -> str:
-    """Which hosts have reached the new master. Empty if that is not known."""
-    hosts = {clean(row.get("host"), 60): it for row in clients if isinstance(it := row.get("reached_new_master"), bool)}
-    missing = [host for host, reached in hosts.items() if not reached]
+    """How many hosts have reached the new master with all their clients, and which have not. Empty if that is known of none."""
+    hosts: dict[str, list[object]] = {}
+    for row in clients:
+        hosts.setdefault(clean(row.get("host"), 60), []).append(row.get("reached_new_master"))
+    arrived = sum(all(reached is True for reached in groups) for groups in hosts.values())
+    missing = [host for host, groups in hosts.items() if False in groups]
     named = f"; not yet: {', '.join(missing[:5])}{', ...' * (len(missing) > 5)}" if missing else ""
-    return f"{len(hosts) - len(missing)} of {len(hosts)} hosts have reached the new master{named}" if hosts else ""
+    unknown = len(hosts) - arrived - len(missing)
+    rest = f"; not known of {unknown}" if unknown else ""
+    return f"{arrived} of {len(hosts)} hosts have reached the new master{named}{rest}" if arrived or missing else ""

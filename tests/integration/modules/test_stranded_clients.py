@@ -113,6 +113,7 @@ def test_a_client_that_knows_only_the_old_master_is_given_up_and_named(deploymen
         result = ask(deployment, timeout=5)
         checks = ask(deployment, "health_check", phase="after", baseline=baseline)["checks"]
     assert result["outcome"] == "switched", result
+    assert {group["reached_new_master"] for group in result["clients"]} == {False}
     (note,) = (note for note in result["notes"] if "still refused writes" in note)
     (check,) = (check for check in checks if check["name"] == "refused_clients")
     assert check["status"] == "warning"

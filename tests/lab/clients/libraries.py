@@ -100,6 +100,7 @@ AS_THE_MANUAL_ADVISES = (
     _with("ioredis", "reconnectOnError", reconnect_on_readonly=True),
     _with("iovalkey", "reconnectOnError", reconnect_on_readonly=True),
     _with("spring-boot", "cancelOnError", keep_listening=True),
+    _with("redisson", "release", release_all=True),
     _with("redis.pm", "new-client", new_client=True),
     _with("redis-py-haproxy", "shutdown-sessions", proxy=AS_ADVISED),
 )

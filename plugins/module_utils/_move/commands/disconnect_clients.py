@@ -19,14 +19,14 @@ from ..._client.lock import LOCK_NAME
 from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.errors import ServerError
-from ..._model.libraries import with_libraries
-from ..._model.refusals import parse_refusals
+from ..._model.libraries import ACTIVE_S, library_of, with_libraries
+from ..._model.refusals import may_write, parse_refusals
 from ..._model.release import may_split_transaction
 from ..._model.replies import ClientRow, parse_client_list
 from ..._plan.plan import Plan
 from ..context import Run, Wait
 from ..queries.nodes import FAST_ANSWER_S
-from ..stranded import ANSWER_S, Stranded, read_refusals, time_to_wait_s
+from ..stranded import ANSWER_S, COMES_BACK_S, Stranded, read_refusals, time_to_wait_s
 from ..values import EarlyRelease
 from .fence import Fence
 
@@ -124,6 +124,10 @@ def _expect_back(run: Run, client: Client, rows: Sequence[ClientRow]) -> None:
         run.note(f"it is not known whether clients have stayed at {client.address}: {error.message}")
         return
     wait_s = time_to_wait_s(rows, refusals, parse_refusals(known.info if known else {}))
+    # Those that the demotion has closed may be on their way back, and not in ``rows``.
+    before = with_libraries(run.clients, run.request.client_libraries)
+    if any(library_of(row).stays_if and may_write(row) and row.idle_s <= ACTIVE_S for row in before):
+        wait_s = max(wait_s, COMES_BACK_S)
     run.stranded = Stranded(client.address, run.clock, refusals, wait_s, run.request.timeout_s)
 
 
@@ -149,13 +153,13 @@ def wait_until_clients_left(run: Run) -> bool:
         return False
     is_pending = stranded.is_pending
     if is_pending and run.shared.take_over is not None:
-        run.stranded = None
+        run.stranded = run.refused_clients = None
         run.shared.take_over(stranded)
         return False
     report = Wait(run, f"clients come back to {stranded.address}, and are disconnected").report
     if note := stranded.wait(run.pool.node(stranded.address), run.stop_requested, report):
         run.note(note)
-    run.stranded = None
+    run.stranded, run.refused_clients = None, stranded.still_refused
     return is_pending
 
 

@@ -40,4 +40,4 @@ def complete(
         disconnect_clients(run, plan, promotion.master)
         follow_in_turn(run, plan, costly, promotion.master, deadline_s)
     settle(run, plan, raised, deadline_s)
-    notice_arrivals(run, run.record.new_master or promotion.master)
+    notice_arrivals(run, plan.old_master, run.record.new_master or promotion.master)

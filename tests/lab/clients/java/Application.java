@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.redisson.Redisson;
 import org.redisson.api.BatchOptions;
+import org.redisson.api.RLock;
+import org.redisson.client.RedisException;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
@@ -132,6 +134,13 @@ public class Application {
     };
   }
 
+  /** As docs/clients.md advises. */
+  static void release(RLock lock) {
+    for (int attempt = 0; attempt < 10 && lock.isHeldByCurrentThread(); attempt++) {
+      try { lock.unlock(); } catch (RedisException refused) { /* check again */ }
+    }
+  }
+
   /** An application has one instance, with dozens of connections. So all lanes share it. */
   static Supplier<Client> redisson(List<String> sentinels, String name) {
     var config = new Config().setCodec(StringCodec.INSTANCE);
@@ -156,7 +165,17 @@ public class Application {
       }
 
       public void lock(int holdMs) throws Exception {
-        var lock = client.getLock("redisson-lock");
+        var lock = client.getLock("redisson-lock" + System.getenv("LAB_SETTINGS"));
+        if (System.getenv("LAB_SETTINGS").contains("release_all")) {
+          try {
+            lock.lock();
+            if (lock.getHoldCount() > 1) throw new Stopped("a hold was left behind");
+            Thread.sleep(holdMs);
+          } finally {
+            release(lock);
+          }
+          return;
+        }
         lock.lock();
         int holds;
         try {

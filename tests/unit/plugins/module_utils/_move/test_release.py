@@ -226,7 +226,7 @@ def test_a_run_that_is_killed_while_it_holds_the_pause_loses_nothing(word: str) 
 def test_the_result_says_who_was_connected_and_who_has_arrived() -> None:
     world = world_with(client("jedis", more="lib-ver=7.5"), client("jedis", "b", "blpop", "lib-ver=7.5"))
     world.nodes[OM].applications[903] = client(host="10.7.0.2", flags="P", command="subscribe")
-    world.nodes[R].applications = {950: client()}
+    world.nodes[R].applications = {950: client("jedis", more="lib-ver=7.5")}
     assert [it["reached_new_master"] for it in run(world, check_mode=True)["clients"]] == [None, None]
     first, second = switched(world, target=R)["clients"]
     assert first == {
@@ -239,7 +239,33 @@ def test_the_result_says_who_was_connected_and_who_has_arrived() -> None:
         "effect": "a few errors for each connection in use; blocking reads are closed",
         "reached_new_master": True,
     }
-    assert (second["subscribed"], second["reached_new_master"]) == (1, False)
+    assert (second["subscribed"], second["reached_new_master"]) == (1, None)
+
+
+@pytest.mark.parametrize(
+    "at_new_master",
+    [{0: client("jedis", command="get")}, {950: client("ioredis")}, {950: client("jedis", command="ping")}],
+    ids=["a reader from before", "another library", "a health check"],
+)
+def test_another_connection_of_the_host_is_no_arrival(at_new_master: dict[int, str]) -> None:
+    world = world_with(client("jedis"))
+    world.nodes[R].applications = at_new_master
+    assert switched(world, target=R)["clients"][0]["reached_new_master"] is None
+
+
+@pytest.mark.parametrize(
+    ("library", "warns", "waits"), [("Lettuce", True, True), ("", True, False), ("redis-py", False, False)]
+)
+def test_what_may_be_a_spring_stream_listener_gets_a_warning(library: str, warns: bool, waits: bool) -> None:
+    plan = run(world_with(client(library, "b", "xreadgroup")), check_mode=True)["plan"]
+    assert any(note.startswith("warning: ") and "cancelOnError" in note for note in plan["notes"]) == warns
+    assert (plan["expected_write_stop_ms"] > 50) == waits
+
+
+def test_the_forecast_for_lettuce_names_reads_from_replicas_and_the_run_waits_for_it() -> None:
+    worlds = [world_with(client(library)) for library in ("Lettuce", "ioredis")]
+    assert ["read-from" in switched(world)["clients"][0]["effect"] for world in worlds] == [True, False]
+    assert last_sent_s(worlds[0], "errorstats") > last_sent_s(worlds[1], "errorstats") + 0.3
 
 
 def test_a_new_master_that_does_not_list_its_clients_costs_only_a_note() -> None:

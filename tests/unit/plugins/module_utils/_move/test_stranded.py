@@ -33,6 +33,7 @@ class OldMaster(Clock):
     last_command: str | None = "bitop"
     """That of the writer. With `None` it connects for each write, and is never listed."""
     is_master: bool = False
+    checks_a_second: int = 0
     at_s: float = 0.0
     closed: list[Any] = field(default_factory=list)
 
@@ -51,6 +52,7 @@ class OldMaster(Clock):
             return (
                 f"role:{'master' if self.is_master else 'slave'}\ntotal_error_replies:{refused}\nerrorstat_READONLY:count={refused}\n"
                 f"total_connections_received:{0 if self.last_command else refused}\ncmdstat_bitop:calls=0,rejected_calls={refused}\n"
+                f"cmdstat_quit:calls={3 + int(self.checks_a_second * self.at_s)}\n"
                 "cmdstat_get:calls=9,rejected_calls=0,failed_calls=5"
             )
         if command[1] == "KILL":
@@ -62,7 +64,7 @@ class OldMaster(Clock):
         return OWN if command[1] == "ID" else listing
 
     def send_away(self, stop: bool = False) -> str:
-        stranded = Stranded(OM, self, Refusals(0), COMES_BACK_S, 120)
+        stranded = Stranded(OM, self, Refusals(0, quits=3), COMES_BACK_S, 120)
         return stranded.wait(self, lambda: stop, lambda: None)
 
 
@@ -71,6 +73,11 @@ def test_only_the_writer_is_closed_until_it_stays_away() -> None:
     assert node.send_away().startswith(f"clients came back to {OM} and could not write for 2.0 s (1 connection from")
     assert set(node.closed) == {WRITER}
     assert node.at_s == pytest.approx(2 + QUIET_S, abs=0.15)
+
+
+@pytest.mark.parametrize("checks_a_second", [0, 1])
+def test_a_proxy_is_named_only_if_its_checks_were_seen(checks_a_second: int) -> None:
+    assert ("proxy" in OldMaster(2, checks_a_second=checks_a_second).send_away()) == bool(checks_a_second)
 
 
 def test_a_writer_that_never_leaves_is_given_up() -> None:

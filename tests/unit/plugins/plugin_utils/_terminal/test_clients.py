@@ -43,6 +43,8 @@ def test_after_a_move_one_line_says_who_has_arrived() -> None:
     assert lines[1:] == ["clients   1 of 2 hosts have reached the new master; not yet: 10.7.0.2"]
     assert [row[-1] for row in client_table(clients)] == ["On the new master", "yes", "not yet"]
     assert arrival_line([group()]) == ""
+    mixed = [group(reached_new_master=False), group(reached_new_master=True), group("10.7.0.2")]
+    assert arrival_line(mixed) == "0 of 2 hosts have reached the new master; not yet: 10.7.0.1; not known of 1"
 
 
 def test_equal_rows_are_added_up_and_a_long_table_is_cut() -> None:

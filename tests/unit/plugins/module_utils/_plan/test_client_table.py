@@ -1,0 +1,46 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which frameworks the plan warns of, and who counts as having reached the new master."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Clients, Profile
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import ClientRow
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.clients import (
+    client_groups,
+    framework_notes,
+    with_arrivals,
+)
+from unit.builders import master_node
+
+WRITER = ClientRow(7, "", "10.7.0.1:5000", "app", "N", "set")
+
+
+@pytest.mark.parametrize(
+    ("library", "has_run", "named"),
+    [
+        ("", "hexists hincrby pexpire wait", "Redisson"),
+        ("", "hexists hincrby pexpire", ""),
+        ("redis-py", "hexists hincrby pexpire wait xreadgroup", ""),
+        ("Lettuce", "xreadgroup", "Spring"),
+        ("Lettuce", "xadd", ""),
+    ],
+)
+def test_a_framework_is_recognised_by_the_commands_that_have_run(library: str, has_run: str, named: str) -> None:
+    rows = (WRITER._replace(library=library),)
+    profile = Profile(clients=Clients({}, frozenset(), 0, rows=rows), commands=frozenset(has_run.split()))
+    notes = list(framework_notes(master_node(profile=profile), rows))
+    assert [named in note for note in notes] == [True] * bool(named)
+
+
+@pytest.mark.parametrize(
+    ("stayed", "refused", "reached"), [([], [], True), ([WRITER], [], None), ([], [WRITER], False)]
+)
+def test_a_group_has_arrived_only_if_it_has_left_the_old_master(
+    stayed: list[ClientRow], refused: list[ClientRow], reached: bool | None
+) -> None:
+    both = [WRITER, WRITER._replace(user="other")]
+    groups = with_arrivals(client_groups(both, None), both, stayed, refused)
+    assert [group.reached_new_master for group in groups] == [reached, True]
