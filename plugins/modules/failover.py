@@ -276,7 +276,7 @@ plan:
       returned: when the master is to be moved
       type: int
     expected_write_stop_ms:
-      description: The usual write pause, in milliseconds.
+      description: The usual write pause with this many connections, in milliseconds. Network latency is not included.
       returned: when the master is to be moved
       type: int
     worst_case_write_stop_ms:
@@ -306,8 +306,9 @@ lossless_reason:
   sample: 192.0.2.22:6379 had applied offset 4711, the last that 192.0.2.21:6379 reached when it stopped being a master
 write_gap_ms:
   description:
-    - The write pause, in milliseconds. It begins when the old master stops acknowledging writes. It ends when the new master takes writes and
-      every Sentinel reports it. Null without a fence, and if that end was not reached.
+    - The write pause, in milliseconds. It begins when the old master stops acknowledging writes. It ends when the new master takes writes,
+      every Sentinel reports it, and the old master has answered the writes that waited. Null without a fence, and if that end was not reached.
+    - The time that a client takes to reconnect is not included.
     - If an attempt was rolled back and the move was repeated, the longest of these times. A note has the time of each attempt that was rolled back.
     - If Sentinel promoted another replica, the run tries to move the master a second time. This is then the longer of the two write pauses, and a note names
       both. Null if one of them is not known.

@@ -14,9 +14,11 @@ from typing import Any, Callable
 
 from .._checks.registry import CHECKS
 from .._input import addresses as read_addresses
+from .._input.lists import InputError, words
 from .._input.secrets import shown
 from .._input.times import deadline_s, in_utc
 from .._model.address import Address
+from .._model.libraries import parse_library_rules
 from .._model.move_options import REQUEST_FIELDS
 from .._model.request import Request
 from .ranges import check_ranges
@@ -81,6 +83,15 @@ def waivers_of(params: Mapping[str, Any]) -> tuple[str, ...]:
     return waivers
 
 
+def _library_entries(value: Any) -> tuple[str, ...]:
+    entries = words(value)
+    try:
+        parse_library_rules(entries)
+    except ValueError as error:
+        raise InputError(str(error)) from None
+    return entries
+
+
 def move_request(params: Mapping[str, Any], now_s: float) -> Request:
     """Convert the options of the group MOVE.
 
@@ -99,5 +110,6 @@ def move_request(params: Mapping[str, Any], now_s: float) -> Request:
         not_after_s=not_after_s,
         is_late=not_after_s is not None and not_after_s <= now_s,
         waivers=waivers,
+        client_libraries=read("client_libraries", _library_entries, params["client_libraries"]),
         prefer=read("prefer", read_addresses.hosts, params["prefer"]),
     )

@@ -120,7 +120,7 @@ def _library_rule(entry: str) -> LibraryRule:
     library = name.lower()
     if library not in (*LIBRARIES, OTHER):
         known = ", ".join(sorted(LIBRARIES))
-        raise ValueError(f"{entry!r} names no known library. Use one of {known}, or '{OTHER}' for any other")
+        raise ValueError(f"an entry names no known library. Use one of {known}, or '{OTHER}' for any other")
     if not equals:
         return LibraryRule(library)
     if kind == "user" and value:
@@ -128,7 +128,7 @@ def _library_rule(entry: str) -> LibraryRule:
     if kind == "host":
         with contextlib.suppress(ValueError):
             return LibraryRule(library, network=ip_network(value.strip("[]"), strict=False))
-    raise ValueError(f"{entry!r} is malformed. Write LIBRARY, {_SELECTORS}; ADDRESS is an IP address or a network")
+    raise ValueError(f"an entry is malformed. Write LIBRARY, {_SELECTORS}; ADDRESS is an IP address or a network")
 
 
 def with_libraries(rows: Sequence[ClientRow], entries: Sequence[str]) -> Sequence[ClientRow]:

@@ -13,6 +13,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
+from .libraries import LIBRARIES, OTHER
 from .strategy import PromotedBy, Strategy
 
 AUTO = "auto"
@@ -185,12 +186,25 @@ MOVE_OPTIONS = {
         (
             "V(auto) closes blocking reads before the demotion, so that job workers keep running. It does the same "
             "for ioredis and Lettuce, which then resend their writes; while they are in use, writes pause for 50 ms "
-            "longer. Other connections are closed last.",
+            "longer. Other connections are closed last. The plan warns if there are too many to close in time.",
             "V(late) closes all connections last, when the Sentinels report the new master. Blocking reads fail with "
             "C(UNBLOCKED).",
         ),
         default=AUTO,
         choices=(AUTO, LATE),
+        is_shared=True,
+    ),
+    "client_libraries": MoveOption(
+        "list",
+        "The library of the connections that show none, as on servers before Redis 7.2. Each entry is C(LIBRARY) for "
+        "all of them, C(host:ADDRESS=LIBRARY) for an IP address or a network, or C(user:NAME=LIBRARY).",
+        (
+            f"The libraries are {', '.join(f'V({name})' for name in sorted(LIBRARIES))}, and V({OTHER}) for any other.",
+            "A name that the server shows wins. Then the first matching host or user counts, and then the entry for "
+            "all.",
+            "The library decides when a connection is closed. A wrong name can make a client apply a write twice.",
+        ),
+        default=[],
         is_shared=True,
     ),
 }

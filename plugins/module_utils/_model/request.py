@@ -70,6 +70,7 @@ def understood(request: Request) -> str:
         words.append("no file is rewritten")
     unusual = {
         "clients are disconnected late": request.disconnect_clients == LATE,
+        f"client libraries {', '.join(request.client_libraries)}": bool(request.client_libraries),
         "loss accepted": request.accept_loss,
     }
     return "; ".join([*words, *(text for text, is_asked in unusual.items() if is_asked)])

@@ -20,6 +20,7 @@ drain_timeout: 120.0
 drain_waivers: []
 drain_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 drain_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"
+drain_client_libraries: "{{ redis_ha_client_libraries | default([]) }}"
 drain_confirm: false
 drain_history_file: ""
 drain_report: true

@@ -25,6 +25,7 @@ drill_move_timeout: 120.0
 drill_waivers: []
 drill_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 drill_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"
+drill_client_libraries: "{{ redis_ha_client_libraries | default([]) }}"
 drill_confirm: false
 drill_not_after: ""
 drill_set_stats: true

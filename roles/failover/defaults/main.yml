@@ -24,6 +24,7 @@ failover_timeout: 120.0
 failover_waivers: []
 failover_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 failover_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"
+failover_client_libraries: "{{ redis_ha_client_libraries | default([]) }}"
 failover_confirm: false
 failover_before_tasks: ""
 failover_after_tasks: ""

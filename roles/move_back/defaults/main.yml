@@ -16,6 +16,7 @@ move_back_timeout: 120.0
 move_back_waivers: []
 move_back_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 move_back_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"
+move_back_client_libraries: "{{ redis_ha_client_libraries | default([]) }}"
 move_back_confirm: false
 move_back_not_after: ""
 move_back_history_file: ""

@@ -93,6 +93,13 @@ argument_specs:
         type: str
         choices: ["auto", "late"]
         default: "auto"
+      move_back_client_libraries:
+        description:
+          - The library of the connections that show none, as on servers before Redis 7.2. Each entry is C(LIBRARY) for all of them, C(host:ADDRESS=LIBRARY)
+            for an IP address or a network, or C(user:NAME=LIBRARY).
+          - Accepts a comma-separated string. Defaults to C(redis_ha_client_libraries). See O(redis_ha.sentinel.failover#module:client_libraries).
+        type: list
+        elements: str
       # END generated
       move_back_confirm:
         description:

@@ -19,6 +19,7 @@ replace_host_move_timeout: 120.0
 replace_host_waivers: []
 replace_host_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 replace_host_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"
+replace_host_client_libraries: "{{ redis_ha_client_libraries | default([]) }}"
 replace_host_confirm: false
 replace_host_history_file: ""
 replace_host_report: true

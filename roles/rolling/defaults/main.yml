@@ -31,6 +31,7 @@ rolling_move_timeout: 120.0
 rolling_waivers: []
 rolling_rewrite_config: "{{ redis_ha_rewrite_config | default(true) }}"
 rolling_disconnect_clients: "{{ redis_ha_disconnect_clients | default('auto') }}"
+rolling_client_libraries: "{{ redis_ha_client_libraries | default([]) }}"
 rolling_confirm: false
 rolling_not_after: ""
 rolling_history_file: ""

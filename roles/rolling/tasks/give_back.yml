@@ -47,6 +47,7 @@
         move_back_waivers: "{{ __rolling_options.waivers }}"
         move_back_rewrite_config: "{{ __rolling_options.rewrite_config }}"
         move_back_disconnect_clients: "{{ __rolling_options.disconnect_clients }}"
+        move_back_client_libraries: "{{ __rolling_options.client_libraries }}"
         # END generated
         move_back_set_stats: "{{ __rolling_options.set_stats }}"
         move_back_delegate_to: "{{ rolling_delegate_to }}"

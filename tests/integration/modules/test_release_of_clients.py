@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import resource
 import select
 import socket
 import threading
@@ -20,6 +21,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 
 from lab import Deployment
 from lab.disturbed_run import run_with
+from lab.modules import run_in_subprocess, run_module
 from lab.process import Process
 from lab.servers import specs_to_test
 
@@ -125,6 +127,52 @@ def test_a_write_that_waits_is_refused_or_closed_by_its_library_and_never_runs()
         assert [rest(writer).partition(b" ")[0] for writer in writers] == list(libraries.values())
         assert deployment.master().command("EXISTS", "counter") == 0
     assert {it["library"] for it in result["clients"]} == set(libraries)
+
+
+@pytest.mark.parametrize("server", ["redis-7.0", pytest.param("redis-6.2.6", marks=pytest.mark.exhaustive)])
+def test_a_library_that_the_server_does_not_show_can_be_named(server: str) -> None:
+    users = ["user web on >secret ~* +@all"]
+    with Deployment(server, down_after_ms=20_000, node_config=users) as deployment, ExitStack() as stack:
+        old = deployment.master()
+        writers = [stack.enter_context(connection(old, command)) for command in ("SELECT 0", "AUTH web secret")]
+        stack.enter_context(sending(stack.enter_context(connection(old)), "PING"))
+
+        def write(_run: object) -> None:
+            for writer in writers:
+                block(deployment, old, writer, "INCR counter")
+
+        named = ["ioredis", "user:web=jedis"]
+        result = move(deployment, {"fence_raised": write}, catch_up_timeout=5, client_libraries=named)
+        assert [rest(writer).partition(b" ")[0] for writer in writers] == [b"", b"-READONLY"]
+        assert deployment.master().command("EXISTS", "counter") == 0
+    assert {group["user"]: group["library"] for group in result["clients"]} == {"default": "ioredis", "web": "jedis"}
+    assert "user:web=jedis" in result["way_back"]
+
+
+def test_an_unknown_library_is_refused_with_the_known_ones() -> None:
+    with Deployment("redis-7.0", replicas=0, sentinels=1) as deployment:
+        result = run_module(
+            "failover", sentinels=deployment.sentinel_addresses, master_name="mymaster", client_libraries="letuce"
+        )
+    assert (result["error"], result["changed"]) == ("option_invalid", False)
+    assert all(name in result["msg"] for name in ("letuce", "lettuce", "ioredis"))
+
+
+@pytest.mark.timed
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("server", "all_fit"), [("redis-8.2", False), ("valkey-8.1", True)])
+def test_thousands_of_workers_are_closed_or_the_plan_has_warned(server: str, all_fit: bool) -> None:
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    with Deployment(server, down_after_ms=5000) as deployment, ExitStack() as stack:
+        old = deployment.master()
+        workers = [stack.enter_context(connection(old, "SELECT 0")) for _worker in range(5000)]
+        for worker in workers:
+            worker.sendall(b"BRPOP jobs 0\r\n")
+        result = run_in_subprocess("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
+        assert (result["outcome"], result["lossless"]) == ("switched", True), result
+        told = {rest(worker).partition(b" ")[0] for worker in workers}
+    assert told == ({b""} if all_fit else {b"", b"-UNBLOCKED"})
+    assert any("UNBLOCKED" in note for note in result["plan"]["notes"]) is not all_fit
 
 
 @pytest.mark.timed

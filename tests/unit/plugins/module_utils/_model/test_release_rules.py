@@ -95,5 +95,5 @@ def test_a_malformed_rule_is_refused_with_the_forms(entries: list[str]) -> None:
 
 
 def test_an_unknown_library_is_refused_with_the_known_ones() -> None:
-    with pytest.raises(ValueError, match=r"letuce.*ioredis.*lettuce"):
+    with pytest.raises(ValueError, match=r"ioredis.*lettuce"):
         parse_library_rules(["letuce"])
