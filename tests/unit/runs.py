@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.command_line import Remedy
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
@@ -46,8 +47,11 @@ def attempt(world: World, check_mode: bool = False, **request: Any) -> dict[str,
 
 
 def assert_plain(value: Any) -> None:
-    """Check that a result has only the types of JSON. ansible-core 2.19 and later refuses others, for example the member of an enum."""
-    assert type(value) in (dict, list, str, int, float, bool, type(None)), repr(value)
+    """Check that a result has only the types of JSON. ansible-core 2.19 and later refuses others, for example the member of an enum.
+
+    The frame of every module turns a remedy into a plain text.
+    """
+    assert type(value) in (dict, list, str, Remedy, int, float, bool, type(None)), repr(value)
     for part in (*value, *value.values()) if isinstance(value, dict) else value if isinstance(value, list) else ():
         assert_plain(part)
 

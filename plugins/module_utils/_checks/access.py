@@ -12,30 +12,29 @@ from dataclasses import replace
 
 from .._model.address import Address
 from .._model.condition import Condition
-from .._model.snapshot import Snapshot
+from .._model.errors import ErrorKind
+from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .context import CheckContext
 from .node_state import heard_by, node_state
 from .result import CRITICAL, WARNING, Check, counted, finding, ok
 from .spec import CheckSpec
 
-NONE_GIVEN = "no Sentinel was given, and this is the default address"
-IS_A_DATA_NODE = "this is a data node, not a Sentinel"
-IS_A_SENTINEL = "this is a Sentinel, not a data node"
-BREAKS_RFC_5280 = "Python 3.13 and later reject its certificate chain, which does not follow RFC 5280"
-NO_REPLY = "the reply timed out"
-EXPIRED = "its certificate has expired"
-NOT_YET_VALID = "its certificate is not valid yet"
-
-_TLS_REMEDIES = {
-    BREAKS_RFC_5280: "Reissue the certificate with the named extension. A CA needs basicConstraints=critical,CA:TRUE and "
+_REMEDIES_BY_KIND = {
+    ErrorKind.DEFAULT_ADDRESS: "Name a Sentinel as host:port: with the option sentinels (-e sentinels=... for a playbook), with "
+    "redis_ha_sentinels in group_vars/all, or with the environment variable REDIS_SENTINELS.",
+    ErrorKind.NOT_A_SENTINEL: "Name a Sentinel in sentinels, not a data node. A Sentinel usually listens on port 26379.",
+    ErrorKind.OTHER_SERVICE: "Another service seems to answer there: check the host, the port and address_map.",
+    ErrorKind.PROTECTED_MODE: "It is in protected mode, and so serves only its own host. Give it a password (requirepass), and set "
+    "{password}. Or, if its network is trusted, set protected-mode no on it. Or run the module on that host.",
+    ErrorKind.CERTIFICATE_NONCONFORMING: "Reissue the certificate with the named extension. A CA needs basicConstraints=critical,CA:TRUE and "
     "keyUsage=critical,keyCertSign (openssl req -x509 -addext ...). If it keeps its key and subject, only the file in ca_certs has to change. "
     "Or run the module with Python 3.12 or older.",
-    EXPIRED: "Renew the server's certificate, or that of its CA. If neither has expired, correct the clock of the host that runs the module.",
-    NOT_YET_VALID: "Correct the clock of the host that runs the module, or wait until the certificate is valid.",
+    ErrorKind.CERTIFICATE_EXPIRED: "Renew the server's certificate, or that of its CA. If neither has expired, correct the clock of the "
+    "host that runs the module.",
+    ErrorKind.CERTIFICATE_NOT_YET_VALID: "Correct the clock of the host that runs the module, or wait until the certificate is valid.",
 }
-"""The causes of a failed TLS handshake that no option of the collection cures."""
 
-_UNREACHABLE_REMEDIES = {
+_REMEDIES_BY_CODE = {
     "auth": "Set {user} and {password} to a user that this server accepts, or leave them out if it requires no login.",
     "tls": "Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel announces, or the one that "
     "address_map leads to (docs/connecting.md).",
@@ -54,11 +53,6 @@ STALLED_SENTINEL = (
 _STALLED_NODE = (
     "A node that accepts connections and does not answer is stalled, not down. Look for a slow command, CLIENT PAUSE, a stopped process, an "
     "overloaded host, or a DNS look-up of its master's name that times out."
-)
-
-PROTECTED_MODE = (
-    "It is in protected mode, and so serves only its own host. Give it a password (requirepass), and set {password}. Or, if its network is "
-    "trusted, set protected-mode no on it. Or run the module on that host."
 )
 
 DEAD_MASTER = (
@@ -82,44 +76,19 @@ CONNECTIONS_TO_A_NODE = 3
 """A run needs one connection for its commands, one for its lock, and one to try a login."""
 
 
-def access_check(kind: str, address: Address, error: str, error_code: str) -> Check:
-    """The failed check for one server that could not be asked.
-
-    Args:
-        kind: ``sentinel`` or ``node``.
-        address: Its address.
-        error: Why it could not be asked.
-        error_code: ``auth``, ``tls``, ``not_permitted``, ``clients`` or ``unreachable``.
-    """
-    remedy = _UNREACHABLE_REMEDIES.get(error_code, _UNREACHABLE_REMEDIES["unreachable"])
-    remedy = next((text for cause, text in _TLS_REMEDIES.items() if cause in error), remedy)
-    if NO_REPLY in error:
-        remedy = STALLED_SENTINEL if kind == "sentinel" else _STALLED_NODE
-    if _is_another_service(error):
-        remedy = "Another service seems to answer there: check the host, the port and address_map."
-    if IS_A_DATA_NODE in error:
-        remedy = "Name a Sentinel in sentinels, not a data node. A Sentinel usually listens on port 26379."
-    if NONE_GIVEN in error:
-        remedy = (
-            "Name a Sentinel as host:port: with the option sentinels (-e sentinels=... for a playbook), with redis_ha_sentinels in group_vars/all, "
-            "or with the environment variable REDIS_SENTINELS."
-        )
-    if "protected mode" in error:
-        remedy = PROTECTED_MODE
-    prefix = "sentinel" if kind == "sentinel" else "redis"
-    noun = "Sentinel" if kind == "sentinel" else "node"
-    code = error_code if error_code in _UNREACHABLE_REMEDIES else "unreachable"
+def access_check(server: NodeView | SentinelView) -> Check:
+    """The failed check for one server that could not be asked."""
+    noun, prefix = ("Sentinel", "sentinel") if isinstance(server, SentinelView) else ("node", "redis")
+    code = server.error_code if server.error_code in _REMEDIES_BY_CODE else "unreachable"
+    remedy = _REMEDIES_BY_KIND.get(server.error_kind, _REMEDIES_BY_CODE[code])
+    if server.error_kind == ErrorKind.NO_REPLY:
+        remedy = STALLED_SENTINEL if isinstance(server, SentinelView) else _STALLED_NODE
     return Check(
-        f"{kind}_{code}",
+        f"{noun.lower()}_{code}",
         CRITICAL,
-        f"{noun} {address}: {error}",
+        f"{noun} {server.address}: {server.error}",
         remedy.format(user=f"{prefix}_username", password=f"{prefix}_password", connections=CONNECTIONS_TO_A_NODE),
     )
-
-
-def _is_another_service(error: str) -> bool:
-    """Whether something answers, but not as the expected server does. The client begins every complaint about a reply with these words."""
-    return error.startswith("its reply ") or IS_A_SENTINEL in error
 
 
 def may_be_master(snapshot: Snapshot, address: Address) -> bool:
@@ -127,16 +96,18 @@ def may_be_master(snapshot: Snapshot, address: Address) -> bool:
     return snapshot.master_address is None or snapshot.same(address, snapshot.master_address)
 
 
-def node_check(snapshot: Snapshot, address: Address, error: str, error_code: str) -> Check:
+def node_check(snapshot: Snapshot, node: NodeView) -> Check:
     """The failed check for a node that could not be asked. A dead master must not be started as another node may be."""
-    check = access_check("node", address, error, error_code)
-    if check.name != "node_unreachable" or "protected mode" in error:
+    check = access_check(node)
+    if check.name != "node_unreachable" or node.error_kind == ErrorKind.PROTECTED_MODE:
         return check
-    if may_be_master(snapshot, address):
-        return replace(check, remedy=f"{check.remedy if NO_REPLY in error else _REACH_IT} {DEAD_MASTER}")
-    if _is_another_service(error) or NO_REPLY in error:
+    if may_be_master(snapshot, node.address):
+        return replace(
+            check, remedy=f"{check.remedy if node.error_kind == ErrorKind.NO_REPLY else _REACH_IT} {DEAD_MASTER}"
+        )
+    if node.error_kind in (ErrorKind.OTHER_SERVICE, ErrorKind.NO_REPLY):
         return check
-    return replace(check, remedy=_REACH_IT if heard_by(snapshot, address) else _START_IT)
+    return replace(check, remedy=_REACH_IT if heard_by(snapshot, node.address) else _START_IT)
 
 
 @CheckSpec(
@@ -150,7 +121,7 @@ def check_nodes_reachable(context: CheckContext) -> list[Check]:
     for node in context.snapshot.nodes:
         if not node.reachable:
             before = context.before(node.address)
-            check = node_check(context.snapshot, node.address, node.error, node.error_code)
+            check = node_check(context.snapshot, node)
             state = node_state(context.snapshot, node.address, context.thresholds.max_lag_bytes)
             was_silent = before is not None and not before.reachable
             is_heard = state.condition == Condition.UNREACHABLE and not may_be_master(context.snapshot, node.address)

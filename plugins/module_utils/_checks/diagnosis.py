@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from .._model.command_line import Remedy
 from .._model.condition import Condition
 from .._model.errors import FailoverError, RefusedError
 from .._model.identity import holds_data, own_nodes
@@ -129,19 +130,19 @@ def _if_refusing(snapshot: Snapshot, request: Request) -> str:
         return ""
     if not _has_eligible_replica(snapshot, request):
         return FIX_THE_DISK
-    return f"{FIX_THE_DISK} Or move the master away: {failover_command(snapshot, request)}"
+    return Remedy(f"{FIX_THE_DISK} Or move the master away:", failover_command(snapshot, request))
 
 
 def _if_two_masters(snapshot: Snapshot, state: DeploymentState) -> str:
-    choose = f"To see what each node has and to choose the master, run: {recover_command(snapshot)}"
+    choose = Remedy("To see what each node has and to choose the master, run:", recover_command(snapshot))
     others = [snapshot.node(it) for it in state.masters if not snapshot.same(it, snapshot.master_address)]
     named = snapshot.node(snapshot.master_address)
     if named is None or not named.is_master:
         epochs = {view.master.config_epoch for view in snapshot.monitoring_sentinels if view.master}
         is_split = len(state.reported) > 1 and len(epochs) == 1
-        return f"Sentinels that disagree within one epoch never converge. {choose}" if is_split else choose
+        return Remedy("Sentinels that disagree within one epoch never converge.", choose) if is_split else choose
     if written := [it.address for it in others if it is not None and has_own_writes(snapshot, it)]:
-        return f"{save_before_demotion(written)} {choose}"
+        return Remedy(save_before_demotion(written), choose)
     second = next(it for it in others if it is not None)
     return node_remedy(snapshot, NodeState(second.address, Condition.SECOND_MASTER, ""))
 
@@ -152,13 +153,19 @@ def _without_master(snapshot: Snapshot, state: DeploymentState, request: Request
     if state.situation == Situation.MASTER_LOADING:
         if not any(holds_data(it) and not it.is_master for it in own_nodes(snapshot)):
             return "Wait until it has loaded its data."
-        return f"This is urgent: once it has loaded its files, the replicas copy them and lose every newer write. Run at once: {recover_command(snapshot)}"
+        return Remedy(
+            "This is urgent: once it has loaded its files, the replicas copy them and lose every newer write. Run at once:",
+            recover_command(snapshot),
+        )
     if stuck := stuck_leader_in(snapshot):
         return stuck.remedy
     if _is_half_moved(snapshot):
         return ""
     if state.situation == Situation.NO_MASTER:
-        return f"Do not make it a master by hand: the others would copy its data. To promote the node with the newest data, run: {recover_command(snapshot)}"
+        return Remedy(
+            "Do not make it a master by hand: the others would copy its data. To promote the node with the newest data, run:",
+            recover_command(snapshot),
+        )
     return _if_sentinels_are_wrong(snapshot, state)
 
 
@@ -170,7 +177,7 @@ def _if_sentinels_are_wrong(snapshot: Snapshot, state: DeploymentState) -> str:
     dead = (
         f"Do not start {named.address} yet: it would be a second master. " if named.condition == Condition.DEAD else ""
     )
-    return f"{dead}To point the Sentinels to {state.masters[0]}, run: {recover_command(snapshot)}"
+    return Remedy(f"{dead}To point the Sentinels to {state.masters[0]}, run:", recover_command(snapshot))
 
 
 def _is_half_moved(snapshot: Snapshot) -> bool:
@@ -185,10 +192,14 @@ def _is_half_moved(snapshot: Snapshot) -> bool:
 def _if_dead(snapshot: Snapshot, request: Request) -> str:
     can_fail_over = _has_majority(snapshot) and all(view.quorum_ok for view in snapshot.monitoring_sentinels)
     if snapshot.master_address is None or not can_fail_over or not _has_eligible_replica(snapshot, request):
-        return f"{DO_NOT_START} Sentinel cannot replace it. To promote the node with the newest data, run: {recover_command(snapshot)}"
-    return (
+        return Remedy(
+            f"{DO_NOT_START} Sentinel cannot replace it. To promote the node with the newest data, run:",
+            recover_command(snapshot),
+        )
+    return Remedy(
         f"{DO_NOT_START} Sentinel replaces it after {snapshot.down_after_ms // 1000} s of silence. To promote a replica sooner, without the writes"
-        f" that were not replicated, run: {failover_command(snapshot, request, 'plain')}"
+        f" that were not replicated, run:",
+        failover_command(snapshot, request, "plain"),
     )
 
 

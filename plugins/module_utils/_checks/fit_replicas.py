@@ -12,6 +12,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from .._model.address import Address
+from .._model.command_line import Remedy
 from .._model.identity import own_nodes
 from .._model.replies import NEVER_MS
 from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
@@ -67,7 +68,7 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
         _replica_remedy(context, replica.address, code) for replica in ineligible for code, _text in replica.reasons
     )
     detail = f"{count}, {wanted} {'is' if wanted == 1 else 'are'} required" + (f" ({reasons})" if reasons else "")
-    return [finding(CRITICAL, detail, " ".join(remedies) or "Attach more replicas, or lower min_fit_replicas.")]
+    return [finding(CRITICAL, detail, Remedy(*remedies) or "Attach more replicas, or lower min_fit_replicas.")]
 
 
 @CheckSpec(
@@ -135,7 +136,7 @@ class ReplicaHealth:
 
     def _check(self, context: CheckContext, status: Status, detail: str, reasons: Sequence[tuple[str, str]]) -> Check:
         remedies = dict.fromkeys(_replica_remedy(context, self.address, code) for code, _text in reasons)
-        return finding(status, detail, " ".join(remedies))
+        return finding(status, detail, Remedy(*remedies))
 
 
 def _texts(reasons: Iterable[tuple[str, str]]) -> str:
@@ -144,7 +145,7 @@ def _texts(reasons: Iterable[tuple[str, str]]) -> str:
 
 def _replica_remedy(context: CheckContext, address: Address, code: str) -> str:
     if code.startswith("node_"):
-        return node_check(context.snapshot, address, "", code[len("node_") :]).remedy
+        return node_check(context.snapshot, context.snapshot.node(address) or NodeView(address)).remedy
     return _HEALTH_REMEDIES.get(code) or reason_remedy(
         context.snapshot, address, code, context.thresholds.max_lag_bytes
     )

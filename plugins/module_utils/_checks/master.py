@@ -47,7 +47,7 @@ def check_master_node(snapshot: Snapshot) -> list[Check]:
     if address is None or node is None:
         return []
     if not node.reachable:
-        return [node_check(snapshot, address, node.error, node.error_code)]
+        return [node_check(snapshot, node)]
     checks = []
     replication = node.replication
     if replication is None or not node.is_master or is_loading(node):
@@ -175,7 +175,7 @@ def check_connections(node: NodeView, part: str) -> list[Check]:
         return []
     left = max(0, int(limit) - int(used))
     return [
-        access_check("node", node.address, f"{part} has {left} of {limit} connections left (maxclients)", "clients")
+        access_check(NodeView(node.address, f"{part} has {left} of {limit} connections left (maxclients)", "clients"))
     ]
 
 
@@ -210,7 +210,7 @@ def check_one_master(context: CheckContext) -> list[Check]:
         return [finding(CRITICAL, f"{who_takes_writes(masters)}. {state.headline}", "Wait until it has finished.")]
     remedy = "Check again in ten seconds. If it persists, run redis_ha.sentinel.failover again: it finishes an interrupted switchover."
     if state.situation == Situation.MASTER_UNREACHABLE and (node := context.snapshot.node(named)) and node.error:
-        remedy = node_check(context.snapshot, node.address, node.error, node.error_code).remedy
+        remedy = node_check(context.snapshot, node).remedy
     return [finding(CRITICAL, state.headline, remedy)]
 
 

@@ -8,6 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._model.command_line import Remedy
 from .context import CheckContext
 from .result import CRITICAL, Check, critical, finding, ok
 from .spec import DECLARED, CheckSpec
@@ -37,7 +38,7 @@ def check_move_possible(context: CheckContext) -> list[Check]:
         return []
     texts = dict.fromkeys(f"{reason['name']}: {reason['detail']}" for reason in new)
     remedies = dict.fromkeys(reason["remedy"] for reason in new if reason["remedy"])
-    return [finding(CRITICAL, f"the module would refuse to move it: {'; '.join(texts)}", " ".join(remedies))]
+    return [finding(CRITICAL, f"the module would refuse to move it: {'; '.join(texts)}", Remedy(*remedies))]
 
 
 def _says(detail: str, reason: str) -> bool:

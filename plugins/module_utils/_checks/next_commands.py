@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from .._model.address import Address
+from .._model.command_line import Remedy
 from .._model.request import Request, command
 from .._model.snapshot import Snapshot
 
@@ -45,10 +46,8 @@ def recover_command(snapshot: Snapshot, answering: Sequence[Address] = ()) -> st
         words.append(
             "Before that, make sure that the other Sentinels are down: if they have a master, its writes are lost."
         )
-    return " ".join(words)
+    return Remedy(*words)
 
 
 def _command(snapshot: Snapshot, module: str, sentinels: Sequence[Address], **options: object) -> str:
-    text = command(module, sentinels, snapshot.master_name, **options, **snapshot.connection)
-    secrets = [name for name, value in snapshot.connection.items() if not value]
-    return f"{text} Give it {' and '.join(secrets)} as for this run." if secrets else text
+    return command(module, sentinels, snapshot.master_name, **options, **snapshot.connection)

@@ -42,7 +42,7 @@ def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
     """What to do about a node in this state; empty if nothing is wrong."""
     node = snapshot.node(state.address) or NodeView(state.address, error_code="unreachable")
     if state.condition in SILENT:
-        return "" if state.in_sync else node_check(snapshot, state.address, node.error, node.error_code).remedy
+        return "" if state.in_sync else node_check(snapshot, node).remedy
     if state.condition == Condition.SECOND_MASTER:
         named = snapshot.node(snapshot.master_address)
         if named is None or not named.is_master:

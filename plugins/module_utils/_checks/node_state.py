@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 
 from .._model.address import Address
 from .._model.condition import Condition
+from .._model.errors import ErrorKind
 from .._model.identity import is_foreign, written_apart
 from .._model.replies import AttachedReplica, Replication
 from .._model.snapshot import NodeView, Snapshot, lag_bytes, once_per_snapshot
@@ -162,7 +163,7 @@ def _attached(snapshot: Snapshot, master: NodeView | None, address: Address) -> 
 
 
 def _silent(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState:
-    if node.error_code not in ("", "unreachable") or "protected mode" in node.error:
+    if node.error_code not in ("", "unreachable") or node.error_kind == ErrorKind.PROTECTED_MODE:
         return NodeState(node.address, Condition.NO_ACCESS, f"cannot be queried: {node.error}")
     witness = heard_by(snapshot, node.address)
     if not witness:

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from .._model.command_line import Remedy
 from .._model.error_table import ERRORS
 from .._model.errors import RefusedError
 from .._model.text_enum import TextEnum
@@ -82,7 +83,7 @@ def refuse(checks: Sequence[Check], consequences: Sequence[Check] = ()) -> Refus
     return RefusedError(
         checks[0].name,
         "; ".join(dict.fromkeys(check.detail for check in checks)),
-        " ".join(remedies),
+        Remedy(*remedies),
         phase="check",
         seen={"reasons": [check.as_result() for check in (*checks, *consequences)]},
     )

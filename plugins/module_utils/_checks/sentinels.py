@@ -9,10 +9,11 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.address import Address
+from .._model.errors import ErrorKind
 from .._model.identity import equal_ids, is_name
 from .._model.replies import PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
-from .access import DEAD_MASTER, FORGET, FORGET_REPLACED, NO_REPLY, STALLED_SENTINEL, access_check
+from .access import DEAD_MASTER, FORGET, FORGET_REPLACED, STALLED_SENTINEL, access_check
 from .context import CheckContext
 from .result import OK, WARNING, Check, counted, critical, finding, joined, ok, refusal
 from .spec import CheckSpec, Required
@@ -88,7 +89,7 @@ def _enough_answer(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]
 
 
 def _remedy_for_missing(missing: list[SentinelView]) -> str:
-    stalled = [view for view in missing if NO_REPLY in view.error]
+    stalled = [view for view in missing if view.error_kind == ErrorKind.NO_REPLY]
     if stalled == missing:
         return f"{STALLED_SENTINEL} Set min_sentinels to accept that fewer answer."
     return (f"{STALLED_SENTINEL} " if stalled else "") + (
@@ -104,7 +105,7 @@ def sentinels_wanted(snapshot: Snapshot, min_sentinels: int | None) -> int:
 
 def _why_missing(view: SentinelView) -> Check:
     if not view.replaced:
-        return access_check("sentinel", view.address, view.error, view.error_code)
+        return access_check(view)
     return refusal(
         "sentinels_missing",
         f"a Sentinel on {view.address.host} came back with another run id, and the others still count the old one (they list it with port 0)",

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from .._model.snapshot import NodeView
 from .access import node_check
 from .context import CheckContext
 from .markers import plain_priority
@@ -121,8 +122,7 @@ def check_old_master(context: CheckContext) -> list[Check]:
         return []
     node = context.snapshot.node(context.old_master)
     if node is None or not node.reachable:
-        error, code = (node.error, node.error_code) if node else ("no Sentinel lists it", "")
-        check = node_check(context.snapshot, context.old_master, error, code)
+        check = node_check(context.snapshot, node or NodeView(context.old_master, "no Sentinel lists it"))
         return [replace(check, detail=f"the old master cannot be queried: {check.detail}")]
     if node.is_master:
         return [

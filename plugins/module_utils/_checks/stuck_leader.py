@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from .._model.address import Address
+from .._model.command_line import Remedy
 from .._model.replies import MasterEntry
 from .._model.snapshot import Snapshot
 from .next_commands import recover_command
@@ -34,8 +35,11 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
                 "no_failover",
                 f"No node takes writes: the new master {master} is down, and Sentinel {leader} stays in the state reconf_slaves until it is back."
                 " Without this Sentinel the others are too few to replace it",
-                "Waiting does not help, and do not start it yet: the replicas would copy what it had saved last. To promote the node with the newest"
-                f" data, run: {recover_command(snapshot, list(replies))}",
+                Remedy(
+                    "Waiting does not help, and do not start it yet: the replicas would copy what it had saved last. To promote the node with the newest"
+                    " data, run:",
+                    recover_command(snapshot, list(replies)),
+                ),
             )
     return None
 

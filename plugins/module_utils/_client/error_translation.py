@@ -13,11 +13,10 @@ import socket
 import ssl
 from collections.abc import Iterable
 
-from .._checks.access import NO_REPLY
 from .._model.address import Address
-from .._model.errors import AuthError, LinkError, ReplyError, TlsError
+from .._model.errors import AuthError, ErrorKind, LinkError, ReplyError, TlsError
 from .options import Access
-from .tls import refusal
+from .tls import KINDS_BY_VERIFY_CODE, refusal
 
 # redis_py.py reports a missing redis-py, before any connection is made.
 with contextlib.suppress(ImportError):
@@ -90,7 +89,8 @@ def link_error(address: Address, access: Access, error: BaseException, sent: boo
         if handshake:
             return TlsError(name, f"the TLS handshake failed: {refusal(error)}", sent)
         text = f"it closes the connection without an answer ({text}); if it accepts only TLS, set tls"
-    return (ClosedError if sent else LinkError)(name, text, sent)
+    kind = ErrorKind.OTHER_SERVICE if isinstance(error, redis_errors.InvalidResponse) else ErrorKind.OTHER
+    return (ClosedError if sent else LinkError)(name, text, sent, kind)
 
 
 def _causes(error: BaseException | None) -> Iterable[BaseException]:
@@ -115,7 +115,8 @@ def _login_error(name: str, causes: Iterable[BaseException], access: Access) -> 
         return _FullError(name, "it has as many connections as its maxclients allows", sent=False)
     for cause in causes:
         if isinstance(cause, (redis_errors.AuthenticationError, redis_errors.ResponseError)):
-            return AuthError(name, f"it refuses the login: {str(cause).rstrip('.')}{_stray_blanks(access)}", sent=False)
+            kind = ErrorKind.PROTECTED_MODE if "protected mode" in str(cause) else ErrorKind.OTHER
+            return AuthError(name, f"it refuses the login: {str(cause).rstrip('.')}{_stray_blanks(access)}", kind=kind)
     return None
 
 
@@ -133,15 +134,17 @@ def _stray_blanks(access: Access) -> str:
 def _handshake_error(name: str, causes: Iterable[BaseException]) -> LinkError | None:
     for cause in causes:
         if isinstance(cause, ssl.SSLError) and not isinstance(cause, TimeoutError):
-            return TlsError(name, f"the TLS handshake failed: {refusal(cause)}", sent=False)
+            kind = KINDS_BY_VERIFY_CODE.get(getattr(cause, "verify_code", 0), ErrorKind.OTHER)
+            return TlsError(name, f"the TLS handshake failed: {refusal(cause)}", kind=kind)
     return None
 
 
 def _network_error(name: str, causes: Iterable[BaseException], sent: bool) -> LinkError | None:
     if any(isinstance(cause, (redis_errors.TimeoutError, socket.timeout)) for cause in causes):
         # A login that gets no answer is part of connecting, but shows that the server has accepted the connection.
-        is_connected = sent or any("Timeout reading" in str(cause) for cause in causes)
-        return LinkError(name, NO_REPLY if is_connected else "the connection timed out", sent)
+        if sent or any("Timeout reading" in str(cause) for cause in causes):
+            return LinkError(name, "the reply timed out", sent, ErrorKind.NO_REPLY)
+        return LinkError(name, "the connection timed out", sent)
     for cause in causes:
         if isinstance(cause, socket.gaierror):
             return LinkError(name, f"the name cannot be resolved: {cause.strerror}", sent=False)

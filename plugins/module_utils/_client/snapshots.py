@@ -14,18 +14,18 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Callable
 
-from .._checks.access import IS_A_DATA_NODE, NONE_GIVEN, access_check
+from .._checks.access import access_check
 from .._checks.limits import require_few_masters, require_few_servers
 from .._checks.result import refuse
 from .._model.address import Address
-from .._model.errors import ReplyError, ServerError
+from .._model.errors import ErrorKind, ReplyError, ServerError
 from .._model.identity import ID_DIGITS, is_name, one_server_once, own_nodes, unexplained_watchers
 from .._model.replies import HELLO_CHANNEL, Hello, MasterEntry, parse_hello, parse_info, parse_master_entry
 from .._model.snapshot import Host, NodeView, SentinelView, Snapshot
 from .connection import Client
 from .error_translation import ClosedError
 from .pool import ConnectionPool
-from .views import ask_node, ask_sentinel, ask_settings, master_count, text_and_code
+from .views import ask_node, ask_sentinel, ask_settings, master_count, not_a_sentinel, text_and_code
 
 HELLO_WAIT_S = 2.5
 """Every Sentinel publishes a hello on each node every 2 s, one for each master name (``sentinel_publish_period``, plus its ticks)."""
@@ -102,8 +102,8 @@ def watched_masters(pool: ConnectionPool) -> list[str]:
     if failures and len(failures) == len(answers):
         address, error = next(iter(failures.items()))
         is_data_node = isinstance(error, ReplyError) and "unknown command" in error.message.lower()
-        text, code = (IS_A_DATA_NODE, "unreachable") if is_data_node else _why_silent(pool, address, error)
-        raise refuse([access_check("sentinel", address, text, code)]) from error
+        view = _silent_sentinel(pool, address, not_a_sentinel(address) if is_data_node else error)
+        raise refuse([access_check(view)]) from error
     return sorted({name for answer in answers.values() if not isinstance(answer, ServerError) for name in answer})
 
 
@@ -163,20 +163,20 @@ def _first_of_each(pool: ConnectionPool, addresses: Iterable[Address]) -> list[A
     return list(found.values())
 
 
-def _why_silent(pool: ConnectionPool, address: Address, error: ServerError) -> tuple[str, str]:
-    """The text and the code of a Sentinel's error. Whoever forgot to name one must not be told to start one at the default address."""
-    text, code = text_and_code(error)
+def _silent_sentinel(pool: ConnectionPool, address: Address, error: ServerError) -> SentinelView:
+    """The view of a Sentinel that could not be asked. Whoever forgot to name one must not be told to start one at the default address."""
+    text, code, kind = text_and_code(error)
     is_default = pool.options.is_default and address in pool.options.sentinels and code == "unreachable"
-    return f"{text.rstrip('.')}; {NONE_GIVEN}" if is_default and text != IS_A_DATA_NODE else text, code
+    if is_default and kind != ErrorKind.NOT_A_SENTINEL:
+        text = f"{text.rstrip('.')}; no Sentinel was given, and this is the default address"
+        kind = ErrorKind.DEFAULT_ADDRESS
+    return SentinelView(address, text, code, kind)
 
 
 def _view_of(
     pool: ConnectionPool, address: Address, answer: Mapping[str, SentinelView] | ServerError, master_name: str
 ) -> SentinelView:
-    if isinstance(answer, ServerError):
-        error, code = _why_silent(pool, address, answer)
-        return SentinelView(address, error=error, error_code=code)
-    return answer[master_name]
+    return _silent_sentinel(pool, address, answer) if isinstance(answer, ServerError) else answer[master_name]
 
 
 def _add_view(views: list[SentinelView], view: SentinelView) -> None:
@@ -393,7 +393,11 @@ def snapshot_of(
 
 def _without_unlisted_sentinels(snapshot: Snapshot) -> Snapshot:
     """Set apart the given addresses that do not answer and that no Sentinel lists, such as that of a replaced host."""
-    silent = [it for it in snapshot.sentinels if it.error_code == "unreachable" and it.error != IS_A_DATA_NODE]
+    silent = [
+        view
+        for view in snapshot.sentinels
+        if view.error_code == "unreachable" and view.error_kind != ErrorKind.NOT_A_SENTINEL
+    ]
     unlisted = tuple(view for view in silent if snapshot.listed(view) is None)
     # A Sentinel that was reset while it is cut off lists no other. So only a majority can tell.
     if not unlisted or 2 * len(snapshot.monitoring_sentinels) <= len(snapshot.sentinels):

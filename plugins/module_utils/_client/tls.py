@@ -11,7 +11,7 @@ from __future__ import annotations
 import ssl
 from dataclasses import dataclass
 
-from .._checks.access import BREAKS_RFC_5280, EXPIRED, NOT_YET_VALID
+from .._model.errors import ErrorKind
 
 _EXPIRED = 10
 _NOT_YET_VALID = 9
@@ -19,9 +19,14 @@ _WRONG_HOST = (62, 64)
 """X509_V_ERR_HOSTNAME_MISMATCH and X509_V_ERR_IP_ADDRESS_MISMATCH (``x509_vfy.h``)."""
 _UNKNOWN_CA = (2, 18, 19, 20, 21)
 """The issuer is missing, or the certificate is self-signed and not trusted."""
-_ONLY_IF_STRICT = range(78, 95)
+_ONLY_IF_STRICT = (78, *range(80, 95))
 """What OpenSSL checks only with ``VERIFY_X509_STRICT``, which Python sets from 3.13 on. 79 is not among them: the issuer is no CA."""
-_INVALID_CA = 79
+
+KINDS_BY_VERIFY_CODE = {
+    _EXPIRED: ErrorKind.CERTIFICATE_EXPIRED,
+    _NOT_YET_VALID: ErrorKind.CERTIFICATE_NOT_YET_VALID,
+    **dict.fromkeys(_ONLY_IF_STRICT, ErrorKind.CERTIFICATE_NONCONFORMING),
+}
 
 _NO_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE", "HTTP_REQUEST", "UNKNOWN_PROTOCOL")
 _CLIENT_REFUSED = "it rejects the client certificate, or requires one"
@@ -63,15 +68,15 @@ def _distrust(code: int, text: str) -> str:
         text: OpenSSL's message for it.
     """
     if code == _EXPIRED:
-        return EXPIRED
+        return "its certificate has expired"
     if code == _NOT_YET_VALID:
-        return NOT_YET_VALID
+        return "its certificate is not valid yet"
     if code in _WRONG_HOST:
         return f"its certificate is for another host ({text.rstrip('.')})"
     if code in _UNKNOWN_CA:
         return f"its certificate is not signed by a trusted CA ({text})"
-    if code in _ONLY_IF_STRICT and code != _INVALID_CA:
-        return f"{BREAKS_RFC_5280} ({text})"
+    if code in _ONLY_IF_STRICT:
+        return f"Python 3.13 and later reject its certificate chain, which does not follow RFC 5280 ({text})"
     return f"its certificate cannot be verified ({text})"
 
 

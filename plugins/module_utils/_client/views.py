@@ -13,9 +13,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from .._checks.access import IS_A_DATA_NODE, IS_A_SENTINEL
 from .._model.address import Address
-from .._model.errors import LinkError, ReplyError, ServerError
+from .._model.errors import ErrorKind, LinkError, ReplyError, ServerError
 from .._model.replies import (
     HELLO_PROBE,
     MasterEntry,
@@ -65,11 +64,20 @@ MOST_MASTERS_LISTED = MOST_ELEMENTS // 50
 """``SENTINEL MASTERS`` has up to 50 elements for each master. A longer list is not asked for: hellos show a second name, too."""
 
 
-def text_and_code(error: ServerError) -> tuple[str, str]:
-    """The text and the code of an error, as a snapshot carries them."""
+def text_and_code(error: ServerError) -> tuple[str, str, ErrorKind]:
+    """The text, the code and the kind of an error, as a snapshot carries them."""
     if isinstance(error, ReplyError):
-        return f"{error.prefix} {error.message}", "not_permitted" if error.prefix == "NOPERM" else "error_reply"
-    return error.message, error.code if isinstance(error, LinkError) else LinkError.code
+        return (
+            f"{error.prefix} {error.message}",
+            "not_permitted" if error.prefix == "NOPERM" else "error_reply",
+            error.kind,
+        )
+    return error.message, error.code if isinstance(error, LinkError) else LinkError.code, error.kind
+
+
+def not_a_sentinel(address: Address) -> LinkError:
+    """The error for a data node that was named as a Sentinel."""
+    return LinkError(str(address), "this is a data node, not a Sentinel", kind=ErrorKind.NOT_A_SENTINEL)
 
 
 def ask_sentinel(
@@ -151,7 +159,7 @@ def _sentinel_info(address: Address, info_reply: Any) -> dict[str, str]:
         raise info_reply
     info = parse_info(info_reply)
     if "sentinel_masters" not in info:
-        raise LinkError(str(address), IS_A_DATA_NODE, sent=False)
+        raise not_a_sentinel(address)
     return info
 
 
@@ -198,7 +206,7 @@ def ask_node(client: Client) -> NodeView:
             raise reply
     info = parse_info(info_reply)
     if "sentinel_masters" in info:
-        raise LinkError(str(client.address), IS_A_SENTINEL, sent=False)
+        raise LinkError(str(client.address), "this is a Sentinel, not a data node", kind=ErrorKind.OTHER_SERVICE)
     node, time_us = node_of(client.address, info, role), info.get("server_time_usec", "")
     if not time_us.isdecimal():
         return node

@@ -118,7 +118,7 @@ def _access_checks(snapshot: Snapshot, nodes: list[NodeView], request: CordonReq
         needs.append((master, LOCK_COMMANDS, "the master"))
     for node, needed, part in needs:
         if not node.reachable and node.error_code != "unreachable":
-            yield access_check("node", node.address, node.error, node.error_code)
+            yield access_check(node)
         # A node that is out of memory refuses the transaction in which the commands are tried, but not the commands.
         elif not is_out_of_memory(node.refused.values()):
             yield from command_checks(node, needed, part)

@@ -62,7 +62,7 @@ class Mask:
     def __call__(self, value: Any, is_prose: bool = False) -> Any:
         """A copy of a value without the secrets. Texts for people also lose their control characters. Keys stay, as they do in Ansible."""
         if isinstance(value, str):
-            text = self._pattern.sub(MASK, value) if self._pattern else value
+            text = self._pattern.sub(MASK, value) if self._pattern else str(value)
             return printable(text) if is_prose else text
         if isinstance(value, Mapping):
             return {key: self(part, key in PROSE) for key, part in value.items()}

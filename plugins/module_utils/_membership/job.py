@@ -19,10 +19,11 @@ from .._checks.node_state import is_loading
 from .._checks.result import joined, refuse
 from .._client.clock import Clock
 from .._client.pool import ConnectionPool
+from .._client.views import text_and_code
 from .._model.address import Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
 from .._model.notes import warning
-from .._model.snapshot import NodeView, Snapshot
+from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .stale_entries import StaleEntry
 
 
@@ -90,7 +91,7 @@ class Job:
         """Warn of each deployment that is not one working master, and of addresses in ``sentinels`` that are out of date."""
         for snapshot in snapshots:
             if found := diagnose(snapshot):
-                self.note(warning(f"{snapshot.master_name}: {found.headline}. {found.remedy}".strip()))
+                self.note(warning(f"{snapshot.master_name}: {found.headline}.", found.remedy))
         unlisted = [{view.address for view in snapshot.unlisted_sentinels} for snapshot in snapshots]
         if unlisted and (gone := set.intersection(*unlisted)):
             text = (
@@ -166,9 +167,8 @@ class Job:
 
 def refusal_of(kind: str, address: Address, error: ServerError) -> FailoverError:
     """The refusal for a ``sentinel`` or a ``node`` that could not be asked, or that refuses a command."""
-    is_forbidden = isinstance(error, ReplyError) and error.prefix == "NOPERM"
-    code = "not_permitted" if is_forbidden else getattr(error, "code", "unreachable")
-    return refuse([access_check(kind, address, error.message, code)])
+    view = SentinelView if kind == "sentinel" else NodeView
+    return refuse([access_check(view(address, *text_and_code(error)))])
 
 
 def _failed(error: FailoverError) -> dict[str, Any]:

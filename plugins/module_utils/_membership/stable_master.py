@@ -61,7 +61,7 @@ def require_stable_master(snapshot: Snapshot) -> Address:
 def unreachable_check(snapshot: Snapshot, state: NodeState) -> Check:
     """The failed check for a node that could not be asked."""
     node = snapshot.node(state.address) or NodeView(state.address, error=state.cause, error_code="unreachable")
-    return node_check(snapshot, node.address, node.error, node.error_code)
+    return node_check(snapshot, node)
 
 
 @contextmanager

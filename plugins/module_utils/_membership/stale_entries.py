@@ -248,7 +248,7 @@ def _refuse_to_forget_more(plan: ResetPlan) -> None:
     for row in peers:
         view = _view_of(snapshot, row)
         if view is not None and not view.reachable:
-            raise refuse([access_check("sentinel", view.address, view.error, view.error_code)])
+            raise refuse([access_check(view)])
 
 
 def _refuse_loss_of_quorum(plan: ResetPlan) -> None:

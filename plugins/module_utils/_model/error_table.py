@@ -571,10 +571,17 @@ SECTIONS = (
             ),
             "not_begun": Row("`drain` stopped before this master: `stop_on_failure`, or a signal.", "Run again."),
             "not_well": Row("A master is as bad as `fail_on`, or none is monitored.", "See the findings in `masters`."),
-            "replicas_stalled": Row("The replicas made no progress for `stall_timeout`.", "Look at them."),
-            "replicas_timeout": Row("A replica is not in sync within `timeout`.", "Wait again."),
-            "servers_stalled": Row("Servers are not back, with no progress for `stall_timeout`.", "Look at them."),
-            "servers_timeout": Row("Servers are not back within `timeout`.", "Wait again."),
+            "replicas_stalled": Row(
+                "The replicas made no progress for `stall_timeout`.", "Follow the remedy of each replica in the result."
+            ),
+            "replicas_timeout": Row(
+                "A replica is not in sync within `timeout`.", "Rerun with a `timeout` that allows a full sync."
+            ),
+            "servers_stalled": Row(
+                "Servers are not back, with no progress for `stall_timeout`.",
+                "Follow the remedy of each server in `missing`.",
+            ),
+            "servers_timeout": Row("Servers are not back within `timeout`.", "Rerun with a longer `timeout`."),
             "master_not_stopped": Row(
                 "A drill's master still answers after `stop_timeout`.", "Check the stop command."
             ),

@@ -11,6 +11,7 @@ from __future__ import annotations
 from typing import Any
 
 from .error_table import ERRORS
+from .text_enum import TextEnum
 
 
 class FailoverError(Exception):
@@ -86,11 +87,26 @@ def failure(
     return _CLASSES.get(row.outcome, RefusedError)(row.code, message, remedy or row.remedy.format(**values), seen=seen)
 
 
+class ErrorKind(TextEnum):
+    """Why a server could not be asked, where that needs another remedy than its error code has."""
+
+    OTHER = "other"
+    NO_REPLY = "no_reply"
+    DEFAULT_ADDRESS = "default_address"
+    NOT_A_SENTINEL = "not_a_sentinel"
+    OTHER_SERVICE = "other_service"
+    PROTECTED_MODE = "protected_mode"
+    CERTIFICATE_EXPIRED = "certificate_expired"
+    CERTIFICATE_NOT_YET_VALID = "certificate_not_yet_valid"
+    CERTIFICATE_NONCONFORMING = "certificate_nonconforming"
+
+
 class ServerError(Exception):
     """A server gave no usable answer: it could not be asked, or it answered with an error."""
 
     address: str
     message: str
+    kind = ErrorKind.OTHER
 
 
 class LinkError(ServerError):
@@ -100,15 +116,17 @@ class LinkError(ServerError):
         address: ``host:port`` of the server, as Sentinel or the user names it.
         message: Why it could not be asked, in words.
         sent: Whether the command may have reached the server. ``False`` proves that it was never received.
+        kind: The cause, for the choice of a remedy.
     """
 
     code = "unreachable"
 
-    def __init__(self, address: str, message: str, sent: bool = False) -> None:
+    def __init__(self, address: str, message: str, sent: bool = False, kind: ErrorKind = ErrorKind.OTHER) -> None:
         super().__init__(f"{address}: {message}")
         self.address = address
         self.message = message
         self.sent = sent
+        self.kind = kind
 
 
 class AuthError(LinkError):

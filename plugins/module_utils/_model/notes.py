@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from .command_line import Remedy
+
 _WARNING = "warning: "
 
 ROLE_NOT_SAVED = "could not save its role"
@@ -22,9 +24,9 @@ UNWRITABLE_REMEDY = (
 )
 
 
-def warning(text: str) -> str:
+def warning(text: str, remedy: str = "") -> str:
     """The note that makes a module warn of this."""
-    return _WARNING + text
+    return Remedy(_WARNING + text, remedy)
 
 
 def warnings_of(result: Mapping[str, Any]) -> list[str]:

@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from .address import Address
-from .command_line import module_command
+from .command_line import Command, Remedy, bare
 from .move_options import AUTO, FAILBACK_OPTIONS, LATE, REQUEST_FIELDS
 
 
@@ -76,33 +76,21 @@ def understood(request: Request) -> str:
     return "; ".join([*words, *(text for text, is_asked in unusual.items() if is_asked)])
 
 
-def way_back(
-    request: Request,
-    sentinels: Sequence[Address],
-    old_master: Address,
-    new_master: Address,
-    connection: Mapping[str, str],
-) -> str:
-    """The command that moves the master back, with every option that the move needed. It has no secret, and accepts no loss."""
-    usual = Request(request.master_name)
-    values = {name: getattr(request, REQUEST_FIELDS[name]) for name in FAILBACK_OPTIONS}
-    needed = {
-        name: "false" if value is False else value
-        for name, value in values.items()
-        if value != getattr(usual, REQUEST_FIELDS[name])
-    }
-    return command(
-        "failover",
-        sentinels,
-        request.master_name,
-        target=old_master,
-        expected_master=new_master,
-        **needed,
-        **connection,
+def failback(request: Request, old_master: Address, new_master: Address, connection: Mapping[str, object]) -> str:
+    """The command that moves the master back. ``connection`` has the Sentinels and the other options that reach them."""
+    move = {"master_name": request.master_name, "target": old_master, "expected_master": new_master}
+    return bare(
+        Command("failover", {"sentinels": connection["sentinels"], **move, **inherited_options(request), **connection})
     )
 
 
-def command(module: str, sentinels: Sequence[Address], master_name: str, **options: object) -> str:
-    """The complete command that runs a module for a master. Options without a value are left out."""
-    given = {name: value for name, value in options.items() if value}
-    return module_command(module, {"sentinels": list(sentinels), "master_name": master_name, **given})
+def inherited_options(request: Request) -> dict[str, object]:
+    """The options that a further move of the same master takes over, unless they have their defaults. None accepts a loss."""
+    usual = Request(request.master_name)
+    values = {name: getattr(request, REQUEST_FIELDS[name]) for name in FAILBACK_OPTIONS}
+    return {name: value for name, value in values.items() if value != getattr(usual, REQUEST_FIELDS[name])}
+
+
+def command(module: str, sentinels: Sequence[Address], master_name: str, **options: object) -> Remedy:
+    """The step of a remedy that runs a module for a master."""
+    return Remedy(Command(module, {"sentinels": list(sentinels), "master_name": master_name, **options}))

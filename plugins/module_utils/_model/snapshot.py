@@ -14,6 +14,7 @@ from functools import cached_property, wraps
 from typing import Callable, TypeVar
 
 from .address import Address
+from .errors import ErrorKind
 from .profile import Profile
 from .replies import Hello, MasterEntry, PeerEntry, ReplicaEntry, Replication, Role
 from .versions import is_older
@@ -33,6 +34,7 @@ class SentinelView:
     address: Address
     error: str = ""
     error_code: str = ""
+    error_kind: ErrorKind = ErrorKind.OTHER
     version: tuple[int, int, int] = (0, 0, 0)
     run_id: str = ""
     process_id: str = ""
@@ -77,6 +79,7 @@ class NodeView:
     address: Address
     error: str = ""
     error_code: str = ""
+    error_kind: ErrorKind = ErrorKind.OTHER
     product: str = ""
     version: tuple[int, int, int] = (0, 0, 0)
     compatible_version: tuple[int, int, int] = (0, 0, 0)

@@ -26,7 +26,7 @@ from .faults.concurrent_failover import poll_until_decided
 from .faults.later_failover import moved_on_since
 from .record import Record
 from .result import result_of_both_moves
-from .single_move import result_of_error, result_of_move, revert_command, target_is_avoided
+from .single_move import failback_of, result_of_error, result_of_move, target_is_avoided
 from .steps.discover import ask_everybody
 from .strategies.preparation import prepare
 
@@ -88,7 +88,7 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
         moved_since = moved_on_since(run, here)
     both = result_of_both_moves(ended if moved_since is None else result_of_error(run, moved_since), second)
     if further.record.moved:
-        both["way_back"] = revert_command(run, further.record.new_master)
+        both["way_back"] = failback_of(run, further.record.new_master)
     return both
 
 

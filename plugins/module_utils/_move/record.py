@@ -113,7 +113,7 @@ class Record:
     left: list[str] = field(default_factory=list)
     steps_ms: dict[str, float] = field(default_factory=dict)
     replicas: list[dict[str, Any]] = field(default_factory=list)
-    way_back: str | None = None
+    failback: str | None = None
     promotion_failures: list[str] = field(default_factory=list)
     _left_by_task: dict[tuple[str, Address], str] = field(default_factory=dict)
 
@@ -196,8 +196,8 @@ class Record:
     def held_pause_ended(self, at_s: float) -> None:
         self.unpaused_at_s = at_s
 
-    def end(self, at: str, way_back: str | None) -> None:
-        self.ended_at, self.way_back = at, way_back
+    def end(self, at: str, failback: str | None) -> None:
+        self.ended_at, self.failback = at, failback
 
     # ---- lost writes ----
 

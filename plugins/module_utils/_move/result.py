@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from .._model.command_line import Remedy
 from .._model.errors import FailoverError
 from .._model.former_keys import agree_ms, with_former_steps, with_what
 from .._model.notes import UNWRITABLE_REMEDY
@@ -57,7 +58,7 @@ def result_of(record: Record, timeline: list[dict[str, Any]], outcome: Outcome, 
         "server_versions": record.server_versions,
         "repaired": record.repaired,
         "notes": list(dict.fromkeys(record.notes)),
-        "way_back": record.way_back,
+        "way_back": record.failback,
         "remedy": None,
         "diff": {
             "before": {"master": old_master},
@@ -102,12 +103,12 @@ def _with_causes(record: Record, error: FailoverError) -> FailoverError:
     if record.unwritable:
         seen["unwritable"] = sorted(map(str, record.unwritable))
         only_files = is_general and len(record.left) == len(record.unwritable)
-        remedy = UNWRITABLE_REMEDY if only_files else f"{remedy} {UNWRITABLE_REMEDY}"
+        remedy = UNWRITABLE_REMEDY if only_files else Remedy(remedy, UNWRITABLE_REMEDY)
     # With any other error, the node that refused writes may not be the master any more.
     if outage := record.stuck or (record.refusal if error.code in NAME_WHAT_IS_LEFT else None):
         seen["outage"] = outage.message
         message = f"{outage.message}; {message}"
-        remedy = outage.remedy if is_general else f"{outage.remedy} {remedy}"
+        remedy = outage.remedy if is_general else Remedy(outage.remedy, remedy)
     return type(error)(error.code, message, remedy, error.phase, seen)
 
 

@@ -17,7 +17,7 @@ from .._checks.node_state import is_loading
 from .._model.address import Address
 from .._model.errors import FailoverError, ServerError, failure
 from .._model.outcome import Outcome
-from .._model.request import understood, way_back
+from .._model.request import failback, understood
 from .._model.snapshot import runs_older_version
 from .._model.strategy import Strategy
 from .._plan.plan import Action, Plan
@@ -136,13 +136,13 @@ def target_is_avoided(run: Run) -> bool:
     return target is not None and run.snapshot.on_host(target, run.request.avoid)
 
 
-def _end(run: Run, may_revert: bool = True) -> list[dict[str, Any]]:
+def _end(run: Run, may_fail_back: bool = True) -> list[dict[str, Any]]:
     record, ended_at = run.record, run.timeline.utc_at(run.clock.now_s())
-    record.end(ended_at, revert_command(run, record.new_master) if record.moved and may_revert else None)
+    record.end(ended_at, failback_of(run, record.new_master) if record.moved and may_fail_back else None)
     return run.timeline.as_result()
 
 
-def revert_command(run: Run, new_master: Address | None) -> str | None:
+def failback_of(run: Run, new_master: Address | None) -> str | None:
     """The command that moves the master back to where it was. ``None`` if it is there, if one of the two places is not known, or if writes could be lost."""
     old_master = run.record.old_master
     if old_master is None or new_master is None or run.same_now(old_master, new_master):
@@ -150,7 +150,7 @@ def revert_command(run: Run, new_master: Address | None) -> str | None:
     if runs_older_version(run.snapshot, old_master, new_master):
         return None
     options = run.pool.options
-    return way_back(run.request, options.sentinels, old_master, new_master, options.as_options())
+    return failback(run.request, old_master, new_master, {"sentinels": options.sentinels, **options.as_options()})
 
 
 def _result(run: Run, outcome: Outcome, changed: bool) -> dict[str, Any]:
@@ -160,7 +160,7 @@ def _result(run: Run, outcome: Outcome, changed: bool) -> dict[str, Any]:
 
 def result_of_error(run: Run, error: FailoverError) -> dict[str, Any]:
     # In a failback, the old master would first copy a new one that has restarted.
-    timeline = _end(run, may_revert=error.code != "new_master_restarted")
+    timeline = _end(run, may_fail_back=error.code != "new_master_restarted")
     if run.record.plan is None:
         notice_stuck_leader(run)
     return failed_result(run.record, timeline, error)

@@ -71,7 +71,7 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
     unlisted = check_unlisted_sentinels(snapshot)
     notes = (
         *(check.detail for check in reachable if check.status != "ok" and check not in unlisted),
-        *(warning(f"{check.detail}. {check.remedy}") for check in unlisted),
+        *(warning(f"{check.detail}.", check.remedy) for check in unlisted),
         *_unmatched_hosts(snapshot, request),
     )
     if not snapshot.monitoring_sentinels:
@@ -189,10 +189,10 @@ def _require_master_role(snapshot: Snapshot, named: Address, may_load: bool = Tr
 def _doubts(snapshot: Snapshot, request: Request, named: Address, repairs: Sequence[Repair]) -> list[str]:
     """What the caller should know about a master that stays: it is not the one working master, or it may lack data."""
     node, found = snapshot.node(named), diagnose(snapshot, replace(request, target=None, avoid=()))
-    doubts = [warning(f"{check.detail}. {check.remedy}") for check in check_last_copies(snapshot)]
+    doubts = [warning(f"{check.detail}.", check.remedy) for check in check_last_copies(snapshot)]
     is_lifted = deployment_state(snapshot).situation == Situation.REFUSING_WRITES and any(map(is_fence, repairs))
     if found is not None and not is_lifted:
-        return [warning(f"{found.headline}. {found.remedy}".strip()), *doubts]
+        return [warning(f"{found.headline}.", found.remedy), *doubts]
     if node is not None and not node.reachable:
         return [f"the Sentinels report {named}, but it could not be queried: {node.error}"]
     return doubts

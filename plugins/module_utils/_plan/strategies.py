@@ -183,9 +183,7 @@ def _unasked(address: Address, node: NodeView | None) -> list[Check]:
     """The failed check for a node that does not answer us; no check if it does."""
     if node is not None and node.reachable:
         return []
-    return [
-        access_check("node", address, node.error if node else "it was not queried", node.error_code if node else "")
-    ]
+    return [access_check(node or NodeView(address, "it was not queried"))]
 
 
 def _master_blockers(master: NodeView | None) -> list[Check]:

@@ -107,7 +107,7 @@ def why_still_alive(snapshot: Snapshot, members: Members) -> str:
 def require_known_nodes(snapshot: Snapshot, members: Members) -> None:
     """Refuse if a node is alive and cannot be judged, or if the master that the Sentinels report is somebody else's."""
     if alive := [it for it in members.silent if node_state(snapshot, it.address).condition == Condition.NO_ACCESS]:
-        raise refuse([access_check("node", it.address, it.error, it.error_code) for it in alive])
+        raise refuse([access_check(it) for it in alive])
     if heard := why_still_alive(snapshot, members):
         raise failure("master_heard", heard)
     if members.doubtful:

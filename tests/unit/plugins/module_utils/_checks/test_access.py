@@ -11,6 +11,8 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.access import access_check
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.baseline import Baseline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
 from unit.builders import (
     R,
     S,
@@ -89,6 +91,12 @@ def test_finding(case: Case) -> None:
     ],
 )
 def test_a_server_that_cannot_be_asked(code: str, expected: str) -> None:
-    check = access_check("node", R, "no", code)
+    check = access_check(NodeView(R, "no", code))
     assert (check.name, check.detail) == (expected, "node 10.0.0.2:6379: no")
     assert check.remedy
+
+
+def test_the_remedy_follows_the_kind_of_an_error_and_not_its_words() -> None:
+    remedies = {kind: access_check(NodeView(R, "no", "unreachable", kind)).remedy for kind in ErrorKind}
+    assert len(set(remedies.values())) == len(ErrorKind)
+    assert access_check(NodeView(R, "its reply says protected mode", "unreachable")).remedy == remedies[ErrorKind.OTHER]

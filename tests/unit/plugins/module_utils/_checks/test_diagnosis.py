@@ -145,7 +145,7 @@ def test_a_master_that_cannot_save_is_moved_away(version: tuple[int, int, int], 
 def test_a_path_with_a_blank_stays_one_option_of_the_command() -> None:
     found = diagnose(replace(dead_master(), connection={"ca_certs": "/my ca"}))
     assert found is not None
-    assert found.remedy.endswith("""ca_certs={{ "L215IGNh" | b64decode | string }}'""")
+    assert found.remedy.endswith(""" "ca_certs": "/my ca"}'""")
 
 
 def test_every_further_master_with_writes_of_its_own_is_named_in_the_remedy():

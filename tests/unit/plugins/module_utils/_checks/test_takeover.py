@@ -18,7 +18,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover import Comparison, compare
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.profile import profile_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError, ReplyError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, RefusedError, ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import warnings_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
@@ -438,7 +438,7 @@ def test_a_sentinel_that_alone_sees_the_master_down_wants_a_younger_info(flags: 
 def test_protected_mode_has_a_remedy_of_its_own() -> None:
     error = "DENIED Redis is running in protected mode because protected mode is enabled and no password is set"
     for code in ("unreachable", "error_reply", "auth"):
-        assert "protected-mode no" in node_check(snapshot(), OM, error, code).remedy
+        assert "protected-mode no" in node_check(snapshot(), NodeView(OM, error, code, ErrorKind.PROTECTED_MODE)).remedy
 
 
 def test_a_run_that_rewrites_no_file_does_not_need_the_command() -> None:

@@ -10,7 +10,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.command_line import playbook_command
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request, way_back
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request, failback
 
 
 @pytest.mark.parametrize(
@@ -41,8 +41,8 @@ def test_an_extra_variable_survives_the_shell_and_ansible(value):
 
 def test_the_failback_of_the_module_has_what_the_move_needed_and_accepts_no_loss():
     request = Request("shop", avoid=("a",), min_sentinels=2, accept_loss=True, waivers=("clocks", "modules"))
-    connection = {"tls": "true", "redis_password": ""}
-    text = way_back(request, [Address("s", 1)], Address("a", 1), Address("b", 1), connection)
+    connection = {"sentinels": [Address("s", 1)], "tls": "true", "redis_password": ""}
+    text = failback(request, Address("a", 1), Address("b", 1), connection)
     assert shlex.split(text)[-1] == (
         "sentinels=s:1 master_name=shop target=a:1 expected_master=b:1 min_sentinels=2 waivers=clocks,modules tls=true"
     )
