@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-IDLE_CLIENTS, BLOCKED_CLIENTS = 5000, 500
+IDLE_CLIENTS, BLOCKED_CLIENTS, CROWD = 5000, 1000, 9000
 
 
 @dataclass(frozen=True)
@@ -27,6 +27,7 @@ class Case:
         ad_hoc: Whether the module is run by the command `ansible`.
         promotion: The module's option.
         late: Whether the module gets `disconnect_clients: late`.
+        library: The library of one application that writes in place of the four writers of redis-py.
     """
 
     name: str
@@ -41,6 +42,7 @@ class Case:
     ad_hoc: bool = False
     promotion: str = "auto"
     late: bool = False
+    library: str = ""
 
 
 @dataclass(frozen=True)
@@ -58,19 +60,25 @@ class Turn:
 
 CASES = (
     Case("proxy-0", "round trip 0 ms", "redis-7.0", 9, compared=True, round_trip_ms=0),
-    Case("direct", "no proxy", "valkey-9.1", 9, compared=True),
+    Case("direct", "no proxy", "valkey-9.1", 12, compared=True),
     Case("proxy-10", "round trip 10 ms", "redis-7.0", 7, compared=True, round_trip_ms=10),
-    Case("cluster", "in a cluster: `CLUSTER FAILOVER`", "valkey-9.1", 8, "cluster"),
+    Case("cluster", "in a cluster: `CLUSTER FAILOVER`", "valkey-9.1", 12, "cluster"),
     Case("proxy-1", "round trip 1 ms", "redis-7.0", 5, compared=True, round_trip_ms=1),
     Case("idle", f"no proxy, {IDLE_CLIENTS:,} idle clients", "valkey-9.1", 5, compared=True, idle_clients=IDLE_CLIENTS),
     Case(
         "blocked",
-        f"no proxy, {BLOCKED_CLIENTS} blocked clients",
+        f"no proxy, {BLOCKED_CLIENTS:,} blocked clients",
         "valkey-9.1",
         5,
         compared=True,
         blocked_clients=BLOCKED_CLIENTS,
     ),
+    Case("crowd", f"no proxy, {CROWD:,} blocked clients", "redis-8.2", 3, blocked_clients=CROWD),
+    Case(
+        "crowd-late", f"no proxy, {CROWD:,} blocked clients, `late`", "redis-8.2", 3, blocked_clients=CROWD, late=True
+    ),
+    Case("ioredis", "no proxy, ioredis", "valkey-9.1", 3, library="ioredis"),
+    Case("lettuce", "no proxy, Lettuce", "valkey-9.1", 3, library="lettuce"),
     Case("ad-hoc", "no proxy, ad-hoc command", "redis-7.0", 3, ad_hoc=True),
     Case("redis-6.2", "no proxy", "redis-6.2", 3),
     Case("redis-8.2", "no proxy", "redis-8.2", 3),
@@ -86,7 +94,7 @@ def schedule(cases: Sequence[Case]) -> list[Turn]:
 
     The cases of which ratios are taken come in turn, and the two versions take turns in coming first. So a machine whose speed drifts favours nobody.
     """
-    in_turn = [case for case in cases if case.compared or case.strategy == "cluster"]
+    in_turn = [case for case in cases if case.compared or case.blocked_clients or case.strategy == "cluster"]
     turns = [
         Turn(case, baseline)
         for number in range(max((case.runs for case in in_turn), default=0))

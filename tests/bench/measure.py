@@ -30,8 +30,11 @@ import redis
 from bench.cases import Turn
 from bench.strategies import DOWN_AFTER_MS, MASTER, SWITCHED, Stage, stage
 from lab import LabError
+from lab.clients.application import Application
+from lab.clients.libraries import find
+from lab.clients.works import Pace
 from lab.modules import CHECKOUT
-from lab.recorder import Recorder
+from lab.recorder import Recorder, resynchronizations
 from lab.recorder_writer import parse_address
 
 PAUSE_MS, BACKOFF_MS = 1.0, 2.0
@@ -66,6 +69,16 @@ class Move:
     took_s: float | None = None
     peak_mb: float | None = None
     result: Mapping[str, Any] = field(default_factory=dict)
+
+    @property
+    def reported_s(self) -> float | None:
+        """The pause that the module has reported."""
+        return (self.result.get("write_gap_ms") or 0) / 1000 or None
+
+    @property
+    def forecast_s(self) -> float | None:
+        """The pause that its plan has expected."""
+        return ((self.result.get("plan") or {}).get("expected_write_stop_ms") or 0) / 1000 or None
 
 
 @contextmanager
@@ -146,6 +159,8 @@ def moves(turns: Sequence[Turn], collections: Path, baseline: Path) -> Iterator[
 def _move(turn: Turn, staged: Stage, collections: Path) -> Move:
     try:
         staged.wait_ready(_READY_TIMEOUT_S)
+        if turn.case.library:
+            return _move_under_application(turn, staged, collections)
         with (
             Recorder(
                 staged.sentinels,
@@ -174,7 +189,7 @@ def _move(turn: Turn, staged: Stage, collections: Path) -> Move:
     return Move(
         turn,
         staged.server_version,
-        failure="" if result["outcome"] == SWITCHED else f"{result['outcome']}: {result.get('msg')}",
+        failure=_failure(result),
         pause_s=recorder.longest_wait_s(began_s),
         acknowledged=recording.writes_acknowledged,
         lost=recording.writes_lost,
@@ -184,6 +199,35 @@ def _move(turn: Turn, staged: Stage, collections: Path) -> Move:
         peak_mb=result.get("peak_mb"),
         result=result,
     )
+
+
+def _move_under_application(turn: Turn, staged: Stage, collections: Path) -> Move:
+    assert staged.deployment is not None
+    counter = Recorder(staged.sentinels, MASTER, nodes=staged.nodes)
+    syncs_before = counter.sync_counters()
+    with Application(find(turn.case.library), staged.deployment, ["single"], Pace(int(PAUSE_MS))) as application:
+        began_s = time.time()
+        application.go()
+        result = staged.move(turn.case, collections)
+        if troubles := application.troubles(time.time(), _READY_TIMEOUT_S):
+            raise LabError(f"the application did not write again: {troubles}")
+        (tally,) = application.tallies([began_s], _READY_TIMEOUT_S)["single"]
+    staged.deployment.master().command("DEL", *(lane.key for lane in application.works[0].writers))
+    return Move(
+        turn,
+        staged.server_version,
+        failure=f"{tally.doubled} writes were applied twice" if tally.doubled else _failure(result),
+        pause_s=application.longest_wait_s(began_s),
+        acknowledged=tally.acknowledged,
+        lost=tally.lost,
+        errors=len(tally.errors),
+        full_syncs=resynchronizations(syncs_before, counter.sync_counters(), staged.nodes).full,
+        result=result,
+    )
+
+
+def _failure(result: Mapping[str, Any]) -> str:
+    return "" if result["outcome"] == SWITCHED else f"{result['outcome']}: {result.get('msg')}"
 
 
 @contextmanager

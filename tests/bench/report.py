@@ -17,8 +17,6 @@ from bench.measure import Move
 from bench.tables import markdown, seconds
 
 BEGIN, END = "<!-- make bench writes from here -->", "<!-- to here -->"
-_LIMITS = {"proxy-0": 0.6, "proxy-10": 0.65, "cluster": 0.4, "module": 1.1}
-"""The ratios that the project has set itself. All but that of the cluster are meant against commit 1d81442."""
 
 
 @dataclass(frozen=True)
@@ -84,16 +82,27 @@ def filled_in(page: str, record: Record) -> str:
 
 def aims(record: Record) -> list[str]:
     """Return a line for each ratio that has a limit and was measured."""
+    median = record.median
     ratios = [
-        ("pause at 0 ms", record.ratio("proxy-0"), _LIMITS["proxy-0"]),
-        ("pause at 10 ms", record.ratio("proxy-10"), _LIMITS["proxy-10"]),
-        ("pause against a cluster", _ratio(record.median("direct"), record.median("cluster")), _LIMITS["cluster"]),
-        ("time of the module", record.ratio("direct", "took_s"), _LIMITS["module"]),
-        ("memory of the module", record.ratio("direct", "peak_mb"), _LIMITS["module"]),
+        ("pause against the baseline", record.ratio("direct"), 0, 1.0),
+        ("pause against a cluster", _ratio(median("direct"), median("cluster")), 0, 0.4),
+        ("reported pause against the felt one", _ratio(median("direct", "reported_s"), median("direct")), 0.8, 1.2),
+        ("pause of a crowd against `late`", _ratio(median("crowd"), median("crowd-late")), 0, 1.5),
+        *(
+            (
+                f"forecast against the report, {name}",
+                _ratio(median(name, "forecast_s"), median(name, "reported_s")),
+                0.5,
+                2,
+            )
+            for name in ("idle", "blocked", "crowd", "crowd-late")
+        ),
+        ("time of the module", record.ratio("direct", "took_s"), 0, 1.1),
+        ("memory of the module", record.ratio("direct", "peak_mb"), 0, 1.1),
     ]
     return [
-        f"{what}: {ratio:.3f}, limit {limit}: {'reached' if ratio <= limit else 'MISSED'}"
-        for what, ratio, limit in ratios
+        f"{what}: {ratio:.3f}, limit {f'{least} to ' if least else ''}{most}: {'reached' if least <= ratio <= most else 'MISSED'}"
+        for what, ratio, least, most in ratios
         if ratio is not None
     ]
 
@@ -115,12 +124,13 @@ def _pauses(record: Record) -> list[str]:
         [
             case.title,
             *_cells(record, case.name),
+            _shown(record.median(case.name, "reported_s"), _duration),
             _shown(record.median(case.name, baseline=True), _duration),
             _shown(record.ratio(case.name)),
         ]
         for case in sorted(cases, key=lambda case: -1 if case.round_trip_ms is None else case.round_trip_ms)
     ]
-    return _compared(record, ("setting", *_HEAD, "pause of the baseline", "ratio"), rows, left=2)
+    return _compared(record, ("setting", *_HEAD, "reported", "pause of the baseline", "ratio"), rows, left=2)
 
 
 def _compared(record: Record, head: Sequence[str], rows: Sequence[Sequence[str]], left: int) -> list[str]:

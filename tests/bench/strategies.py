@@ -56,6 +56,7 @@ class Stage:
         master: Returns the address of the master now, or raises an error if there is not exactly one.
         move: Moves the master as a case says, with the collection in a folder, and returns the result.
         processes: The servers, for their logs.
+        deployment: The deployment, unless it is a cluster.
         moves: How many moves the deployment serves; ``None`` for any number.
     """
 
@@ -68,6 +69,7 @@ class Stage:
     master: Callable[[], str]
     move: Callable[[Case, Path], Result]
     processes: Sequence[Process]
+    deployment: Deployment | None = None
     moves: int | None = None
 
 
@@ -101,6 +103,7 @@ def stage(server: str, strategy: str) -> Iterator[Stage]:
             master=lambda: deployment.wait_for(deployment.master, _MOVE_TIMEOUT_S, "one master").address,
             move=moves[strategy],
             processes=deployment.processes,
+            deployment=deployment,
         )
 
 

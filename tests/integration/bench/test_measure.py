@@ -49,7 +49,7 @@ def test_the_command_of_the_page_measures_and_writes_the_page(tmp_path: Path) ->
     assert list(temporary.iterdir()) == []
 
 
-@pytest.mark.parametrize("name", ["failover-to", "cluster", "ad-hoc", "idle", "blocked"])
+@pytest.mark.parametrize("name", ["failover-to", "cluster", "ad-hoc", "idle", "blocked", "ioredis"])
 @pytest.mark.exhaustive
 def test_a_case_is_measured(name: str) -> None:
     case = replace(CASE[name], server=find_server().name, idle_clients=min(CASE[name].idle_clients, 50))

@@ -15,6 +15,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass
+from itertools import pairwise
 from pathlib import Path
 from typing import Self
 
@@ -173,6 +174,12 @@ class Application:
             stored = {lane.key: master.lrange(lane.key, 0, -1) for lane in lanes}
         moves_ms = [1000 * moment_s for moment_s in moves_s]
         return {work.name: tally(work, calls[work.name], stored, moves_ms) for work in self.works}
+
+    def longest_wait_s(self, since_s: float) -> float:
+        """The longest time between two acknowledged calls of one lane, from a moment of the wall clock on."""
+        keys = [lane.key for work in self.works for lane in work.writers]
+        ends_ms = (sorted(call.ended_ms for call in self._since(key, 1000 * since_s, OK)) for key in keys)
+        return max(later - earlier for of_lane in ends_ms for earlier, later in pairwise(of_lane)) / 1000
 
     def _environment(self) -> dict[str, str]:
         inherited = {name: value for name, value in os.environ.items() if not name.startswith(("PYTHON", "REDIS_"))}

@@ -56,16 +56,29 @@ def test_cases_and_versions_take_turns() -> None:
 
 def test_ratios_are_those_of_medians() -> None:
     made = record(
-        *moves("direct", 10, 12, 90, took_s=0.6, peak_mb=44, errors=4),
+        *moves("direct", 10, 12, 90, took_s=0.6, peak_mb=44, errors=4, result={"write_gap_ms": 6}),
         *moves("direct", 20, 24, 25, baseline=True, took_s=0.5, peak_mb=44),
         *moves("cluster", 40, 56),
     )
     text = tables(made)
-    assert row(text, "no proxy") == ["server", "3", "12.0 ms", "90.0 ms", "0 of 1,500", "4", "0", "24.0 ms", "0.50"]
+    assert row(text, "no proxy") == [
+        "server",
+        "3",
+        "12.0 ms",
+        "90.0 ms",
+        "0 of 1,500",
+        "4",
+        "0",
+        "6.0 ms",
+        "24.0 ms",
+        "0.50",
+    ]
     assert row(text, CASE["cluster"].title)[-1] == "0.25"
     assert row(text, "time of the module's process") == ["0.60 s", "0.50 s", "1.20"]
     assert aims(made) == [
+        "pause against the baseline: 0.500, limit 1.0: reached",
         "pause against a cluster: 0.250, limit 0.4: reached",
+        "reported pause against the felt one: 0.500, limit 0.8 to 1.2: MISSED",
         "time of the module: 1.200, limit 1.1: MISSED",
         "memory of the module: 1.000, limit 1.1: reached",
     ]
@@ -96,5 +109,5 @@ def test_only_the_tables_of_the_page_are_replaced() -> None:
 
 def test_the_page_compares_with_no_other_version():
     page = filled_in(BEGIN + END, record(*moves("direct", 12), *moves("direct", 24, baseline=True)))
-    assert row(page, "no proxy") == ["server", "1", "12.0 ms", "12.0 ms", "0 of 500", "0", "0"]
+    assert row(page, "no proxy") == ["server", "1", "12.0 ms", "12.0 ms", "0 of 500", "0", "0", ""]
     assert "baseline" not in page
