@@ -80,6 +80,8 @@ class MasterEntry:
     """How long ago the oldest ping was sent that has no answer yet. 0 if there is none."""
     down_for_ms: int = 0
     """For how long this Sentinel has seen the master as down (``s-down-time``)."""
+    role_reported_ms: int = 0
+    """For how long this Sentinel has seen the master in ``role_reported``."""
 
     @property
     def failover_in_progress(self) -> bool:
@@ -122,6 +124,7 @@ def parse_master_entry(reply: Sequence[Any]) -> MasterEntry:
         client_reconfig_script=bool(fields.get("client-reconfig-script")),
         last_ping_sent_ms=_number(fields, "last-ping-sent"),
         down_for_ms=_number(fields, "s-down-time"),
+        role_reported_ms=_number(fields, "role-reported-time"),
     )
 
 

@@ -8,28 +8,40 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._checks.result import joined
+from .._client.polling import polling_loop
 from .._membership.job import Job
 from .._membership.reset import as_pattern
 from .._model.address import Address
 from .._model.errors import ServerError
+from .._model.notes import warning
+from .._model.replies import parse_info, parse_master_entry
 from .._model.snapshot import Snapshot
-from .hellos import hellos, next_epoch, speaker_for
+from .hellos import detour_of, hellos, needs_detour, next_epoch, speaker_for
+
+SCRIPTS_WAIT_S = 15.0
+"""How long a detour waits for the Sentinels' scripts. After 20 s they might call the replica down that they report meanwhile."""
+POLL_S = 0.05
 
 
 def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str]:
     """Make every Sentinel that answers report this master. Return those that do not, each with a sentence."""
-    epoch, name, pool = next_epoch(snapshot), snapshot.master_name, job.pool
+    epoch, name, pool = next_epoch(snapshot, job.clock.wall_s()), snapshot.master_name, job.pool
     views = {view.address: view for view in snapshot.monitoring_sentinels}
+    for view in views.values():
+        job.record(f"Sentinel {view.address} reports", view.current, master)
+    away = _begin_detour(job, snapshot, master, epoch - 1)
 
     def tell(address: Address) -> Address:
         view = views[address]
         reset = [] if speaker_for(snapshot, view) else [("SENTINEL", "RESET", as_pattern(name))]
-        question = ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)
-        host, port = pool.sentinel(address).query_many([*hellos(snapshot, view, master, epoch), *reset, question])[-1]
+        commands = [*away.get(address, ()), *hellos(snapshot, view, master, epoch), *reset]
+        host, port = pool.sentinel(address).query_many([*commands, ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)])[-1]
         return Address(str(host), int(port))
 
-    for view in views.values():
-        job.record(f"Sentinel {view.address} reports", view.current, master)
+    if scripted := _scripted(snapshot):
+        text = f"Sentinel {joined(scripted)} calls its client-reconfig-script only if the master's address changes, and here never as leader"
+        job.note(warning(f"{text}. Check that what the script moves, such as a virtual address, leads to {master}"))
     left = {}
     for address, answer in pool.gather(views, tell).items():
         if isinstance(answer, ServerError):
@@ -39,3 +51,53 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
         else:
             job.say("announce", f"Sentinel {address} reports {master} since epoch {epoch}")
     return left
+
+
+def _scripted(snapshot: Snapshot) -> list[Address]:
+    return [view.address for view in snapshot.sentinels if view.master and view.master.client_reconfig_script]
+
+
+def _doubting(job: Job, snapshot: Snapshot, master: Address) -> list[Address]:
+    """The Sentinels that need a detour. They are asked anew, because that depends on seconds."""
+    same = [view.address for view in snapshot.sentinels if view.master and snapshot.same(view.master.address, master)]
+    rows = job.pool.gather(
+        same, lambda address: job.pool.sentinel(address).query("SENTINEL", "MASTER", snapshot.master_name)
+    )
+    return [
+        address
+        for address, row in rows.items()
+        if not isinstance(row, ServerError) and needs_detour(parse_master_entry(row))
+    ]
+
+
+def _begin_detour(job: Job, snapshot: Snapshot, master: Address, epoch: int) -> dict[Address, list[tuple[object, ...]]]:
+    """Return the hellos that lead Sentinels away, to be sent in one write with those that lead them back.
+
+    Sentinel runs its scripts in parallel. So where there are any, all Sentinels are led away here, and their scripts end before the way back.
+    """
+    doubting, detour = _doubting(job, snapshot, master), detour_of(snapshot, master)
+    if not doubting or detour is None:
+        return {}
+    text = f"Sentinel {joined(doubting)} was about to fail over {master}, and was led to {detour} and back to stop that"
+    job.note(warning(f"{text}: scripts and subscribers of +switch-master have heard of both"))
+    away = {view.address: hellos(snapshot, view, detour, epoch) for view in snapshot.monitoring_sentinels}
+    if scripted := _scripted(snapshot):
+        job.pool.gather(away, lambda address: job.pool.sentinel(address).query_many(away[address]))
+        _wait_for_scripts(job, scripted)
+    return {address: away[address] for address in doubting}
+
+
+def _wait_for_scripts(job: Job, sentinels: list[Address]) -> None:
+    def is_idle(address: Address) -> bool:
+        return parse_info(job.pool.sentinel(address).query("INFO")).get("sentinel_scripts_queue_length", "0") == "0"
+
+    job.say("announce", f"waiting for the scripts of Sentinel {joined(sentinels)}")
+    for _waited_s in polling_loop(job.clock, POLL_S, SCRIPTS_WAIT_S):
+        sentinels = [address for address, answer in job.pool.gather(sentinels, is_idle).items() if answer is False]
+        if not sentinels:
+            return
+    job.note(
+        warning(
+            f"a script of Sentinel {joined(sentinels)} still ran after {SCRIPTS_WAIT_S:.0f} s, so its calls may end in the wrong order"
+        )
+    )

@@ -20,7 +20,6 @@ from .._client.demotion import closing_blocked_workers
 from .._client.lock import take_lock
 from .._client.polling import polling_loop
 from .._membership.job import Job
-from .._membership.reset import as_pattern
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
 from .._model.identity import holds_data
@@ -29,8 +28,8 @@ from .._model.replies import parse_info
 from .._model.snapshot import NodeView, Snapshot
 from .._move.commands.config_files import NO_FILE
 from .._move.commands.fence import fencing_commands, restoring_commands
+from .announce import announce
 from .choice import Choice, RecoverRequest, choose, objection, with_master
-from .hellos import hellos, next_epoch, speaker_for
 from .history import replication_of
 from .members import followed, follows_itself, is_linked, is_reported
 from .plan import has_leftovers, is_established, is_in_place, usual_settings, why_failing_over
@@ -90,7 +89,7 @@ class Recovery:
             raise
         self._promote()
         if not is_established(self.snapshot, self.choice.master):
-            self._announce()
+            self.left.update(announce(self.job, self.snapshot, self.choice.master.address))
         self._follow()
 
     def _lock(self) -> None:
@@ -191,29 +190,6 @@ class Recovery:
         self.is_committed = True
         self._assign({master.address: [] if master.is_master else [("REPLICAOF", "NO", "ONE")]})
         self.job.say("promote", f"{master.address} is the only master")
-
-    def _announce(self) -> None:
-        snapshot, master, pool = self.snapshot, self.choice.master.address, self.job.pool
-        epoch, name = next_epoch(snapshot), snapshot.master_name
-        views = {view.address: view for view in snapshot.monitoring_sentinels}
-
-        def tell(address: Address) -> Address:
-            view = views[address]
-            reset: list[Command] = [] if speaker_for(snapshot, view) else [("SENTINEL", "RESET", as_pattern(name))]
-            question = ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)
-            commands = [*hellos(snapshot, view, master, epoch), *reset, question]
-            host, port = pool.sentinel(address).query_many(commands)[-1]
-            return Address(str(host), int(port))
-
-        for view in views.values():
-            self.job.record(f"Sentinel {view.address} reports", view.current, master)
-        for address, answer in pool.gather(views, tell).items():
-            if isinstance(answer, ServerError):
-                self.left[address] = f"Sentinel {address} could not be told ({answer.message})"
-            elif not snapshot.same(answer, master) and pool.endpoint(answer) != pool.endpoint(master):
-                self.left[address] = f"Sentinel {address} received the announcement but still reports {answer}"
-            else:
-                self.job.say("announce", f"Sentinel {address} reports {master} since epoch {epoch}")
 
     def _follow(self) -> None:
         """Lead every other node to the master, a loading one as soon as it takes commands, and wait until they have its data."""
