@@ -9,7 +9,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from .libraries import ACTIVE_S, UNKNOWN, Closed, library_of
 from .notes import warning
@@ -33,6 +33,8 @@ LEASE_SHARE_FOR_ALL = 1 / 4
 """The share of the lease that may be spent on closing connections. The rest is the margin for a busy host."""
 LEASE_SHARE_FOR_SOME = 1 / 16
 """The same if not all can be closed. A long pause for every writer is not worth it then."""
+ALWAYS_IN_TIME = 200
+"""So few connections are closed too quickly to make a lease run out."""
 
 
 @dataclass(frozen=True)
@@ -88,6 +90,12 @@ class Release:
 
     def holds_pause(self, fenced_for_ms: float) -> bool:
         return self.holds_after_ms is not None and fenced_for_ms >= self.holds_after_ms
+
+    def for_next_attempt(self) -> Release:
+        """With less work under the fence: on a busy host, the time given to clients may be why the lease ran out."""
+        return replace(
+            self, closes_resenders=False, most_closed=max(self.most_closed // 8, min(self.most_closed, ALWAYS_IN_TIME))
+        )
 
     def to_list(self, rows: Sequence[ClientRow]) -> list[ClientRow]:
         """Of the connections before the fence, those that the demotion may close. They are listed again under the fence."""

@@ -37,8 +37,7 @@ def fenced(run: Run, plan: Plan) -> None:
             attempt = 1
             while (demotion := stop_and_demote(run, plan, attempt)) is None:
                 attempt += 1
-                # The lease may be too short for the time that these clients are given.
-                plan = replace(plan, release=replace(plan.release, closes_resenders=False))
+                plan = replace(plan, release=plan.release.for_next_attempt())
                 # After a roll-back the replicas may need a second to connect again. If one lags now, the plan may name another replica to promote.
                 plan, leaders = override_priorities(run, probe(run, plan), raised, replicas_in_sync)
                 recheck(run, plan, leaders[0])

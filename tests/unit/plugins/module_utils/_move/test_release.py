@@ -171,6 +171,14 @@ def test_too_many_workers_are_closed_in_part_and_the_plan_says_so() -> None:
     assert 500 < len(closed_by_demotion(world)) < 1500
 
 
+@pytest.mark.parametrize(("workers", "all_closed"), [(50, True), (1500, False)])
+def test_after_an_expired_lease_fewer_workers_are_closed_with_a_warning(workers: int, all_closed: bool) -> None:
+    world = world_with(*[WORKER] * workers)
+    world.faults.append(Fault("stall", "CLIENT PAUSE 1250", OM, delay_s=1.2))
+    result = switched(world)
+    assert (len(closed_by_demotion(world)) == workers, not unblocked_warnings(result)) == (all_closed, all_closed)
+
+
 def test_a_named_library_is_treated_like_one_that_the_server_shows() -> None:
     world = world_with(client(), client("jedis"), client(host="10.7.0.2"))
     result = switched(world, client_libraries=("ioredis", "host:10.7.0.2=other"))
