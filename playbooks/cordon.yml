@@ -4,7 +4,7 @@
 ---
 # ansible-playbook redis_ha.sentinel.cordon -e sentinels=192.0.2.11:26379 -e cordon_hosts=192.0.2.23
 - name: Cordon hosts, or lift their cordon
-  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'cordon') }}"
   gather_facts: false
   vars:
     redis_ha_playbook: cordon

@@ -4,13 +4,11 @@
 ---
 # ansible-playbook redis_ha.sentinel.drain -e drain_hosts=192.0.2.21 -e sentinels=192.0.2.11:26379
 - name: Move every master away from some hosts
-  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'drain') }}"
   gather_facts: false
   vars:
     redis_ha_playbook: drain
     __redis_ha_on_the_controller: true
-    # A localhost of the inventory would use the system's Python, which may lack redis-py.
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"
     # BEGIN generated: playbook variables. Edit plugins/plugin_utils/_guard/catalog.py, and run make generate.
     redis_ha_master_name: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_master_name') }}" # -e master_name
     redis_ha_min_sentinels: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_min_sentinels') }}" # -e min_sentinels

@@ -4,7 +4,7 @@
 ---
 # ansible-playbook redis_ha.sentinel.drill -e master_name=mymaster -e sentinels=192.0.2.11:26379 -e expected_master=192.0.2.21:6379 -e drill=true
 - name: Test the automatic failover of a deployment that may be disrupted
-  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'drill') }}"
   gather_facts: false
   vars:
     redis_ha_playbook: drill

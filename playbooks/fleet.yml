@@ -6,8 +6,8 @@
 - name: Process many deployments, and write one report
   # Without a host, Ansible would skip the play and end green. So some host has to say that there is no deployment.
   hosts: >-
-    {{ fleet_hosts | default('deployments', true) if query('ansible.builtin.inventory_hostnames', fleet_hosts | default('deployments', true))
-       else 'all:localhost' }}
+    {{ query('redis_ha.sentinel.play_hosts', 'fleet', [fleet_hosts | default('deployments', true)] | flatten | join(',')
+       if query('ansible.builtin.inventory_hostnames', fleet_hosts | default('deployments', true)) else 'all:localhost') | first }}
   gather_facts: false
   # Another strategy, which ansible.cfg may set, ignores run_once and max_fail_percentage.
   strategy: ansible.builtin.linear

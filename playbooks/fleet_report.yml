@@ -4,11 +4,10 @@
 ---
 # After jobs that AWX has sliced: ansible-playbook redis_ha.sentinel.fleet_report -i deployments.yml -e @artifacts.json
 - name: Write one report on many deployments
-  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'fleet_report') }}"
   gather_facts: false
   vars:
     redis_ha_playbook: fleet_report
-    __redis_ha_on_the_controller: true
     __fleet_names: "{{ query('ansible.builtin.varnames', '^redis_ha_fleet_of_') }}"
   tasks:
     - name: Check the variables

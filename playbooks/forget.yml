@@ -4,7 +4,7 @@
 ---
 # ansible-playbook redis_ha.sentinel.forget -e sentinels=192.0.2.11:26379 -e forget_servers=192.0.2.23
 - name: Remove servers that are gone from the Sentinels
-  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'forget') }}"
   gather_facts: false
   vars:
     redis_ha_playbook: forget

@@ -4,11 +4,10 @@
 ---
 # ansible-playbook redis_ha.sentinel.history -e history_file=/var/log/redis-moves.jsonl
 - name: Show the history of moves
-  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'history') }}"
   gather_facts: false
   vars:
     redis_ha_playbook: history
-    __redis_ha_on_the_controller: true
     # BEGIN generated: playbook variables. Edit plugins/plugin_utils/_guard/catalog.py, and run make generate.
     redis_ha_master_name: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_master_name') }}" # -e master_name
     redis_ha_min_sentinels: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_min_sentinels') }}" # -e min_sentinels

@@ -4,7 +4,7 @@
 ---
 # ansible-playbook redis_ha.sentinel.move_back -e sentinels=192.0.2.11:26379 -e move_back_state_file=~/.redis_ha_rolling.json
 - name: Move every master back to where it was
-  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'move_back') }}"
   gather_facts: false
   vars:
     redis_ha_playbook: move_back

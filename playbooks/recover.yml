@@ -4,7 +4,7 @@
 ---
 # ansible-playbook redis_ha.sentinel.recover -i inventory -e sentinels=192.0.2.11:26379 -e nodes=GROUP
 - name: Recover masters when Sentinel cannot
-  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'recover') }}"
   gather_facts: false
   vars:
     redis_ha_playbook: recover

@@ -4,13 +4,11 @@
 ---
 # ansible-playbook redis_ha.sentinel.replace_host -e replace_host_old=192.0.2.21 -e replace_host_new=192.0.2.24 -e sentinels=192.0.2.22:26379
 - name: Replace a host
-  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'replace_host') }}"
   gather_facts: false
   vars:
     redis_ha_playbook: replace_host
     __redis_ha_on_the_controller: true
-    # A localhost of the inventory would use the system's Python, which may lack redis-py.
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"
     # BEGIN generated: playbook variables. Edit plugins/plugin_utils/_guard/catalog.py, and run make generate.
     redis_ha_master_name: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_master_name') }}" # -e master_name
     redis_ha_min_sentinels: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_min_sentinels') }}" # -e min_sentinels
@@ -44,3 +42,5 @@
       ansible.builtin.import_role:
         name: redis_ha.sentinel.replace_host
         rolespec_validate: false # The first task checks the variables, and accepts a blank answer.
+      # Hooks run on the controller, also if --limit has chosen another host for its variables.
+      delegate_to: localhost

@@ -3,9 +3,9 @@
 
 ---
 # ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart
-# To maintain some hosts only, use -e rolling_hosts=..., not --limit: the first and the last play run on localhost.
+# --limit selects the deployment. To maintain some of its hosts only, add -e rolling_hosts=...
 - name: Plan the order of the hosts
-  hosts: "{{ 'localhost' if 'localhost' in query('ansible.builtin.inventory_hostnames', ansible_limit | default('localhost')) else 'all' }}"
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'rolling_maintenance') }}"
   gather_facts: false
   vars: &variables
     redis_ha_playbook: rolling_maintenance
@@ -45,7 +45,7 @@
       vars:
         __redis_ha_on_the_controller: true
 
-# The hosts have variables that localhost does not have.
+# The hosts have variables of their own.
 - name: Check the variables of every host
   hosts: redis_ha_rolling_now
   gather_facts: false
@@ -64,7 +64,7 @@
   gather_facts: false
   strategy: ansible.builtin.linear
   order: inventory
-  serial: "{{ hostvars['localhost'].rolling_plan.serial | default([1]) }}"
+  serial: "{{ hostvars[groups.redis_ha_rolling_now[0]].__rolling_start.serial | default([1]) }}"
   max_fail_percentage: 0
   vars: *variables
   tasks:
@@ -74,11 +74,11 @@
         tasks_from: host
       vars:
         # All Sentinels, because the one that the operator named may be on a host that is away.
-        __redis_ha_all_sentinels: "{{ hostvars['localhost'].rolling_plan.sentinels }}"
+        __redis_ha_all_sentinels: "{{ __rolling_start.sentinels }}"
         redis_ha_sentinels: "{{ __redis_ha_all_sentinels }}"
 
 - name: Finish the maintenance
-  hosts: localhost
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'rolling_maintenance') }}"
   gather_facts: false
   vars: *variables
   tasks:

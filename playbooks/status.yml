@@ -4,13 +4,14 @@
 ---
 # ansible-playbook redis_ha.sentinel.status -e sentinels=192.0.2.11:26379
 - name: Show masters, replicas and Sentinels, and their health
-  hosts: localhost
+  hosts: "{{ query('redis_ha.sentinel.play_hosts', 'status') }}"
   gather_facts: false
   become: false
+  # Another strategy, which ansible.cfg may set, ignores run_once.
+  strategy: ansible.builtin.linear
   vars:
     redis_ha_playbook: status
-    # A localhost of the inventory would use the system's Python, which may lack redis-py.
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+    __redis_ha_on_the_controller: true
     # BEGIN generated: playbook variables. Edit plugins/plugin_utils/_guard/catalog.py, and run make generate.
     redis_ha_master_name: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_master_name') }}" # -e master_name
     redis_ha_min_sentinels: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_min_sentinels') }}" # -e min_sentinels
@@ -51,7 +52,7 @@
         __status_min_sentinels: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_min_sentinels') }}"
       module_defaults:
         group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
-      delegate_to: localhost
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       register: __status_found
       # With fail_on the last task fails instead, when the result is exported.
       failed_when: __status_found.masters is not defined
@@ -59,11 +60,10 @@
     - name: Export the result
       ansible.builtin.set_stats:
         data:
-          redis_ha_status:
-            masters: "{{ dict(__status_found.masters.keys() | zip(__status_found.masters.values() | map(attribute='master'))) }}"
-            healthy: "{{ __status_found.masters | dict2items | rejectattr('value.status', 'eq', 'critical') | map(attribute='key') }}"
-            unhealthy: "{{ __status_found.masters | dict2items | selectattr('value.status', 'eq', 'critical') | map(attribute='key') }}"
+          redis_ha_status: "{{ dict(ansible_play_hosts_all | zip(__status_of_each)) | redis_ha.sentinel.decide('status') }}"
         aggregate: false
+      vars:
+        __status_of_each: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='__status_found', default={}) }}"
       run_once: true
 
     - name: Fail if the status reaches fail_on

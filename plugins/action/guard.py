@@ -1,26 +1,31 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Action plugin guard: reads the options of a role, refuses what the run would not follow, and says whether to plan only. It asks no server."""
+"""Action plugin guard: reads the options of a role, refuses what the run would not follow, and says whether to plan only."""
 
 from __future__ import annotations
 
 import importlib
+import os
 import pkgutil
 import re
 import time
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible.plugins.action import ActionBase
 
 from ..module_utils._input.secrets import printable
+from ..plugin_utils._action.delegation import PROBE
+from ..plugin_utils._action.installed import ModuleAction
 from ..plugin_utils._common.display import quiet, show
 from ..plugin_utils._common.text import listed
 from ..plugin_utils._guard.catalog import PLAYBOOKS, all_names, defaults, own_specs, own_templates
-from ..plugin_utils._guard.main import Asked, GuardError, admit
+from ..plugin_utils._guard.inventory import Inventory
+from ..plugin_utils._guard.main import Asked, GuardError, admit, selection_of
 from ..plugin_utils._guard.names import refusal_of_module_defaults
 from ..plugin_utils._guard.request_line import understood
+from ..plugin_utils._guard.resolver import resolver_of
+from ..plugin_utils._guard.selection import foreign_deployment, unverified
 from ..plugin_utils._guard.variables import Variables
 
 ALL_MODULES = "group/redis_ha.sentinel.all"
@@ -48,7 +53,7 @@ defaults()
 own_templates()
 
 
-class ActionModule(ActionBase):
+class ActionModule(ModuleAction):
     """Reads and checks the variables. Only an action plugin can tell extra variables from others."""
 
     TRANSFERS_FILES = False
@@ -62,9 +67,11 @@ class ActionModule(ActionBase):
         task_vars = task_vars or {}
         asked = self._asked(task_vars)
         try:
-            admitted = admit(Variables(self._templar, task_vars, self._task), asked)
+            variables = Variables(self._templar, task_vars, self._task)
+            admitted = admit(variables, asked)
             if unused := self._unused_module_defaults(task_vars):
                 raise GuardError("name_misplaced", refusal_of_module_defaults(unused))
+            self._require_member(variables, task_vars)
         except GuardError as refused:
             return {**result, "failed": True, "error": refused.code, "msg": printable(str(refused))}
         for warning in admitted.warnings:
@@ -76,6 +83,31 @@ class ActionModule(ActionBase):
                 show(self._display, result["msg"])
         ended = {"changed": False, "check_mode": asked.check_mode, "began_s": asked.began_s}
         return quiet({**result, **admitted.roles, **ended}, self._display.verbosity)
+
+    def _require_member(self, variables: Variables, task_vars: dict[str, Any]) -> None:
+        """Ask the Sentinels whether a host of ``--limit`` belongs to their deployment, unless the inventory shows it."""
+        selection = selection_of(variables)
+        if not selection or selection.is_proven:
+            return
+        inventory, own_args = Inventory(task_vars), self._task.args
+        addresses = [
+            address for host in selection.hosts for address in (host, *inventory.addresses(host, self._templar))
+        ]
+        self._task.args = {
+            **resolver_of(variables).connection(os.environ),
+            "addresses": addresses,
+            "master_name": selection.master_name,
+        }
+        try:
+            self._export_names(task_vars)
+            answer = self.run_module(PROBE, task_vars)
+        finally:
+            self._task.args = own_args
+        if answer.get("failed"):
+            cause = f"{answer.get('msg', '')} {answer.get('remedy', '')}".strip()
+            raise GuardError(answer.get("error", "limit_foreign"), unverified(selection, cause))
+        if not answer["found"]:
+            raise GuardError("limit_foreign", foreign_deployment(selection, answer["server_hosts"]))
 
     def _asked(self, task_vars: dict[str, Any]) -> Asked:
         args = self._task.args

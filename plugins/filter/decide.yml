@@ -39,6 +39,7 @@ DOCUMENTATION:
         - rolling_end
         - rolling_give_back
         - rolling_plan
+        - status
 
 EXAMPLES: |
   - name: Show the plan

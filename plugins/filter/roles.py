@@ -10,7 +10,7 @@ from typing import Any, Callable
 from ansible import context
 
 from ..plugin_utils._common.results import Result
-from ..plugin_utils._roles import checks, drain, drill, fleet, move_back, recover, replace_host, task_files
+from ..plugin_utils._roles import checks, drain, drill, fleet, move_back, recover, replace_host, status, task_files
 from ..plugin_utils._roles.failover import flow as failover
 from ..plugin_utils._roles.rolling import flow as rolling
 from ..plugin_utils._roles.rolling import moves, plan
@@ -30,6 +30,7 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "rolling_end": rolling.end,
     "rolling_give_back": moves.give_back,
     "rolling_plan": plan.plan,
+    "status": status.artifact,
 }
 
 

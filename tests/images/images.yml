@@ -9,3 +9,5 @@ redis-7.0: {suite: bookworm, packages: redis-server}
 redis-8.0: {suite: trixie, packages: redis-server}
 # The image to which hosts are upgraded. Some of their masters then run Redis, others Valkey.
 redis-8.2-valkey-8.1: {suite: trixie, packages: valkey-server, programs: redis-8.2}
+# A host that Ansible reaches as at a real site.
+redis-7.0-ssh: {suite: bookworm, packages: redis-server openssh-server sudo}

@@ -31,9 +31,9 @@ PYTHON = os.environ.get("REDIS_HA_LAB_PYTHON") or sys.executable
 
 
 def modules_that_run() -> list[str]:
-    """Return the names of the modules that do something. The other files beside them only document an action plugin, or start one of these."""
+    """Return the names of the modules that do something. The other files beside them are internal."""
     texts = {path.stem: path.read_text() for path in (CHECKOUT / "plugins/modules").glob("*.py")}
-    return sorted(name for name, text in texts.items() if "def main(" in text and name != "run_installed")
+    return sorted(name for name, text in texts.items() if "def main(" in text and "[INTERNAL]" not in text)
 
 
 class RunningModule:

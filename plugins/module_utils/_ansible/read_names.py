@@ -9,7 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import functools
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import closing
 from typing import Any, Callable
 
@@ -67,12 +67,31 @@ def _spellings(pool: ConnectionPool, host: str) -> set[str]:
     return {host.lower(), pool.resolve(pool.options.reachable_host(host))}
 
 
+def locate_hosts(pool: ConnectionPool, addresses: Sequence[str], master_name: str) -> tuple[bool, list[str]]:
+    """Whether one of some hosts has a server, and the hosts of all servers. Without addresses nobody is asked.
+
+    Raises:
+        RefusedError: No Sentinel can be asked.
+    """
+    if not addresses:
+        return False, []
+    watched = watched_masters(pool)
+    # The run itself refuses an unknown master, and lists the known ones.
+    listed = _listed_hosts(pool, [master_name] if master_name in watched else watched)
+    return any(_spellings(pool, address) & listed for address in addresses), sorted(listed)
+
+
 def _hosts_of_servers(pool: ConnectionPool, master_name: str) -> set[str]:
-    """The hosts of all servers that the Sentinels list, by name and by IP address. The run itself reports why Sentinels cannot be asked."""
+    """The run itself reports why Sentinels cannot be asked."""
     try:
-        of_each = ask_sentinels(pool, [master_name] if master_name else watched_masters(pool))
+        return _listed_hosts(pool, [master_name] if master_name else watched_masters(pool))
     except FailoverError:
         return set()
+
+
+def _listed_hosts(pool: ConnectionPool, master_names: Sequence[str]) -> set[str]:
+    """The hosts of all servers that the Sentinels list, by name and by IP address."""
+    of_each = ask_sentinels(pool, master_names)
     views = [view for views in of_each.values() for view in views if view.reachable]
     servers = {entry.address for view in views for entry in view.replicas}
     servers |= {entry.address for view in views for entry in view.peers}

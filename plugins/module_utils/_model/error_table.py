@@ -69,9 +69,14 @@ SECTIONS = (
                 "`module_defaults` set an option that the roles do not use.", "Set the variable that `msg` names."
             ),
             "option_unsupported": Row(
-                "An extra variable is an option that this playbook lacks, or asks for a dry run; or `--limit` excludes the controller.",
+                "An extra variable is an option that this playbook lacks, or asks for a dry run; or the playbook takes no `--limit`.",
                 "Leave it out. For a dry run use `--check`.",
             ),
+            "limit_ambiguous": Row("`--limit` selects several deployments.", "Select one, or run `fleet`."),
+            "limit_foreign": Row(
+                "No host of `--limit` belongs to the deployment.", "Give the hosts their own `redis_ha_sentinels`."
+            ),
+            "delegate_unavailable": Row("No host of `redis_ha_delegate_to` answers.", "Name others, or a group."),
         },
     ),
     Section(
@@ -445,6 +450,7 @@ SECTIONS = (
             "program_failed_halfway": Row(
                 "As above, during the move.", _REPORT, _REPORT_IN_FULL, code="program_failed"
             ),
+            "delegate_lost": Row("The host that ran the module was lost.", "Run it again."),
             "fence_left": Row(
                 "Contact was lost with a node that still refuses writes ([repair by hand](troubleshooting.md#repair-by-hand)).",
                 "Run again as soon as it answers.",

@@ -27,6 +27,9 @@ class ModuleAction(NamingAction):
 
     def run_module(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Run the module of this full name with the options of the task, and return its result."""
+        return self.on_delegate(lambda: self._run_once(name, task_vars), task_vars or {})
+
+    def _run_once(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         result = self._launch(name, task_vars) if self._can_launch() else {"not_installed": True}
         if result.get("not_installed"):
             result = self._execute_module(module_name=name, task_vars=task_vars)

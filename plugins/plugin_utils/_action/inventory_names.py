@@ -8,31 +8,33 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import functools
 import os
 import re
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.errors import AnsibleError
-from ansible.plugins.action import ActionBase, normal
+from ansible.plugins.action import normal
 
 from ...module_utils._ansible.argspec import NAMING_OPTIONS
 from ...module_utils._ansible.connection_options import OPTIONS
-from ...module_utils._input.addresses import hosts
 from ...module_utils._input.inventory_names import INVENTORY_VARIABLE, InventoryNames, entries_in, is_address
-from ...module_utils._input.lists import InputError
-from .._common.host_match import ADDRESS
+from .._guard.inventory import Inventory
+from .delegation import DelegatingAction
 
 
-class NamingAction(ActionBase):
+class NamingAction(DelegatingAction):
     """Lets the options of a module name hosts and groups of the inventory."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Put the names into the environment of the module."""
-        if text := self._names(task_vars or {}).as_text():
-            self._task.environment = [*(self._task.environment or []), {INVENTORY_VARIABLE: text}]
+        self._export_names(task_vars or {})
         result: dict[str, Any] = super().run(tmp, task_vars)
         return result
+
+    def _export_names(self, task_vars: Mapping[str, Any]) -> None:
+        if text := self._names(task_vars).as_text():
+            self._task.environment = [*(self._task.environment or []), {INVENTORY_VARIABLE: text}]
 
     def _names(self, task_vars: Mapping[str, Any]) -> InventoryNames:
         groups = task_vars.get("groups") or {}
@@ -41,7 +43,11 @@ class NamingAction(ActionBase):
         # An empty group stays a name, and is refused as an unknown host. Replaced by nothing, it would lift a guard.
         of_groups = {name: list(groups[name]) for name in named - everyone if groups.get(name)}
         wanted = (named & everyone).union(*of_groups.values())
-        found = {name: self._addresses(name, task_vars["hostvars"]) for name in sorted(wanted) if not is_address(name)}
+        found = {
+            name: Inventory(task_vars).addresses(name, self._templar, self._display.warning)
+            for name in sorted(wanted)
+            if not is_address(name)
+        }
         return InventoryNames({name: addresses for name, addresses in found.items() if addresses}, of_groups)
 
     def _named(self) -> set[str]:
@@ -55,20 +61,10 @@ class NamingAction(ActionBase):
             values += re.findall(r"[\w.-]+", targets)
         return {entry.host for value in values for entry in entries_in(value) if not is_address(entry.host)}
 
-    def _addresses(self, name: str, hostvars: Any) -> list[str]:
-        """The addresses of a host of the inventory. Through ``hostvars``, one that is made of ``hostvars`` could not be evaluated."""
-        variables = {**hostvars.raw_get(name), "hostvars": hostvars}
-        templar = self._templar.copy_with_new_env(available_variables=variables)
-        found: list[str] = []
-        for variable in (ADDRESS, "ansible_host"):
-            try:
-                found += hosts(templar.template(variables.get(variable) or ""))
-            except (AnsibleError, InputError):
-                self._display.warning(
-                    f"{variable} of the host {name} is undefined or is not an address, so it is not used."
-                )
-        return [address for address in dict.fromkeys(found) if address != name]
-
 
 class PlainAction(NamingAction, normal.ActionModule):
     """Runs a module as Ansible does without an action plugin, also with ``async``."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run the module."""
+        return self.on_delegate(functools.partial(super().run, tmp, task_vars), task_vars or {})

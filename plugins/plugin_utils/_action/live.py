@@ -47,9 +47,11 @@ class LiveAction(ModuleAction):
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         self.shows_every_step = bool(self._display.verbosity) or not (task_vars or {}).get(ONLY_EVENTS)
-        run_module = self._run_here if self._connection.transport == "local" else self._run_elsewhere
-        result.update(run_module(task_vars or {}))
+        result.update(self.on_delegate(lambda: self._run_and_show(task_vars or {}), task_vars or {}))
         return quiet(result, self._display.verbosity)
+
+    def _run_and_show(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        return self._run_here(task_vars) if self._connection.transport == "local" else self._run_elsewhere(task_vars)
 
     def _run_here(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         with self._entries_file() as path, ProgressPrinter(self._show, self._where(task_vars), path, self.formatter()):

@@ -217,19 +217,14 @@ def role_defaults(role: str) -> dict[str, Any]:
     found = {}
     for option, rules in own_specs(role).items():
         if option in OF_EVERY_ROLE and option != "waivers" and role != "report":
-            found[f"{role}_{option}"] = _from_shared(role, option, rules)
+            found[f"{role}_{option}"] = _from_shared(option, rules)
         elif not rules.get("required"):
             found[f"{role}_{option}"] = rules["default"]
     return found
 
 
-def _from_shared(role: str, option: str, rules: Mapping[str, Any]) -> str:
-    if option == "python_interpreter":
-        # A localhost that stands in the inventory would use the system's Python, which may lack redis-py.
-        elsewhere = f"hostvars[{role}_delegate_to].ansible_python_interpreter | default('auto')"
-        default = f"ansible_playbook_python if {role}_delegate_to == 'localhost' else {elsewhere}"
-    else:
-        default = repr(rules["default"]) if rules["type"] == "str" else json.dumps(rules["default"])
+def _from_shared(option: str, rules: Mapping[str, Any]) -> str:
+    default = repr(rules["default"]) if isinstance(rules["default"], str) else json.dumps(rules["default"])
     return (
         f"{{{{ redis_ha_{option} }}}}" if rules.get("required") else f"{{{{ redis_ha_{option} | default({default}) }}}}"
     )

@@ -17,13 +17,12 @@ from ...module_utils._input.secrets import shown
 from .._common.text import listed
 from . import catalog
 from .approval import BOUND_ROLES, bind
+from .delegates import CONTROLLER, ON_THE_CONTROLLER, candidates
 from .names import CUT_OFF, DRY_RUN, Known, examine, not_followed, refusal, unknown_waivers
 from .options import Reader, check_connection, has_connection
 from .resolver import Found, OptionError, Resolver, Source, is_secret
+from .selection import READING_FILES, SELECTION, Selection, several_deployments
 from .warnings import MASTER_NAME, asks_for_something, warnings_of
-
-ON_THE_CONTROLLER = "__redis_ha_on_the_controller"
-"""The variable of a play that is meant for localhost, and falls back to other hosts only to say that ``--limit`` has left localhost out."""
 
 
 class GuardError(Exception):
@@ -77,8 +76,14 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
     others = frozenset(listed(variables.value("redis_ha_other_variables")))
     playbook = asked.playbook if isinstance(asked.playbook, str) else ""
     words = catalog.MODULE_OPTIONS | short | set(catalog.PLAYBOOKS[playbook].words if playbook else ())
-    known = Known(catalog.role_variables(), short if asked.playbook else frozenset(), others, words)
-    _refuse_limit(variables)
+    known = Known(
+        catalog.role_variables(),
+        short if asked.playbook else frozenset(),
+        others,
+        words,
+        _idle_prefixes(asked.role, playbook),
+    )
+    _refuse_limit(variables, playbook)
     _refuse_cut_value(variables, known, bool(asked.playbook))
     findings = examine(variables.all, variables.extra, known)
     resolver = Resolver(variables, playbook)
@@ -96,6 +101,7 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
     _refuse_names((*findings.refused, *unknown_waivers(waivers, WAIVABLE)), _ignored(variables, known, playbook))
     connects = asked.connection or bool(asked.role and has_connection(asked.role))
     if connects:
+        candidates(resolver, asked.role)
         check_connection(resolver, roles.get("options", {}).get("master_name", ""))
     if asked.role in BOUND_ROLES:
         roles |= bind(resolver, asked.role, roles["options"], asked.check_mode)
@@ -128,14 +134,28 @@ def _narrowed(resolver: Resolver, options: dict[str, Any]) -> dict[str, Any]:
     return {**options, "master_names": [name]} if name else options
 
 
-def _refuse_limit(variables: Source) -> None:
-    """Refuse a ``--limit`` that leaves out the controller. Ansible would skip the play, and end green."""
-    if variables.all.get(ON_THE_CONTROLLER) and variables.all.get("inventory_hostname") != "localhost":
+def selection_of(variables: Source) -> Selection | None:
+    """What ``--limit`` has selected for a playbook; ``None`` without a limit, and in the user's own plays."""
+    fields = variables.all.get(SELECTION)
+    return Selection(**fields) if fields and variables.all.get(ON_THE_CONTROLLER) else None
+
+
+def _refuse_limit(variables: Source, playbook: str) -> None:
+    """Refuse a ``--limit`` that the playbook cannot follow."""
+    if playbook in READING_FILES and variables.all.get("inventory_hostname", CONTROLLER) != CONTROLLER:
         raise GuardError(
             "option_unsupported",
-            "No server was contacted: this playbook runs on localhost, which --limit leaves out. Run it without --limit. "
-            "To name hosts, use avoid, drain_hosts or rolling_hosts.",
+            "No server was contacted: this playbook reads files on localhost, which --limit leaves out. Run it without --limit.",
         )
+    if (selection := selection_of(variables)) and selection.rivals and playbook != "status":
+        raise GuardError("limit_ambiguous", several_deployments(selection))
+
+
+def _idle_prefixes(role: str, playbook: str) -> tuple[str, ...]:
+    """The prefixes of the roles that this run does not use."""
+    running = {role, *(catalog.PLAYBOOKS[playbook].roles if playbook else ())} - {""}
+    running |= {inner for outer in running for inner in catalog.ROLES[outer].runs}
+    return tuple(f"{name}_" for name in catalog.ROLES if name not in running) if role or playbook else ()
 
 
 def _refuse_names(unknown: tuple[str, ...], ignored: tuple[str, ...] = ()) -> None:
@@ -162,7 +182,11 @@ def _ignored(variables: Source, known: Known, playbook: str) -> tuple[str, ...]:
     if followed is None:
         return ()
     watched = (known.roles | known.words | set(DRY_RUN)) - followed - known.others - set(MASTER_NAME)
-    said = [name for name in variables.extra & watched if asks_for_something(variables.value(name))]
+    said = [
+        name
+        for name in variables.extra & watched
+        if not known.is_unrelated(name) and asks_for_something(variables.value(name))
+    ]
     sentences = [f"{name} does not make this playbook a dry run; use --check" for name in DRY_RUN if name in said]
     title = f"the playbook {playbook}" + (f" with fleet_role={fleet_role}" if fleet_role else "")
     return (*sentences, *not_followed(said, followed, known, title))

@@ -9,6 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import difflib
+import functools
 import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
@@ -40,8 +41,11 @@ INTERNAL = re.compile(
 )
 """The prefixes of variables that only the roles and playbooks themselves may set."""
 
-FOREIGN_PREFIXES = ("ansible_", "awx_", "tower_")
-"""The prefixes of variables that Ansible and AWX set."""
+FOREIGN_PREFIXES = ("ansible_", "awx_", "tower_", "vault_")
+"""The prefixes of variables that Ansible and AWX set, and the usual one of those in a vault."""
+
+STORED_LOGIN = re.compile(r"\w+_(?<!redis_ha_)(redis|sentinel)_(password|username)|\w+_(password|username)_\w+")
+"""Names under which a site keeps its logins, such as ``prod_sentinel_password`` or ``sentinel_password_vault``."""
 
 NOT_SET_BY_HAND = INVENTORY_VARIABLES | ARTIFACTS
 """Variables that are valid, but that nobody means who has misspelt another one."""
@@ -74,12 +78,23 @@ class Known:
         plain: Options that the playbooks of this collection take by their short names; empty in any other play.
         others: Names that belong to something else, as the caller has declared.
         words: The names of options without any prefix. Behind a prefix of this collection, such a name is meant for it.
+        idle: The prefixes of the roles that do not run. A name that only resembles one of their variables does no harm.
     """
 
     roles: frozenset[str]
     plain: frozenset[str] = frozenset()
     others: frozenset[str] = frozenset()
     words: frozenset[str] = frozenset()
+    idle: tuple[str, ...] = ()
+
+    @functools.cached_property
+    def running(self) -> frozenset[str]:
+        """The variables of the roles that run, and the shared ones."""
+        return frozenset(name for name in self.roles if not name.startswith(self.idle))
+
+    def is_unrelated(self, name: str) -> bool:
+        """Whether a name has the prefix of an idle role that nobody would mistake for the running one, as ``drain`` for ``failover``."""
+        return name.startswith(self.idle) and name.startswith(("cordon_", "forget_", "recover_"))
 
 
 @dataclass(frozen=True)
@@ -137,9 +152,14 @@ def examine(names: Iterable[str], extra: Collection[str], known: Known) -> Findi
     """
     found = _Found()
     for name in sorted({*names, *extra}):
-        if name not in known.others and not name.startswith(FOREIGN_PREFIXES):
+        if name not in known.others and not name.startswith(FOREIGN_PREFIXES) and not _is_the_sites(name, known):
             _examine_one(name, name in extra, known, found)
     return Findings(tuple(found.refused), tuple(found.warnings))
+
+
+def _is_the_sites(name: str, known: Known) -> bool:
+    is_login = bool(STORED_LOGIN.fullmatch(name)) and not any(is_one_typo(name, meant) for meant in known.roles)
+    return is_login or known.is_unrelated(name)
 
 
 def _examine_one(name: str, is_extra: bool, known: Known, found: _Found) -> None:
@@ -157,7 +177,7 @@ def _examine_one(name: str, is_extra: bool, known: Known, found: _Found) -> None
     if name.startswith(PREFIXES):
         _examine_prefixed(name, is_extra, known, found)
         return
-    if meant := next((meant for meant in known.roles if is_one_typo(name, meant)), ""):
+    if meant := next((meant for meant in known.running if is_one_typo(name, meant)), ""):
         found.refused.append(_unknown(name, meant))
         return
     if known.plain:
@@ -167,7 +187,8 @@ def _examine_one(name: str, is_extra: bool, known: Known, found: _Found) -> None
 def _examine_prefixed(name: str, is_extra: bool, known: Known, found: _Found) -> None:
     """Examine an unknown name with a prefix of this collection. Other roles and tasks may have variables such as ``report_output``."""
     has_our_word = any(name.removeprefix(prefix) in known.words for prefix in PREFIXES)
-    if nearest(name, known.roles) or (is_extra and (has_our_word or nearest(name, known.plain))):
+    is_near = nearest(name, known.roles) in known.running
+    if is_near or (is_extra and (has_our_word or nearest(name, known.plain))):
         found.refused.append(_unknown(name, nearest(name, known.roles | known.plain, 0.6)))
     else:
         found.warnings.append(

@@ -10,13 +10,14 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Mapping
-from typing import Any, Callable
+from typing import Any
 
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 
 from ...module_utils._input.lists import is_blank
 from ...module_utils._input.secrets import has_credentials
 from .catalog import all_names, own_templates
+from .inventory import Inventory
 from .resolver import OptionError, is_secret
 
 _OMITTED = "__omit_place_holder__"
@@ -39,28 +40,6 @@ def evaluate(templar: Any, raw: Any) -> Any:
     return None if isinstance(value, str) and value.startswith(_OMITTED) else value
 
 
-def _from_ansible(task_vars: Mapping[str, Any]) -> tuple[frozenset[str], frozenset[str], Callable[..., Any]]:
-    """What no public interface of Ansible tells. This is the only function that uses its private attributes.
-
-    Returns:
-        The names of the extra variables; those of this collection among them that are blank; and a function that returns the variables of the host
-        without the blank ones, for the play and the task that it is given.
-    """
-    manager = task_vars["hostvars"]._variable_manager
-    host = manager._inventory.get_host(task_vars.get("inventory_hostname", "localhost"))
-    extra = manager._extra_vars
-    answered = {name: value for name, value in extra.items() if name not in all_names() or not is_blank(value)}
-
-    def without_blanks(**scope: Any) -> Any:
-        manager._extra_vars = answered
-        try:
-            return manager.get_vars(host=host, **scope)
-        finally:
-            manager._extra_vars = extra
-
-    return frozenset(answered), frozenset(extra.keys() - answered.keys()), without_blanks
-
-
 class Variables:
     """Evaluates variables as ``debug`` does, but as if no extra variable of this collection were blank.
 
@@ -78,7 +57,12 @@ class Variables:
     """
 
     def __init__(self, templar: Any, task_vars: Mapping[str, Any], task: Any = None) -> None:
-        self.extra, self.blank, self._without_blanks = _from_ansible(task_vars)
+        inventory, host = Inventory(task_vars), task_vars.get("inventory_hostname", "localhost")
+        self.blank = frozenset(
+            name for name, value in inventory.extra.items() if name in all_names() and is_blank(value)
+        )
+        self.extra = frozenset(inventory.extra) - self.blank
+        self._without_blanks = functools.partial(inventory.variables, host, self.blank)
         self.all, self._templar, self._task = task_vars, templar, task
         if self.blank and task:
             self.all = self._without_blanks(play=task.get_play(), task=task)

@@ -14,6 +14,4 @@ cordon_report: true
 cordon_set_stats: true
 cordon_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 cordon_run_once: "{{ redis_ha_run_once | default(true) }}"
-cordon_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(ansible_playbook_python if cordon_delegate_to == 'localhost' else
-  hostvars[cordon_delegate_to].ansible_python_interpreter | default('auto')) }}
+cordon_python_interpreter: "{{ redis_ha_python_interpreter | default('') }}"

@@ -11,9 +11,7 @@
     timeout: "{{ __cordon_options.timeout }}"
   # This replaces what the task would inherit.
   check_mode: "{{ __cordon_guard.check_mode or __cordon_plan_only | default(false) }}"
-  delegate_to: "{{ cordon_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
-  vars:
-    ansible_python_interpreter: "{{ cordon_python_interpreter }}"
   register: cordon_result
   changed_when: cordon_result.changed | default(false) and not __cordon_plan_only | default(false)

@@ -27,6 +27,4 @@ drain_report: true
 drain_set_stats: true
 drain_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 drain_run_once: "{{ redis_ha_run_once | default(true) }}"
-drain_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(ansible_playbook_python if drain_delegate_to == 'localhost' else
-  hostvars[drain_delegate_to].ansible_python_interpreter | default('auto')) }}
+drain_python_interpreter: "{{ redis_ha_python_interpreter | default('') }}"

@@ -13,11 +13,10 @@
     stop_on_failure: "{{ __drain_options.stop_on_failure }}"
   # This replaces what the task would inherit.
   check_mode: "{{ __drain_guard.check_mode or __drain_plan_only }}"
-  delegate_to: "{{ drain_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   vars:
     __redis_ha_move_options: "{{ __drain_guard.move }}"
-    ansible_python_interpreter: "{{ drain_python_interpreter }}"
   register: __drain_module
   changed_when: (__drain_module.changed | default(false)) and not __drain_plan_only
   failed_when: false

@@ -31,6 +31,4 @@ drill_not_after: ""
 drill_set_stats: true
 drill_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 drill_run_once: "{{ redis_ha_run_once | default(true) }}"
-drill_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(ansible_playbook_python if drill_delegate_to == 'localhost' else
-  hostvars[drill_delegate_to].ansible_python_interpreter | default('auto')) }}
+drill_python_interpreter: "{{ redis_ha_python_interpreter | default('') }}"

@@ -12,9 +12,7 @@
   ansible.builtin.tempfile:
     state: directory
     prefix: redis_ha_drill_
-  delegate_to: "{{ drill_delegate_to }}"
-  vars:
-    ansible_python_interpreter: "{{ drill_python_interpreter }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   register: __drill_folder
 
@@ -27,10 +25,9 @@
         stop_timeout: "{{ __drill_options.stop_timeout }}"
         timeout: "{{ __drill_options.timeout }}"
         ready_file: "{{ __drill_folder.path }}/told"
-      delegate_to: "{{ drill_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       vars:
-        ansible_python_interpreter: "{{ drill_python_interpreter }}"
         ansible_async_dir: "{{ __drill_folder.path }}"
       ignore_unreachable: true
       async: "{{ (__drill_options.stop_timeout + __drill_options.timeout + 120) | int }}"
@@ -43,10 +40,8 @@
         # The file says "over" and never "watching" if the module failed before it could watch.
         search_regex: (watching|over)
         timeout: 60
-      delegate_to: "{{ drill_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       ignore_unreachable: true
-      vars:
-        ansible_python_interpreter: "{{ drill_python_interpreter }}"
       become: false
       register: __drill_ready
 
@@ -66,11 +61,9 @@
         path: "{{ __drill_folder.path }}/told"
         search_regex: over
         timeout: "{{ (__drill_options.stop_timeout + __drill_options.timeout + 30) | int }}"
-      delegate_to: "{{ drill_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       # If this host is lost, the master must be started again all the same.
       ignore_unreachable: true
-      vars:
-        ansible_python_interpreter: "{{ drill_python_interpreter }}"
       become: false
   always:
     # The role runs once for all hosts. So Ansible ends the block if the host cannot be reached, although the task has ignore_unreachable.
@@ -95,10 +88,9 @@
         - name: Collect the timing of the failover
           ansible.builtin.async_status:
             jid: "{{ __drill_job.ansible_job_id }}"
-          delegate_to: "{{ drill_delegate_to }}"
+          delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
           become: false
           vars:
-            ansible_python_interpreter: "{{ drill_python_interpreter }}"
             ansible_async_dir: "{{ __drill_folder.path }}"
           register: __drill_watch
           until: __drill_watch is finished
@@ -110,9 +102,7 @@
           ansible.builtin.file:
             path: "{{ __drill_folder.path }}"
             state: absent
-          delegate_to: "{{ drill_delegate_to }}"
-          vars:
-            ansible_python_interpreter: "{{ drill_python_interpreter }}"
+          delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
           become: false
 
 - name: Wait for the replicas
@@ -140,10 +130,9 @@
     master_name: "{{ __drill_options.master_name }}"
     target: "{{ __drill_options.expected_master }}"
     expected_master: "{{ __drill_flow.new_master }}"
-  delegate_to: "{{ drill_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   vars:
     __redis_ha_move_options: "{{ __drill_guard.move }}"
-    ansible_python_interpreter: "{{ drill_python_interpreter }}"
   register: __drill_back
   when: __drill_options.give_back

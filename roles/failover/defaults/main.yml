@@ -32,6 +32,4 @@ failover_failure_tasks: ""
 failover_history_file: ""
 failover_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 failover_run_once: "{{ redis_ha_run_once | default(true) }}"
-failover_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(ansible_playbook_python if failover_delegate_to == 'localhost' else
-  hostvars[failover_delegate_to].ansible_python_interpreter | default('auto')) }}
+failover_python_interpreter: "{{ redis_ha_python_interpreter | default('') }}"

@@ -12,11 +12,10 @@
     expected_master: "{{ __failover_ask.expected_master | default(omit, true) }}"
   # This replaces what the task would inherit.
   check_mode: "{{ __failover_guard.check_mode or __failover_plan_only | default(false) }}"
-  delegate_to: "{{ failover_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   vars:
     __redis_ha_move_options: "{{ __failover_guard.move }}"
-    ansible_python_interpreter: "{{ failover_python_interpreter }}"
     __redis_ha_only_events: true
   register: __failover_move
   changed_when: (__failover_move.changed | default(false)) and not __failover_plan_only | default(false)

@@ -19,10 +19,8 @@
     master_name: "{{ __failover_options.master_name }}"
     phase: before
     patience: 0
-  delegate_to: "{{ failover_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
-  vars:
-    ansible_python_interpreter: "{{ failover_python_interpreter }}"
   register: __failover_snapshot_now
   failed_when: false # The second run looks again, and says what is wrong.
   ignore_errors: true
@@ -40,11 +38,10 @@
     target: "{{ __failover_options.target | default(omit, true) }}"
     avoid: "{{ __failover_options.avoid | default(omit, true) }}"
   check_mode: true
-  delegate_to: "{{ failover_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   vars:
     __redis_ha_move_options: "{{ __failover_follow_up }}"
-    ansible_python_interpreter: "{{ failover_python_interpreter }}"
   register: __failover_location_check
   when: __failover_flow.place_in_doubt
   changed_when: false

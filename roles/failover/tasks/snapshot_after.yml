@@ -8,10 +8,8 @@
     phase: after
     baseline: "{{ __failover_flow.seen_before.snapshot | default(omit) }}"
     patience: 0
-  delegate_to: "{{ failover_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
-  vars:
-    ansible_python_interpreter: "{{ failover_python_interpreter }}"
   register: __failover_snapshot_after
   failed_when: false # The failure to report is the one that came before.
   ignore_errors: true

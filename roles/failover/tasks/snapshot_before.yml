@@ -7,8 +7,6 @@
     master_name: "{{ __failover_options.master_name }}"
     phase: before
     patience: 0
-  delegate_to: "{{ failover_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
-  vars:
-    ansible_python_interpreter: "{{ failover_python_interpreter }}"
   register: __failover_snapshot_before

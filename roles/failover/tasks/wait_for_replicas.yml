@@ -20,11 +20,10 @@
     master_name: "{{ __failover_options.master_name }}"
     target: "{{ __failover_flow.new_master }}"
     expected_master: "{{ __failover_flow.new_master }}"
-  delegate_to: "{{ failover_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   vars:
     __redis_ha_move_options: "{{ __failover_follow_up }}"
-    ansible_python_interpreter: "{{ failover_python_interpreter }}"
   register: __failover_restore
   failed_when: __failover_restore.error | default('') == 'expected_master_mismatch'
   when: __failover_flow.put_back

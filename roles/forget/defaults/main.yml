@@ -14,6 +14,4 @@ forget_report: true
 forget_set_stats: true
 forget_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 forget_run_once: "{{ redis_ha_run_once | default(true) }}"
-forget_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(ansible_playbook_python if forget_delegate_to == 'localhost' else
-  hostvars[forget_delegate_to].ansible_python_interpreter | default('auto')) }}
+forget_python_interpreter: "{{ redis_ha_python_interpreter | default('') }}"

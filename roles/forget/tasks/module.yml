@@ -10,9 +10,7 @@
     timeout: "{{ __forget_options.timeout }}"
   # This replaces what the task would inherit.
   check_mode: "{{ __forget_guard.check_mode or __forget_plan_only | default(false) }}"
-  delegate_to: "{{ forget_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
-  vars:
-    ansible_python_interpreter: "{{ forget_python_interpreter }}"
   register: forget_result
   changed_when: forget_result.changed | default(false) and not __forget_plan_only | default(false)

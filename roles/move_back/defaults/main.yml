@@ -24,6 +24,4 @@ move_back_report: true
 move_back_set_stats: true
 move_back_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 move_back_run_once: "{{ redis_ha_run_once | default(true) }}"
-move_back_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(ansible_playbook_python if move_back_delegate_to == 'localhost' else
-  hostvars[move_back_delegate_to].ansible_python_interpreter | default('auto')) }}
+move_back_python_interpreter: "{{ redis_ha_python_interpreter | default('') }}"

@@ -22,12 +22,10 @@
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   run_once: "{{ move_back_run_once | redis_ha.sentinel.switch }}"
-  vars:
-    ansible_python_interpreter: "{{ move_back_python_interpreter }}"
   block:
     - name: Query the Sentinels and the nodes
       redis_ha.sentinel.topology_info:
-      delegate_to: "{{ move_back_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       register: __move_back_topology
 
@@ -61,7 +59,7 @@
         master_names: "{{ item.targets.keys() | list }}"
         targets: "{{ item.targets }}"
         max_parallel: "{{ __move_back_options.max_parallel }}"
-      delegate_to: "{{ move_back_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       vars:
         __redis_ha_move_options: "{{ __move_back_guard.move }}"

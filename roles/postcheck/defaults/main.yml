@@ -21,6 +21,4 @@ postcheck_marker_ttl: 60
 postcheck_marker_timeout: 10.0
 postcheck_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 postcheck_run_once: "{{ redis_ha_run_once | default(true) }}"
-postcheck_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(ansible_playbook_python if postcheck_delegate_to == 'localhost' else
-  hostvars[postcheck_delegate_to].ansible_python_interpreter | default('auto')) }}
+postcheck_python_interpreter: "{{ redis_ha_python_interpreter | default('') }}"

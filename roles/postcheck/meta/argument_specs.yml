@@ -98,10 +98,10 @@ argument_specs:
         default: 10.0
       postcheck_delegate_to:
         description:
-          - >-
-            Host on which the modules run: the controller, or a host from which Sentinels and nodes can be reached.
+          - Where the modules run. A host that reaches all Sentinels and nodes, or a group or a list of such hosts.
+          - The first that answers and has redis-py is used. Hosts that are being maintained come last.
           - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
-        type: str
+        type: raw
         default: "localhost"
       postcheck_run_once:
         description:

@@ -13,9 +13,7 @@
     # If a replica has not come during the long wait before, a few more seconds do not help.
     patience: "{{ __postcheck_options.patience if __postcheck_settled else 0.0 }}"
     check_config_writable: "{{ __postcheck_options.check_config_writable }}"
-  delegate_to: "{{ postcheck_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
-  vars:
-    ansible_python_interpreter: "{{ postcheck_python_interpreter }}"
   ignore_unreachable: true # The role that called this one reports on it.
   register: postcheck_result

@@ -9,10 +9,8 @@
     ttl: "{{ __postcheck_options.marker_ttl }}"
     excused: "{{ __postcheck_excused }}"
     timeout: "{{ __postcheck_options.marker_timeout }}"
-  delegate_to: "{{ postcheck_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
-  vars:
-    ansible_python_interpreter: "{{ postcheck_python_interpreter }}"
   ignore_unreachable: true # The role that called this one reports on it.
   register: postcheck_marker_result
   failed_when: false

@@ -10,10 +10,8 @@
     timeout: "{{ __postcheck_options.timeout }}"
     stall_timeout: "{{ __postcheck_options.stall_timeout }}"
     poll_interval: "{{ __postcheck_options.poll_interval }}"
-  delegate_to: "{{ postcheck_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
-  vars:
-    ansible_python_interpreter: "{{ postcheck_python_interpreter }}"
   ignore_unreachable: true # The role that called this one reports on it.
   register: postcheck_wait
   # Replicas that have not come do not fail this task. The role reports them at the end, with everything else that is wrong.

@@ -14,6 +14,4 @@ precheck_check_config_writable: false
 precheck_waivers: []
 precheck_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 precheck_run_once: "{{ redis_ha_run_once | default(true) }}"
-precheck_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(ansible_playbook_python if precheck_delegate_to == 'localhost' else
-  hostvars[precheck_delegate_to].ansible_python_interpreter | default('auto')) }}
+precheck_python_interpreter: "{{ redis_ha_python_interpreter | default('') }}"

@@ -13,10 +13,8 @@
     max_link_silence: "{{ __precheck_options.max_link_silence }}"
     patience: "{{ __precheck_options.patience }}"
     check_config_writable: "{{ __precheck_options.check_config_writable }}"
-  delegate_to: "{{ precheck_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
-  vars:
-    ansible_python_interpreter: "{{ precheck_python_interpreter }}"
   register: precheck_result
 
 - name: Show the result of the pre-check

@@ -16,6 +16,4 @@ recover_report: true
 recover_set_stats: true
 recover_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 recover_run_once: "{{ redis_ha_run_once | default(true) }}"
-recover_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(ansible_playbook_python if recover_delegate_to == 'localhost' else
-  hostvars[recover_delegate_to].ansible_python_interpreter | default('auto')) }}
+recover_python_interpreter: "{{ redis_ha_python_interpreter | default('') }}"

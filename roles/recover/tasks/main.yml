@@ -23,12 +23,10 @@
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   run_once: "{{ recover_run_once | redis_ha.sentinel.switch }}"
-  vars:
-    ansible_python_interpreter: "{{ recover_python_interpreter }}"
   block:
     - name: Find the masters that are not healthy
       redis_ha.sentinel.status_info:
-      delegate_to: "{{ recover_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       register: __recover_status
       when: __recover_options.master_name | length == 0
@@ -47,7 +45,7 @@
         min_sentinels: "{{ __recover_options.min_sentinels | default(omit, true) }}"
         rewrite_config: "{{ __recover_options.rewrite_config }}"
         timeout: "{{ __recover_options.timeout }}"
-      delegate_to: "{{ recover_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       check_mode: true
       changed_when: __recover_guard.check_mode and __recover_plans.changed
@@ -86,7 +84,7 @@
             min_sentinels: "{{ __recover_options.min_sentinels | default(omit, true) }}"
             rewrite_config: "{{ __recover_options.rewrite_config }}"
             timeout: "{{ __recover_options.timeout }}"
-          delegate_to: "{{ recover_delegate_to }}"
+          delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
           become: false
           register: __recover_runs
           loop: "{{ __recover_course.planned | map(attribute='name') | list }}"

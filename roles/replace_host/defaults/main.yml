@@ -26,6 +26,4 @@ replace_host_report: true
 replace_host_set_stats: true
 replace_host_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 replace_host_run_once: "{{ redis_ha_run_once | default(true) }}"
-replace_host_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(ansible_playbook_python if replace_host_delegate_to == 'localhost' else
-  hostvars[replace_host_delegate_to].ansible_python_interpreter | default('auto')) }}
+replace_host_python_interpreter: "{{ redis_ha_python_interpreter | default('') }}"

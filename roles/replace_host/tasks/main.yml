@@ -44,10 +44,8 @@
         accept_loss: "{{ __replace_host_options.accept_loss }}"
         rewrite_config: "{{ __replace_host_options.rewrite_config }}"
         not_after: "{{ __replace_host_options.not_after | default(omit, true) }}"
-      delegate_to: "{{ replace_host_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
-      vars:
-        ansible_python_interpreter: "{{ replace_host_python_interpreter }}"
       register: replace_host_plan
 
     - name: Show the plan

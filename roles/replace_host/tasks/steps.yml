@@ -6,10 +6,8 @@
 # Each step finds out by itself what is left of it, so a run that was killed is simply started again.
 - name: Change the nodes
   when: replace_host_plan.nodes | length > 0
-  delegate_to: "{{ replace_host_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
-  vars:
-    ansible_python_interpreter: "{{ replace_host_python_interpreter }}"
   block:
     - name: Finish the moves of an interrupted run
       redis_ha.sentinel.drain:
@@ -86,10 +84,8 @@
 - name: Forget the old Sentinel
   redis_ha.sentinel.forget:
     servers: ["{{ __replace_host_options.old }}"]
-  delegate_to: "{{ replace_host_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
-  vars:
-    ansible_python_interpreter: "{{ replace_host_python_interpreter }}"
   when:
     - replace_host_plan.sentinels | length > 0
     - not replace_host_plan.sentinel_runs or __replace_host_options.stop_sentinel_tasks | length > 0

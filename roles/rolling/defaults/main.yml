@@ -39,6 +39,4 @@ rolling_report: true
 rolling_resume: false
 rolling_set_stats: true
 rolling_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
-rolling_python_interpreter: >-
-  {{ redis_ha_python_interpreter | default(ansible_playbook_python if rolling_delegate_to == 'localhost' else
-  hostvars[rolling_delegate_to].ansible_python_interpreter | default('auto')) }}
+rolling_python_interpreter: "{{ redis_ha_python_interpreter | default('') }}"

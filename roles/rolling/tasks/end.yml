@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Runs on localhost when every host is done.
+# Runs where tasks/main.yml ran, when every host is done.
 - name: Check the variables
   redis_ha.sentinel.guard:
     role: rolling
     playbook: "{{ redis_ha_playbook | default(false) }}"
   vars:
-    __redis_ha_began_s: "{{ __rolling_guard.began_s | default(0) }}"
+    __redis_ha_began_s: "{{ __rolling_start.began_s | default(__rolling_guard.began_s | default(0)) }}"
   register: __rolling_guard
 
 - name: Reset the results

@@ -9,12 +9,11 @@
     master_names: "{{ item.master_names }}"
     prefer: "{{ item.prefer }}"
     max_parallel: "{{ __rolling_options.max_parallel }}"
-  delegate_to: "{{ rolling_delegate_to }}"
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   run_once: true
   vars:
     __redis_ha_move_options: "{{ __rolling_guard.move }}"
-    ansible_python_interpreter: "{{ rolling_python_interpreter }}"
   loop: "{{ __rolling_unfinished }}"
   loop_control:
     label: "{{ item.host }}"

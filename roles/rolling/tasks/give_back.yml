@@ -8,10 +8,8 @@
   block:
     - name: Query the Sentinels and the nodes
       redis_ha.sentinel.topology_info:
-      delegate_to: "{{ rolling_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
-      vars:
-        ansible_python_interpreter: "{{ rolling_python_interpreter }}"
       register: __rolling_topology
 
     - name: Finish the moves of an interrupted run

@@ -39,11 +39,9 @@
 
     - name: Query the Sentinels and the nodes
       redis_ha.sentinel.topology_info:
-      delegate_to: "{{ rolling_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       run_once: true
-      vars:
-        ansible_python_interpreter: "{{ rolling_python_interpreter }}"
       register: __rolling_topology
       failed_when: false
 
@@ -75,11 +73,9 @@
         hosts: "{{ __rolling_flow.step.leave }}"
         state: present
         rewrite_config: "{{ __rolling_options.rewrite_config }}"
-      delegate_to: "{{ rolling_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       run_once: true
-      vars:
-        ansible_python_interpreter: "{{ rolling_python_interpreter }}"
       register: __rolling_cordon
       failed_when: false
       when: __rolling_options.cordon and __rolling_flow.step.leave | length > 0 and not __rolling_flow.step.is_down
@@ -95,12 +91,11 @@
         master_names: "{{ __rolling_flow.step.touched }}"
         targets: "{{ __rolling_flow.step.targets }}"
         max_parallel: "{{ __rolling_options.max_parallel }}"
-      delegate_to: "{{ rolling_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       run_once: true
       vars:
         __redis_ha_move_options: "{{ __rolling_guard.move }}"
-        ansible_python_interpreter: "{{ rolling_python_interpreter }}"
       register: __rolling_drain
       failed_when: false
       when: __rolling_flow.step.touched | length > 0 and not __rolling_flow.step.is_down
@@ -131,11 +126,9 @@
         timeout: "{{ __rolling_options.timeout }}"
         stall_timeout: "{{ __rolling_options.stall_timeout }}"
         poll_interval: "{{ __rolling_options.poll_interval }}"
-      delegate_to: "{{ rolling_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       run_once: true
-      vars:
-        ansible_python_interpreter: "{{ rolling_python_interpreter }}"
       register: __rolling_wait
       failed_when: false
 
@@ -148,11 +141,9 @@
         phase: after
         min_sentinels: "{{ __rolling_options.min_sentinels | default(omit, true) }}"
         max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
-      delegate_to: "{{ rolling_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       run_once: true
-      vars:
-        ansible_python_interpreter: "{{ rolling_python_interpreter }}"
       loop: "{{ __rolling_flow.step.touched }}"
       register: __rolling_health
       failed_when: false
@@ -175,11 +166,9 @@
         hosts: "{{ __rolling_flow.step.leave }}"
         state: absent
         rewrite_config: "{{ __rolling_options.rewrite_config }}"
-      delegate_to: "{{ rolling_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       run_once: true
-      vars:
-        ansible_python_interpreter: "{{ rolling_python_interpreter }}"
       register: __rolling_uncordon
       failed_when: false
       when: __rolling_options.cordon and __rolling_flow.step.leave | length > 0

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Runs on localhost: asks all servers, decides the order of the hosts, and hands it to the play on the hosts. That play runs tasks/host.yml. After it
+# Runs on one host: asks all servers, decides the order of the hosts, and hands it to the play on the hosts. That play runs tasks/host.yml. After it
 # comes tasks/end.yml.
 - name: Check the variables
   redis_ha.sentinel.guard:
@@ -17,12 +17,10 @@
 - name: Plan the maintenance
   module_defaults:
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') | redis_ha.sentinel.decide('rolling_connection', __rolling_state) }}"
-  vars:
-    ansible_python_interpreter: "{{ rolling_python_interpreter }}"
   block:
     - name: Query the Sentinels and the nodes
       redis_ha.sentinel.topology_info:
-      delegate_to: "{{ rolling_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       register: __rolling_topology
 
@@ -32,7 +30,7 @@
         phase: before
         min_sentinels: "{{ __rolling_options.min_sentinels | default(omit, true) }}"
         max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
-      delegate_to: "{{ rolling_delegate_to }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       loop: "{{ __rolling_topology.masters.keys() }}"
       register: __rolling_health
@@ -69,6 +67,11 @@
       ansible.builtin.add_host:
         name: "{{ item }}"
         groups: redis_ha_rolling_now
+        __rolling_start:
+          options: "{{ __rolling_options }}"
+          began_s: "{{ __rolling_guard.began_s }}"
+          serial: "{{ rolling_plan.serial }}"
+          sentinels: "{{ rolling_plan.sentinels }}"
       loop: "{{ rolling_plan.order }}"
       changed_when: false
       when: not __rolling_guard.check_mode

@@ -4,8 +4,8 @@
 ---
 # The options as the first task has read them.
 __rolling_options: "{{ __rolling_guard.options }}"
-# The window is that of the whole run, which was read on localhost when it began.
-__rolling_of_the_run: "{{ hostvars['localhost'].__rolling_guard.options | default(__rolling_options) }}"
+# The window is that of the whole run, which was read when it began.
+__rolling_of_the_run: "{{ __rolling_options if __redis_ha_on_the_controller is defined else __rolling_start.options | default(__rolling_options) }}"
 
 # What earlier runs and this one have done so far. Only this file counts, whichever run has written it.
 __rolling_state: "{{ query('ansible.builtin.file', __rolling_path, errors='ignore') | first | default(__rolling_no_state) }}"
@@ -22,6 +22,7 @@ __rolling_asked:
   wanted: "{{ __rolling_options.hosts }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
   groups: "{{ groups }}"
+  selected: "{{ __redis_ha_selection.limit | default([]) }}"
   serial: "{{ __rolling_options.serial }}"
   give_back: "{{ __rolling_options.give_back }}"
   min_replicas: "{{ __rolling_options.min_replicas }}"
@@ -47,7 +48,7 @@ __rolling_seen:
   now: "{{ __rolling_now }}"
   began_at: "{{ __rolling_began_at }}"
   not_after: "{{ __rolling_of_the_run.not_after }}"
-  run: "{{ hostvars['localhost'].__rolling_guard.began_s | default(__rolling_began_at) }} {{ __rolling_batch | join(',') }}"
+  run: "{{ __rolling_start.began_s | default(__rolling_began_at) }} {{ __rolling_batch | join(',') }}"
   finished: "{{ __rolling_finished.results | default([]) }}"
   topology: "{{ __rolling_topology }}"
   cordon: "{{ __rolling_cordon }}"

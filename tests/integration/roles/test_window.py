@@ -229,15 +229,6 @@ def test_a_rolling_maintenance_finishes_the_host_in_hand_at_its_deadline_and_goe
     assert not {"changed", "failed"} & json.loads(state.read_text()).keys()
 
 
-@pytest.mark.parametrize("playbook", ["rolling_maintenance", "drain"])
-@pytest.mark.exhaustive
-def test_a_limit_that_leaves_out_the_controller_fails(two_masters, workspace, tmp_path, playbook):
-    answers = asking_for_a_change(playbook, two_masters, tmp_path)
-    run = workspace.run(f"{playbook}.yml", answers, inventory=inventory(workspace), options=f"--limit {A}")
-    assert run.status == "failed"
-    assert "which --limit leaves out" in run.message
-
-
 @pytest.mark.exhaustive
 def test_the_history_of_a_fleet_names_each_deployment_also_if_the_precheck_refuses(two_masters, workspace, tmp_path):
     sentinel = two_masters.sentinel_addresses[0]

@@ -41,6 +41,7 @@ class PlanInput:
 
     Attributes:
         wanted: The option ``hosts``.
+        selected: The hosts of ``--limit``; none without a limit.
         hosts: Inventory host -> its addresses.
         missing: A sentence for each task file that was not found.
         sentinels: The Sentinels as the operator has named them.
@@ -50,6 +51,7 @@ class PlanInput:
 
     maintenance: str
     wanted: Names
+    selected: Names
     serial: int
     min_replicas: int
     give_back: bool
@@ -90,6 +92,7 @@ def plan(results: Result) -> dict[str, Any]:
         said = _state_file_lines(seen, record, is_resumed=record is stored)
         _refuse_late(seen, seen.now)
         left = [host for host in wanted if host not in record.done]
+        _refuse_outside_limit(left, seen.selected or left)
         cordoned = cordoned_hosts(groups, left) if seen.cordon else []
         if record is not stored:
             _refuse_earlier_cordons(cordoned)
@@ -142,6 +145,13 @@ def _order(seen: PlanInput, groups: Sequence[MasterGroup], record: Record, cordo
 
 def _has_cordoned_replica_in_sync(group: MasterGroup, hosts: Sequence[str]) -> bool:
     return any(node.is_eligible and node.is_cordoned and node.address != group.master for node in group.on(hosts))
+
+
+def _refuse_outside_limit(hosts: Sequence[str], selected: Sequence[str]) -> None:
+    if outside := [host for host in hosts if host not in selected]:
+        raise RefusalError(
+            f"--limit leaves out {_some(outside)}, which this run would maintain. Widen the limit, or name only its hosts in rolling_hosts."
+        )
 
 
 def _refuse_earlier_cordons(cordoned: Sequence[str]) -> None:

@@ -1,0 +1,52 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Lookup plugin: the host on which the next module of a role runs."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: delegate
+short_description: '[INTERNAL] The host on which the next module of a role runs'
+version_added: 0.1.0
+description:
+  - Chooses among the hosts of C(redis_ha_delegate_to), or of the role's own variable. Hosts that are maintained, or have failed in this run, come last.
+author:
+  - The redis_ha.sentinel authors (@redis-ha)
+extends_documentation_fragment:
+  - redis_ha.sentinel.internal
+"""
+
+EXAMPLES = r"""
+- name: Query the Sentinels and the nodes
+  redis_ha.sentinel.topology_info:
+  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: The name of one host.
+  type: list
+  elements: str
+"""
+
+from typing import Any
+
+from ansible.errors import AnsibleLookupError
+from ansible.plugins.lookup import LookupBase
+
+from ..plugin_utils._action.delegation import delegates_of
+from ..plugin_utils._guard.resolver import OptionError
+
+
+class LookupModule(LookupBase):
+    """Names the first delegate."""
+
+    def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
+        """The host."""
+        del terms, options
+        try:
+            return delegates_of(self._templar, variables)[:1]
+        except OptionError as error:
+            raise AnsibleLookupError(str(error)) from None

@@ -1,0 +1,234 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Runs the modules of the roles and playbooks on the first delegate that can serve.
+
+A task is delegated to the host that the lookup ``delegate`` names. Only if that host fails is a connection to another one made here.
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import functools
+import os
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any, Callable
+
+from ansible.errors import AnsibleConnectionFailure
+from ansible.plugins.action import ActionBase
+
+from ...module_utils._input.secrets import printable
+from .._guard.catalog import COLLECTION
+from .._guard.delegates import CONTROLLER, in_order, note_failure, setting
+from .._guard.inventory import Inventory
+from .._guard.resolver import resolver_of
+from .._guard.variables import Variables
+from .connection_hints import Place, hints, with_hints
+from .transport import connect, detect_dead_peer
+
+PROBE = "redis_ha.sentinel.locate_hosts"
+REPEATABLE = frozenset(
+    {
+        "guard",
+        "health_check",
+        "replace_host_info",
+        "status_info",
+        "topology_info",
+        "wait_for_replicas",
+        "wait_for_servers",
+    }
+)
+"""The actions that may run again while a first run, whose host was lost, is still going on."""
+INSTALL = (
+    "Install the package python3-redis (Debian, Ubuntu, Fedora, SUSE; EPEL on RHEL) or py3-redis (Alpine) on the host."
+)
+_LIBRARY_ERRORS = ("library_missing", "library_too_old")
+_INTERPRETER = "ansible_python_interpreter"
+_NO_SUCH_PROGRAM = 127
+
+Run = Callable[[], "dict[str, Any]"]
+
+
+class DelegatingAction(ActionBase):
+    """Chooses where a module runs. A task that the user has written runs where the user says."""
+
+    _is_placed = False
+
+    def on_delegate(self, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Call ``run``, which runs a module, and return the result. In a role, a delegate that cannot serve is replaced."""
+        if self._is_placed or "hostvars" not in task_vars:
+            return run()
+        self._is_placed = True
+        try:
+            result = self._on_first_that_serves(run, task_vars) if self._is_own_task() else run()
+        finally:
+            self._is_placed = False
+        return self._explained(result, task_vars)
+
+    def warn_without_spare(self, task_vars: dict[str, Any]) -> None:
+        """Warn if several delegates are named, and only the one in use can run a module."""
+        serving, connection = self._task.delegate_to, self._connection
+        probe = functools.partial(self._execute_module, PROBE, module_args={}, task_vars=task_vars)
+        faults: dict[str, Mapping[str, Any]] = {}
+        try:
+            for host in (host for host in self._delegates(task_vars) if host != serving):
+                faults[host] = self._attempt(host, probe, task_vars)
+                if not _fault(faults[host]):
+                    return
+        finally:
+            self.cleanup(force=True)
+            self._task.delegate_to, self._connection = serving, connection
+        if faults:
+            self._display.warning(
+                f"Only {serving} can run the modules, so the run stops if it is lost. {_described(faults)}"
+            )
+
+    def _is_own_task(self) -> bool:
+        """A hook counts as a task of the role that includes it, so the file decides."""
+        folders = Path(self._task.get_path().rpartition(":")[0]).resolve().parents
+        return COLLECTION / "roles" in folders or COLLECTION / "playbooks" in folders
+
+    def _delegates(self, task_vars: dict[str, Any]) -> list[str]:
+        return delegates_of(self._templar, task_vars)
+
+    def _on_first_that_serves(self, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
+        faults: dict[str, dict[str, Any]] = {}
+        hosts = self._delegates(task_vars)
+        shown = task_vars.get("ansible_delegated_vars", {}).get(self._task.delegate_to, {})
+        for host in hosts:
+            result = self._attempt(host, run, task_vars)
+            # Ansible prints the address of the first delegate beside the name of the last.
+            shown.update({"ansible_host": host} if faults else {})
+            if not _fault(result) or hosts == [CONTROLLER]:
+                return result
+            note_failure(host)
+            faults[host] = result
+            if host != hosts[-1]:
+                self._display.warning(f"The next delegate takes over. {_described({host: result})}")
+        return _unavailable(faults)
+
+    def _attempt(self, host: str, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Run a module on one host. The result has ``unreachable`` only if another host may run it again."""
+        name = self._task.action.rpartition(".")[2]
+        is_repeatable = name in REPEATABLE or bool(self._task.check_mode)
+        may_have_begun = False
+        try:
+            self._move_to(host, task_vars)
+            detect_dead_peer(self._connection)
+            if not is_repeatable and self._connection.transport != "local":
+                self._require_answer()
+            may_have_begun = not is_repeatable
+            return run()
+        except AnsibleConnectionFailure as error:
+            # Ansible would wait for the host once more, to remove its temporary folder.
+            self._connection._shell.tmpdir = None
+            if may_have_begun:
+                note_failure(host)
+                return _lost(host, _last_line(error))
+            return {"unreachable": True, "msg": _last_line(error)}
+
+    def _require_answer(self) -> None:
+        """Tell a host that is dead already from one that dies while the module runs."""
+        self._low_level_execute_command("true", sudoable=False)
+        if self._connection.transport == "ssh":
+            # After a lost connection Ansible would send the module again, and the master would move twice.
+            self._connection.set_option("reconnection_retries", 0)
+
+    def _move_to(self, host: str, task_vars: dict[str, Any]) -> None:
+        delegated = task_vars.setdefault("ansible_delegated_vars", {})
+        is_connected = host == self._task.delegate_to
+        if not is_connected:
+            self.cleanup(force=True)
+            delegated[host] = Inventory(task_vars).variables(host, play=self._task.get_play(), task=self._task)
+        self._set_interpreter(host, delegated[host], task_vars)
+        if not is_connected:
+            self._task.delegate_to = host
+            self._connection = connect(self._task, self._templar, task_vars, self._play_context)
+
+    def _set_interpreter(self, host: str, host_vars: dict[str, Any], task_vars: dict[str, Any]) -> None:
+        """The variables of a play are meant for its hosts, and a localhost of the inventory would use the system's Python."""
+        variables = Variables(self._templar, task_vars)
+        if _INTERPRETER in variables.extra:
+            return
+        given = setting(resolver_of(variables), _role(task_vars), "python_interpreter").value
+        if host == CONTROLLER:
+            given = given or task_vars["ansible_playbook_python"]
+        elif not given and host in task_vars["hostvars"]:
+            given = task_vars["hostvars"][host].get(_INTERPRETER)
+        host_vars.pop(_INTERPRETER, None)
+        host_vars.update({_INTERPRETER: given} if given else {})
+
+    def _explained(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        place = Place(
+            host=str(self._task.delegate_to or task_vars.get("inventory_hostname")),
+            is_remote=self._connection.transport != "local",
+            becomes=bool(getattr(self._connection, "become", None)),
+            reads_variables=self._is_own_task(),
+            given=frozenset(self._task.args),
+            exported=frozenset(os.environ),
+            variables=task_vars.keys(),
+            owners=Inventory(task_vars).owners,
+        )
+        sentences = hints(result, place)
+        if sentences and not result.get("failed"):
+            self._display.warning(printable(" ".join(sentences)))
+        return with_hints(result, sentences)
+
+
+def delegates_of(templar: Any, task_vars: Mapping[str, Any]) -> list[str]:
+    """The delegates of the role that a task belongs to, in the order in which they are tried.
+
+    Raises:
+        OptionError: The variable names no host.
+    """
+    addresses = functools.partial(Inventory(task_vars).addresses, templar=templar)
+    return in_order(resolver_of(Variables(templar, task_vars)), _role(task_vars), addresses)
+
+
+def _role(task_vars: Mapping[str, Any]) -> str:
+    return str(task_vars.get("role_name", ""))
+
+
+def _last_line(error: Exception) -> str:
+    return printable(str(error).strip().rpartition("\n")[2].rstrip(".: "))[-300:]
+
+
+def _fault(result: Mapping[str, Any]) -> str:
+    """Why a host could not run a module; empty if it could."""
+    if result.get("unreachable"):
+        return f"does not answer ({result['msg']})"
+    if result.get("error") in _LIBRARY_ERRORS:
+        return "lacks redis-py" if result["error"] == "library_missing" else "has a redis-py that is too old"
+    return "lacks the Python interpreter" if result.get("rc") == _NO_SUCH_PROGRAM else ""
+
+
+def _described(faults: Mapping[str, Mapping[str, Any]]) -> str:
+    lacks_library = any(result.get("error") == "library_missing" for result in faults.values())
+    return (
+        "; ".join(f"{host} {_fault(result)}" for host, result in faults.items()) + "." + f" {INSTALL}" * lacks_library
+    )
+
+
+def _unavailable(faults: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+    """The result if no delegate can serve. That of a module which lacks redis-py keeps its keys and its code."""
+    unreachable = {
+        "changed": False,
+        "failed": True,
+        "outcome": "refused",
+        "error": "delegate_unavailable",
+        "remedy": "Make one of them reachable, or name other hosts or a group of the inventory in redis_ha_delegate_to. Then run it again.",
+    }
+    result = next((result for result in faults.values() if result.get("error") in _LIBRARY_ERRORS), unreachable)
+    return {**result, "msg": f"No host of redis_ha_delegate_to can run the module: {_described(faults)}"}
+
+
+def _lost(host: str, cause: str) -> dict[str, Any]:
+    """The result if a host was lost while it may have changed something. Like that of a killed module, it has no outcome."""
+    return {
+        "changed": True,
+        "failed": True,
+        "error": "delegate_lost",
+        "msg": f"The connection to {host} was lost while the module ran there ({cause}). It may have finished, or may still be running.",
+        "remedy": "Run it again: the run finishes what was begun.",
+    }

@@ -1,0 +1,98 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The hosts on which the modules of a role may run, in the order in which they are tried.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Callable
+
+from ansible import constants
+
+from ...module_utils._input.inventory_names import entries_in
+from ...module_utils._input.lists import InputError, names
+from ...module_utils._input.secrets import shown
+from .resolver import Found, OptionError, Resolver
+
+CONTROLLER = "localhost"
+ON_THE_CONTROLLER = "__redis_ha_on_the_controller"
+"""The variable of a play whose host only lends its variables."""
+_MAINTAINED = ("failover_avoid", "drain_hosts", "cordon_hosts", "replace_host_old", "drill_expected_master")
+"""The variables that name hosts which are about to go down."""
+
+
+def setting(resolver: Resolver, role: str, option: str) -> Found:
+    """``delegate_to`` or ``python_interpreter``: the role's variable, else the shared one."""
+    own = resolver.find(f"{role}_{option}")
+    return resolver.find(f"redis_ha_{option}") if own.value is None else own
+
+
+def candidates(resolver: Resolver, role: str) -> list[str]:
+    """The delegates as given, with groups replaced by their hosts.
+
+    Raises:
+        OptionError: The variable names no host.
+    """
+    variable, value = setting(resolver, role, "delegate_to")
+    if value is None:
+        return [CONTROLLER]
+    groups = resolver.variables.all.get("groups") or {}
+    found: list[str] = []
+    with contextlib.suppress(InputError):
+        for name in () if isinstance(value, bool) else names(value):
+            found += [name] if name in groups.get("all", ()) else groups.get(name, [name])
+    if not found:
+        raise OptionError(
+            f"{variable}={shown(value)} names no host: write a host, a group that has hosts, or a list of them"
+        )
+    return list(dict.fromkeys(map(str, found)))
+
+
+def in_order(resolver: Resolver, role: str, addresses: Callable[[str], Sequence[str]]) -> list[str]:
+    """The delegates: hosts under maintenance come after the others, and those that have failed in this run come last.
+
+    Raises:
+        OptionError: The variable names no host.
+    """
+    hosts = candidates(resolver, role)
+    if len(hosts) == 1:
+        return hosts
+    maintained, inventory = _maintained(resolver), resolver.variables.all["groups"]["all"]
+    failed = {host: position for position, host in enumerate(_failures(), 1)}
+
+    def rank(host: str) -> tuple[int, bool]:
+        return failed.get(host, 0), bool(maintained & {host, *(addresses(host) if host in inventory else ())})
+
+    return sorted(hosts, key=rank)
+
+
+def _maintained(resolver: Resolver) -> set[str]:
+    variables = resolver.variables.all
+    found = set() if variables.get(ON_THE_CONTROLLER) else set(variables.get("ansible_play_batch", ())) - {CONTROLLER}
+    for variable in _MAINTAINED:
+        # The variable of a role that does not run need not be valid.
+        with contextlib.suppress(OptionError):
+            for entry in entries_in(resolver.find(variable).value or ""):
+                found.update(variables["groups"].get(entry.host, [entry.host]))
+    return found
+
+
+def _failures_file() -> Path:
+    """Each task has its own process. They share this folder, which Ansible makes for one run."""
+    return Path(constants.DEFAULT_LOCAL_TMP) / "redis_ha_failed_delegates"
+
+
+def _failures() -> list[str]:
+    return _failures_file().read_text(encoding="utf-8").splitlines() if _failures_file().exists() else []
+
+
+def note_failure(host: str) -> None:
+    """Let the later tasks of this run try a host last."""
+    with _failures_file().open("a", encoding="utf-8") as file:
+        file.write(f"{host}\n")

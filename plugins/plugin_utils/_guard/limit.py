@@ -1,0 +1,199 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads from the inventory what ``--limit`` selects, and prepares the hosts on which a playbook then runs.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Mapping
+from dataclasses import asdict
+from typing import Any
+
+from ansible.errors import AnsibleError
+
+from ...module_utils._input.inventory_names import entries_in
+from ...module_utils._input.lists import trimmed
+from ...module_utils._model.address import DEFAULT_SENTINEL_PORT
+from .._common.host_match import ADDRESS
+from .._common.variables import INVENTORY_VARIABLES, ROLE_RESULTS
+from . import catalog
+from .delegates import CONTROLLER, candidates
+from .inventory import Inventory, with_hostvars
+from .resolver import OptionError, Resolver
+from .selection import READING_FILES, SELECTION, SelectedHost, select
+from .variables import Variables, evaluate
+
+SENTINELS = ("sentinels", "redis_ha_sentinels")
+BORROWED = "__redis_ha_borrowed"
+"""The host variable that lists what a host has from localhost."""
+ABOUT_ONE_MASTER = ("status", "precheck", "failover", "drill", "recover")
+"""The playbooks that follow the inventory's ``master_name``."""
+_LOOPBACK = frozenset({"127.0.0.1", "::1", "localhost"})
+_NEVER_BORROWED = frozenset({ADDRESS, *INVENTORY_VARIABLES, *ROLE_RESULTS})
+
+_WITH_HOOKS = ("failover", "replace_host")
+
+
+def play_hosts(templar: Any, play_vars: Mapping[str, Any], playbook: str, pattern: str = "") -> list[str]:
+    """The hosts on which a playbook runs; none if the limit matches nothing. ``pattern`` names the deployments of a fleet."""
+    play_vars = with_hostvars(play_vars)
+    inventory = Inventory(play_vars)
+    if playbook in _WITH_HOOKS:
+        # Hooks need redis-py on the controller. A variable of the play would also reach the hosts that they delegate to.
+        inventory.inline(CONTROLLER).setdefault("ansible_python_interpreter", play_vars["ansible_playbook_python"])
+    if not play_vars.get("ansible_limit"):
+        return [pattern or CONTROLLER]
+    if pattern:
+        # The slice of a job in AWX may have none of the selected deployments.
+        return [pattern] if inventory.selected(pattern) or "awx_workflow_job_id" in play_vars else []
+    if playbook in READING_FILES:
+        return inventory.selected(CONTROLLER) or inventory.selected("all")[:1]
+    return Limit(templar, play_vars, playbook).play_hosts()
+
+
+class Limit:
+    """The limit of one run of a playbook.
+
+    Args:
+        templar: The templar of the lookup.
+        play_vars: The variables of the play, which has no host yet.
+        playbook: The name of the playbook.
+    """
+
+    def __init__(self, templar: Any, play_vars: Mapping[str, Any], playbook: str) -> None:
+        self._templar, self._play_vars, self._playbook = templar, play_vars, playbook
+        self._inventory = Inventory(play_vars)
+        self._selected = [name for name in self._inventory.selected("all") if name != CONTROLLER]
+        self._role = next(iter(catalog.PLAYBOOKS[playbook].roles), "")
+        self._defined = functools.cache(self._sentinels_in_inventory)
+        self._is_shared = functools.cache(self._is_shared_beyond_limit)
+
+    def play_hosts(self) -> list[str]:
+        """The hosts of the play; none if the limit matches nothing. Each gets its selection, and what it lacks of localhost's variables."""
+        controller = self._inventory.selected(CONTROLLER)
+        if not self._selected:
+            return controller
+        for name in self._selected:
+            self._borrow(name)
+        selections = select([self._read(name) for name in self._selected])
+        chosen = {
+            selection.hosts[0]: selection for selection in selections[: None if self._playbook == "status" else 1]
+        }
+        # Later plays may read the results from localhost.
+        if controller and len(selections) == 1 and self._is_like_controller(selections[0].hosts[0]):
+            chosen = {CONTROLLER: selections[0]}
+        for name, selection in chosen.items():
+            self._inventory.inline(name)[SELECTION] = asdict(selection)
+        if self._playbook != "rolling_maintenance":
+            for name in set(self._selected) - chosen.keys():
+                self._give_back(name)
+        return list(chosen)
+
+    @functools.cached_property
+    def _of_controller(self) -> Mapping[str, Any]:
+        return self._inventory.variables(CONTROLLER)
+
+    def _borrow(self, host: str) -> None:
+        """Make localhost's variables the fallback, also for templates and hooks."""
+        self._give_back(host)
+        lacking = self._of_controller.keys() - self._inventory.variables(host).keys() - _NEVER_BORROWED
+        names = [name for name in lacking if not name.startswith(("ansible_", "discovered_", "__"))]
+        self._inventory.inline(host).update({BORROWED: names, **{name: self._of_controller[name] for name in names}})
+
+    def _give_back(self, host: str) -> None:
+        inline = self._inventory.inline(host)
+        for name in inline.pop(BORROWED, ()):
+            del inline[name]
+
+    def _resolver(self, host: str) -> Resolver:
+        """The defaults of the roles are among the variables of the play, and must not hide the inventory."""
+        own = self._inventory.variables(host)
+        given = {
+            name: self._play_vars[name]
+            for name in (*SENTINELS, "master_name", "redis_ha_master_name")
+            if name in self._play_vars
+        }
+        merged = {**self._play_vars, **own, **given}
+        return Resolver(Variables(self._templar.copy_with_new_env(available_variables=merged), merged), self._playbook)
+
+    def _options(self, host: str) -> set[str]:
+        return self._inventory.variables(host).keys() & (catalog.all_names() - {ADDRESS})
+
+    def _is_like_controller(self, host: str) -> bool:
+        there, here = self._resolver(host).variables, self._resolver(CONTROLLER).variables
+        return all(_value_or_template(there, name) == _value_or_template(here, name) for name in self._options(host))
+
+    def _read(self, host: str) -> SelectedHost:
+        resolver = self._resolver(host)
+        try:
+            servers = self._servers(resolver.find("redis_ha_sentinels").value)
+            master_name = self._master_name(resolver)
+            delegates = candidates(resolver, self._role)
+        except OptionError:
+            # The guard names the variable.
+            return SelectedHost(host, ("unknown",))
+        places, count = {place for place, _port in servers}, len(self._options(host))
+        sentinels = tuple(sorted(f"{place}:{port}" for place, port in servers))
+        if places <= _LOOPBACK and delegates != [CONTROLLER]:
+            # Each delegate has its own loopback, so the address says nothing about the deployment.
+            return SelectedHost(
+                host,
+                (*sentinels, *sorted(delegates)),
+                master_name,
+                host in delegates and set(delegates) <= set(self._selected),
+                option_count=count,
+            )
+        is_sentinel = bool(places & {host, *self._inventory.addresses(host, self._templar)})
+        return SelectedHost(host, sentinels, master_name, is_sentinel, self._defines(host, servers), count)
+
+    def _master_name(self, resolver: Resolver) -> str:
+        if self._playbook not in ABOUT_ONE_MASTER:
+            return ""
+        names = sorted((f"{self._role}_master_name", "redis_ha_master_name"), key=resolver.is_extra, reverse=True)
+        return next((trimmed(value) for name in names if (value := resolver.find(name).value) is not None), "")
+
+    def _servers(self, value: Any) -> frozenset[tuple[str, int]]:
+        groups = self._play_vars["groups"]
+        return frozenset(
+            (str(host), entry.port or DEFAULT_SENTINEL_PORT)
+            for entry in entries_in(value or "")
+            for host in groups.get(entry.host) or [entry.host]
+        )
+
+    def _sentinels_in_inventory(self, host: str) -> frozenset[tuple[str, int]]:
+        try:
+            own = self._inventory.variables(host, without_extra=SENTINELS)
+            templar = self._templar.copy_with_new_env(available_variables={**self._play_vars, **own})
+            return self._servers(next(filter(None, (evaluate(templar, own.get(name)) for name in SENTINELS)), ""))
+        except AnsibleError:
+            return frozenset()
+
+    def _defines(self, host: str, servers: frozenset[tuple[str, int]]) -> bool:
+        """Whether the Sentinels of the run are the host's own, and not those of a group that reaches beyond the limit."""
+        defined = self._defined(host)
+        if not defined & servers:
+            return False
+        variables = self._inventory.variables(host, without_extra=SENTINELS)
+        name = next(name for name in SENTINELS if variables.get(name))
+        if name in self._inventory.set_on_host(host) and name not in variables[BORROWED]:
+            return True
+        return defined != self._defined(CONTROLLER) and not any(
+            self._is_shared(group, defined) for group in variables["group_names"]
+        )
+
+    def _is_shared_beyond_limit(self, group: str, defined: frozenset[tuple[str, int]]) -> bool:
+        return any(
+            self._defined(host) == defined for host in set(self._play_vars["groups"][group]) - set(self._selected)
+        )
+
+
+def _value_or_template(variables: Any, name: str) -> Any:
+    """A name of a report may be made of results, which do not exist yet."""
+    try:
+        return variables.value(name)
+    except OptionError:
+        return str(variables.raw(name))

@@ -1,0 +1,110 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decides which deployments the hosts of ``--limit`` stand for, and whose variables a playbook uses.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+READING_FILES = ("history", "fleet_report")
+"""The playbooks that ask no deployment."""
+SELECTION = "__redis_ha_selection"
+"""The host variable in which the lookup ``play_hosts`` leaves a :class:`Selection` for the guard."""
+
+
+@dataclass(frozen=True)
+class SelectedHost:
+    """A host of the limit, and the deployment that its variables name.
+
+    Attributes:
+        sentinels: Sorted, with groups replaced by their hosts. Empty if no variable names any.
+        is_sentinel: Whether the host is among these Sentinels.
+        defines: Whether it has these Sentinels from its own variables, or from a group that is selected as a whole.
+        option_count: How many of the collection's variables it has.
+    """
+
+    name: str
+    sentinels: tuple[str, ...] = ()
+    master_name: str = ""
+    is_sentinel: bool = False
+    defines: bool = False
+    option_count: int = 0
+
+
+@dataclass(frozen=True)
+class Selection:
+    """The hosts of the limit that name one deployment.
+
+    Attributes:
+        hosts: The first is the one whose variables are used.
+        is_proven: Whether the inventory shows that one of them belongs to the deployment. Otherwise the Sentinels are asked.
+        rivals: The first host of each other deployment in the limit.
+        limit: All hosts of the limit.
+    """
+
+    hosts: list[str]
+    master_name: str
+    is_proven: bool
+    rivals: list[str]
+    limit: list[str]
+
+
+def select(hosts: Sequence[SelectedHost]) -> list[Selection]:
+    """One selection for each deployment. A host that lacks the Sentinels, or the name of the master, adds no deployment."""
+    deployments: dict[tuple[tuple[str, ...], str], list[SelectedHost]] = {}
+    master_names = {host.sentinels: host.master_name for host in hosts if host.master_name}
+    for host in [host for host in hosts if host.sentinels] or hosts:
+        deployments.setdefault((host.sentinels, host.master_name or master_names.get(host.sentinels, "")), []).append(
+            host
+        )
+    ranked = [sorted(members, key=_fitness, reverse=True) for members in deployments.values()]
+    return [
+        Selection(
+            hosts=[host.name for host in members],
+            master_name=members[0].master_name,
+            is_proven=any(host.is_sentinel or host.defines for host in members),
+            rivals=[others[0].name for others in ranked if others is not members],
+            limit=[host.name for host in hosts],
+        )
+        for members in ranked
+    ]
+
+
+def _fitness(host: SelectedHost) -> tuple[bool, bool, int, bool]:
+    """Passwords often stand in the group of the nodes only, so the host with the most variables goes before a Sentinel."""
+    return bool(host.master_name), host.defines, host.option_count, host.is_sentinel
+
+
+def some(names: Sequence[str], most: int = 5) -> str:
+    """The first names of a list, for a message."""
+    return ", ".join(names[:most]) + (f" and {len(names) - most} more" if len(names) > most else "")
+
+
+def several_deployments(selection: Selection) -> str:
+    """The refusal of a limit that spans deployments."""
+    return (
+        f"No server was contacted: --limit selects several deployments. {some([selection.hosts[0], *selection.rivals])} differ in "
+        "their Sentinels or in master_name. Limit the run to the hosts of one, or use the playbook redis_ha.sentinel.fleet."
+    )
+
+
+def foreign_deployment(selection: Selection, servers: Sequence[str]) -> str:
+    """The refusal of a limit whose hosts have only inherited the Sentinels of others."""
+    return (
+        f"Nothing was changed: no host of --limit ({some(selection.hosts)}) is a node or Sentinel of the deployment on {some(servers)}. "
+        "Set redis_ha_sentinels in the group_vars of the selected hosts. If they do belong to it, set redis_ha_address on each to "
+        "the address that Sentinel shows."
+    )
+
+
+def unverified(selection: Selection, cause: str) -> str:
+    """The refusal if the Sentinels cannot be asked whether a selected host is theirs."""
+    return (
+        f"Nothing was changed: the Sentinels could not confirm that a host of --limit ({some(selection.hosts)}) belongs to their "
+        f"deployment. {cause} No confirmation is needed if --limit names the whole group whose group_vars set redis_ha_sentinels."
+    )

@@ -1,0 +1,32 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the playbook status exports.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .._common.results import Result
+
+
+def artifact(results: Mapping[str, Result]) -> dict[str, Any]:
+    """The masters and their health, from the result of ``status_info`` on each host of the play.
+
+    Deployments may share a master's name, so among several it is ``host/name``. One that could not be asked is unhealthy, by its host.
+    """
+    rows = {
+        f"{host}/{name}" if len(results) > 1 else name: row
+        for host, result in results.items()
+        for name, row in result.get("masters", {}).items()
+    }
+    silent = [host for host, result in results.items() if "masters" not in result]
+    return {
+        "masters": {name: row["master"] for name, row in rows.items()},
+        "healthy": [name for name, row in rows.items() if row["status"] != "critical"],
+        "unhealthy": [*(name for name, row in rows.items() if row["status"] == "critical"), *silent],
+    }

@@ -1,0 +1,266 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Production and staging in one inventory: `--limit` selects one, and the modules run on a host that serves.
+
+The hosts are loopback addresses behind a stand-in for ssh, which can fail at a chosen moment. molecule/site has the real sshd.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from dataclasses import dataclass
+
+import pytest
+
+from lab import Deployment
+from lab.playbooks import Workspace
+
+PASSWORD = "staging-secret-4711"
+SSH = r"""#!/bin/sh
+for word; do host=$command; command=$word; done
+cd "$(dirname "$0")"
+if [ -e "dead-$host" ]; then echo "ssh: connect to host $host port 22: No route to host" >&2; exit 255; fi
+env -i HOME="$HOME" PATH="$PATH" sh -c "$command" >answer-$$
+ended=$?
+if [ -e "dying-$host" ] && grep -qf "dying-$host" answer-$$; then touch "dead-$host"; exit 255; fi
+cat answer-$$
+exit $ended
+"""
+exhaustive = pytest.mark.exhaustive
+
+
+@dataclass
+class Site:
+    workspace: Workspace
+    production: Deployment
+    staging: Deployment
+
+    def write(self, name, content):
+        path = self.workspace.folder / name
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(content if isinstance(content, str) else json.dumps(content))
+        return path
+
+    def run(self, words, **environment):
+        status, output = self.workspace.type(f"ansible-playbook -i hosts redis_ha.sentinel.{words}", **environment)
+        assert PASSWORD not in output
+        assert "UNREACHABLE" not in output, output
+        print(output)
+        return status, " ".join(output.split())
+
+    @property
+    def master_host(self):
+        return f"stg{self.staging.master().host[-1]}"
+
+    def without_redis_py(self, host):
+        python = self.write("bare-python", f'#!/bin/sh\nexec {self.workspace.python} -S "$@"\n')
+        python.chmod(0o755)
+        self.write(f"host_vars/{host}", {"ansible_python_interpreter": str(python)})
+
+    def epoch(self):
+        reply = self.staging.sentinels[0].command("SENTINEL", "MASTER", "mymaster")
+        fields = reply if isinstance(reply, dict) else dict(zip(reply[::2], reply[1::2], strict=True))
+        return int(fields["config-epoch"])
+
+
+@pytest.fixture(scope="module")
+def deployments():
+    with (
+        Deployment("redis-7.0", host=[f"127.0.0.1{number}" for number in (1, 2, 3)]) as production,
+        Deployment(
+            "redis-7.0",
+            host=[f"127.0.0.2{number}" for number in (1, 2, 3)],
+            node_config=[f"requirepass {PASSWORD}", f"masterauth {PASSWORD}"],
+            sentinel_master_config=[f"sentinel auth-pass {{name}} {PASSWORD}"],
+            node_auth=(None, PASSWORD),
+        ) as staging,
+    ):
+        staging.ask_every_second()
+        yield production, staging
+
+
+@pytest.fixture
+def site(deployments):
+    production, staging = deployments
+    staging.wait_ready(60)
+    with Workspace() as workspace:
+        made = Site(workspace, production, staging)
+        ssh = made.write("ssh", SSH)
+        ssh.chmod(0o755)
+        lines = []
+        for group, prefix, tens in (("production", "prod", 1), ("staging", "stg", 2)):
+            lines += [
+                f"[{group}]",
+                *(f"{prefix}{number} redis_ha_address=127.0.0.{tens}{number}" for number in (1, 2, 3)),
+            ]
+        made.write("hosts", "\n".join([*lines, "[redis:children]", "production", "staging"]))
+        made.write(
+            "group_vars/redis", {"ansible_ssh_executable": str(ssh), "ansible_python_interpreter": workspace.python}
+        )
+        made.write(
+            "group_vars/all",
+            {"redis_ha_sentinels": production.sentinel_addresses[0], "redis_ha_master_name": "mymaster"},
+        )
+        made.write(
+            "group_vars/staging",
+            {"redis_ha_sentinels": staging.sentinel_addresses[0], "redis_ha_redis_password": PASSWORD},
+        )
+        made.write("host_vars/localhost", {"report_directory": str(workspace.reports)})
+        master = production.master()
+        yield made
+        assert production.master() is master
+
+
+def questions(deployment):
+    """How often the nodes were asked for their settings. Every module does that, and neither Sentinel nor the lab."""
+    return [
+        node.client().info("commandstats").get("cmdstat_config|get", {}).get("calls") for node in deployment.nodes()
+    ]
+
+
+@pytest.mark.parametrize(
+    "limit", ["staging,localhost", *(pytest.param(limit, marks=exhaustive) for limit in ("staging", "stg3"))]
+)
+def test_the_limit_selects_the_deployment_and_hooks_stay_on_the_controller(site, limit):
+    old, asked = site.master_host, questions(site.production)
+    for number in (1, 2, 3):
+        site.write(f"dead-stg{number}", "")
+    hook = site.write("hook.yml", [{"command": "touch {{ report_directory }}/hook"}])
+    # The names of the site resemble ours, but belong to a vault, or to roles that do not run.
+    site.write("own.yml", {"vault_sentinel_password": "x", "recovery_target": "immediate", "cordon_hosts": "k8s-1"})
+    status, _output = site.run(f"failover --limit {limit} -e avoid={old} -e failover_after_tasks={hook} -e @own.yml")
+    assert status == 0
+    assert site.master_host != old
+    assert questions(site.production) == asked
+    assert {path.suffix for path in site.workspace.reports.iterdir()} == {".html", ".md", ""}
+
+
+@pytest.mark.parametrize(
+    "source", ["group_vars/all", *(pytest.param(name, marks=exhaustive) for name in ("host_vars/localhost", "hosts"))]
+)
+def test_hosts_that_only_inherit_the_sentinels_of_production_do_not_move_it(site, source):
+    sentinel, asked = site.production.sentinel_addresses[0], questions(site.production)
+    site.write("group_vars/all", {})
+    site.write("group_vars/staging", {"redis_ha_master_name": "mymaster"})
+    of_parent = f"{(site.workspace.folder / 'hosts').read_text()}\n[redis:vars]\nredis_ha_sentinels={sentinel}"
+    site.write(source, of_parent if source == "hosts" else {"redis_ha_sentinels": sentinel})
+    status, output = site.run("failover --limit staging,localhost")
+    assert (status, "limit_foreign" in output) == (2, True)
+    assert questions(site.production) == asked
+
+
+@exhaustive
+def test_of_several_deployments_status_shows_all_and_the_others_refuse(site):
+    status, output = site.run("status --limit redis", ANSIBLE_SHOW_CUSTOM_STATS="1")
+    assert status == 0
+    assert f'"prod1/mymaster": "{site.production.master().address}"' in output
+    assert f'"stg1/mymaster": "{site.staging.master().address}"' in output
+    status, output = site.run("drain --limit redis -e drain_hosts=stg1")
+    assert (status, "limit_ambiguous" in output, "sentinel.fleet" in output) == (2, True, True)
+
+
+@exhaustive
+def test_status_with_a_limit_fails_if_there_is_no_master(site):
+    with Deployment("redis-7.0", host=["127.0.0.11", "127.0.0.12", "127.0.0.13"], quorum=4) as broken:
+        site.write("group_vars/all", {"redis_ha_sentinels": broken.sentinel_addresses[0]})
+        master = broken.master()
+        master.kill()
+        status, output = site.run("status --limit production -e fail_on=critical")
+    assert (status, master.address in output) == (2, True)
+
+
+@exhaustive
+@pytest.mark.parametrize(
+    "words", ["status --limit staging", "fleet -i hosts --limit staging -e fleet_hosts=production"]
+)
+def test_a_limit_that_selects_nothing_is_no_success(site, words):
+    status, output = site.workspace.type(f"ansible-playbook redis_ha.sentinel.{words}")
+    assert status != 0
+    assert "selects no deployment" in " ".join(output.split())
+
+
+@exhaustive
+def test_rolling_maintenance_keeps_to_the_limit_and_runs_beside_the_host_in_hand(site):
+    work = site.write("work.yml", [{"command": f"touch {site.workspace.folder}/done-{{{{ inventory_hostname }}}}"}])
+    command = f"rolling_maintenance --limit stg1 -e rolling_maintenance_tasks={work} -e rolling_state_file=state"
+    status, output = site.run(command)
+    assert (status, "leaves out stg2, stg3" in output) == (2, True)
+    status, output = site.run(f"{command} -e rolling_hosts=stg1 -e redis_ha_delegate_to=staging")
+    assert (status, "[stg1 -> stg2]" in output) == (0, True)
+    assert [path.name for path in site.workspace.folder.glob("done-*")] == ["done-stg1"]
+
+
+@pytest.mark.parametrize("delegates", ["staging", pytest.param(["stg1", "stg2", "stg3"], marks=exhaustive)])
+def test_the_first_delegate_that_answers_and_has_redis_py_serves(site, delegates):
+    site.write("dead-stg1", "")
+    site.without_redis_py("stg2")
+    status, output = site.run(f"status --limit staging -e '{json.dumps({'redis_ha_delegate_to': delegates})}'")
+    assert (status, "-> stg3]" in output, "python3-redis" in output) == (0, True, True)
+    assert site.staging.master().address in output
+
+
+@exhaustive
+def test_the_precheck_warns_only_if_one_delegate_is_left(site):
+    command = "precheck --limit staging -e redis_ha_delegate_to=stg1,stg2"
+    status, output = site.run(command)
+    assert (status, "Only stg1" in output) == (0, False)
+    site.without_redis_py("stg2")
+    status, output = site.run(command)
+    assert (status, "Only stg1" in output) == (0, True)
+
+
+@exhaustive
+def test_without_a_delegate_that_answers_the_run_is_refused_with_a_report(site):
+    site.write("dead-stg1", "")
+    status, output = site.run("failover --limit staging -e redis_ha_delegate_to=stg1")
+    assert (status, "delegate_unavailable" in output) == (2, True)
+    assert "stg1 does not answer" in next(site.workspace.reports.glob("*.md")).read_text()
+
+
+@exhaustive
+@pytest.mark.parametrize("last_words", ['"checks"', '"outcome": "switched"'], ids=["pre-check", "move"])
+def test_if_the_delegate_dies_the_next_goes_on_and_the_master_moves_once(site, last_words):
+    old, epoch = site.master_host, site.epoch()
+    site.write("dying-stg1", last_words)
+    status, _output = site.run("failover --limit staging -e redis_ha_delegate_to=staging")
+    assert (site.workspace.folder / "dead-stg1").exists()
+    assert (status, site.epoch()) == (0, epoch + 1)
+    assert site.master_host != old
+
+
+@exhaustive
+def test_a_drain_whose_delegate_dies_ends_with_a_report_and_a_command_that_resumes(site):
+    old = site.master_host
+    site.write(f"dying-{'stg2' if old == 'stg1' else 'stg1'}", '"outcome": "switched"')
+    command = f"ansible-playbook -i hosts redis_ha.sentinel.drain --limit staging -e drain_hosts={old} -e redis_ha_delegate_to=staging"
+    status, output = site.workspace.type(command)
+    assert (status, "was lost" in output) == (2, True), output
+    assert list(site.workspace.reports.glob("*.html"))
+    resume = re.search(r"ansible-playbook .*sentinel\.drain .*", output)
+    assert resume, output
+    status, output = site.workspace.type(resume[0])
+    assert status == 0, output
+    assert site.master_host != old
+
+
+@exhaustive
+def test_a_message_says_why_a_password_did_not_arrive(site):
+    sentinel = site.staging.sentinel_addresses[0]
+    assert "--limit staging" in site.run(f"precheck -e sentinels={sentinel}")[1]
+    exported = site.run(f"status -e sentinels={sentinel} -e redis_ha_delegate_to=stg2", REDIS_PASSWORD=PASSWORD)[1]
+    assert "REDIS_PASSWORD is set on the controller" in exported
+    module = f"redis_ha.sentinel.failover -a 'sentinels={sentinel} master_name=mymaster'"
+    assert "redis_ha_redis_password is set" in site.workspace.type(f"ansible stg1 -i hosts --check -m {module}")[1]
+
+
+@exhaustive
+@pytest.mark.parametrize(
+    ("words", "named"), [("", "set redis_ha_delegate_to"), ("-e redis_ha_delegate_to=stg2", "ran on stg2")]
+)
+def test_if_no_sentinel_answers_the_message_names_the_delegate(site, words, named):
+    with Deployment("redis-7.0", replicas=0, sentinels=1) as stopped:
+        stopped.sentinels[0].stop()
+        status, output = site.run(f"status -e sentinels={stopped.sentinel_addresses[0]} {words}")
+    assert (status, named in output) == (2, True)
