@@ -382,7 +382,15 @@ FILES = sorted((*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/*.yml")
 def test_no_task_becomes_root_elsewhere_because_the_play_does() -> None:
     """With `ansible-playbook -b`, Ansible would run a task that is delegated to the controller as root."""
     tasks = [(path, task) for path in FILES for task in all_tasks(load(path))]
+    # The import of a role delegates only its hooks, which are the user's.
+    tasks = [(path, task) for path, task in tasks if "ansible.builtin.import_role" not in task]
     assert not [(path, task["name"]) for path, task in tasks if "delegate_to" in task and "become" not in task]
+
+
+def test_no_task_chooses_its_delegate_or_interpreter_by_itself() -> None:
+    """`ROLE_delegate_to` may be a group or a list."""
+    own_choice = re.compile(r" delegate_to: .*_delegate_to|ansible_python_interpreter:")
+    assert not [path for path in FILES if own_choice.search(path.read_text())]
 
 
 def test_files_on_the_controller_belong_to_the_user_who_has_started_ansible() -> None:
@@ -420,9 +428,9 @@ def test_plays_on_many_hosts_name_their_strategy() -> None:
         play
         for name in PLAYBOOKS
         for play in load(ROOT / f"playbooks/{name}.yml")
-        if "localhost" not in play["hosts"][:14]
+        if name in ("fleet", "status") or "play_hosts" not in play["hosts"]
     ]
-    assert [play.get("strategy") for play in plays] == ["ansible.builtin.linear"] * 3
+    assert {play.get("strategy") for play in plays} == {"ansible.builtin.linear"}
 
 
 @functools.cache
@@ -442,7 +450,7 @@ def test_every_playbook_is_in_the_table_and_gives_its_name() -> None:
             assert set(play["vars"]) >= set(catalog.short_names(name))
 
 
-def test_only_one_function_uses_private_attributes_of_ansible() -> None:
+def test_only_one_file_uses_private_attributes_of_ansible() -> None:
     """Those that Ansible gives to a plugin, such as `self._task`, are its interface."""
     found = set()
     for path in ROOT.glob("plugins/**/*.py"):
@@ -450,7 +458,7 @@ def test_only_one_function_uses_private_attributes_of_ansible() -> None:
             names = {node.attr for node in ast.walk(function) if isinstance(node, ast.Attribute)}
             if names & {"_variable_manager", "get_variable_manager", "_extra_vars", "_hostvars", "_vars_cache"}:
                 found.add(path.name)
-    assert found == {"variables.py"}
+    assert found == {"inventory.py"}
 
 
 def test_playbooks_take_every_option_by_its_own_name() -> None:
@@ -475,9 +483,7 @@ def test_awx_reaches_every_playbook(playbook: str) -> None:
     (play,) = load(AWX / f"{playbook}.yml")
     assert play["ansible.builtin.import_playbook"] == f"redis_ha.sentinel.{playbook}"
     real, *more = load(ROOT / f"playbooks/{playbook}.yml")
-    assert real["hosts"].startswith(
-        "{{ fleet_hosts | default('deployments'" if playbook == "fleet" else ("localhost", "{{ 'localhost' if")
-    )
+    assert real["hosts"].startswith(f"{{{{ query('redis_ha.sentinel.play_hosts', '{playbook}'")
     assert real["gather_facts"] is False
     assert more or play["name"] == real["name"]
 

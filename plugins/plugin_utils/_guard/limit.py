@@ -70,6 +70,7 @@ class Limit:
         self._selected = [name for name in self._inventory.selected("all") if name != CONTROLLER]
         self._role = next(iter(catalog.PLAYBOOKS[playbook].roles), "")
         self._defined = functools.cache(self._sentinels_in_inventory)
+        self._spellings = functools.cache(self._with_addresses)
         self._is_shared = functools.cache(self._is_shared_beyond_limit)
 
     def play_hosts(self) -> list[str]:
@@ -175,7 +176,7 @@ class Limit:
     def _defines(self, host: str, servers: frozenset[tuple[str, int]]) -> bool:
         """Whether the Sentinels of the run are the host's own, and not those of a group that reaches beyond the limit."""
         defined = self._defined(host)
-        if not defined & servers:
+        if not self._spellings(defined) & self._spellings(servers):
             return False
         variables = self._inventory.variables(host, without_extra=SENTINELS)
         name = next(name for name in SENTINELS if variables.get(name))
@@ -184,6 +185,14 @@ class Limit:
         return defined != self._defined(CONTROLLER) and not any(
             self._is_shared(group, defined) for group in variables["group_names"]
         )
+
+    def _with_addresses(self, servers: frozenset[tuple[str, int]]) -> set[tuple[str, int]]:
+        """A printed command has addresses where the inventory has names."""
+        named = [(host, port) for host, port in servers if host in self._play_vars["groups"]["all"]]
+        return {
+            *servers,
+            *((address, port) for host, port in named for address in self._inventory.addresses(host, self._templar)),
+        }
 
     def _is_shared_beyond_limit(self, group: str, defined: frozenset[tuple[str, int]]) -> bool:
         return any(

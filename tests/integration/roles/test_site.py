@@ -13,8 +13,10 @@ import re
 from dataclasses import dataclass
 
 import pytest
+import yaml
 
 from lab import Deployment
+from lab.pages import blocks, command_of_a_page
 from lab.playbooks import Workspace
 
 PASSWORD = "staging-secret-4711"
@@ -264,3 +266,33 @@ def test_if_no_sentinel_answers_the_message_names_the_delegate(site, words, name
         stopped.sentinels[0].stop()
         status, output = site.run(f"status -e sentinels={stopped.sentinel_addresses[0]} {words}")
     assert (status, named in output) == (2, True)
+
+
+@exhaustive
+def test_the_set_up_of_the_readme_moves_the_master(site):
+    (variables,) = (block.text for block in blocks() if block.page == "README.md" and "group_vars" in block.text)
+    # In the lab each Sentinel has another port.
+    variables = variables.replace("staging:26379", f"stg1:{site.staging.sentinels[0].port}")
+    site.write("group_vars/staging", f"{variables}vault_redis_password: {PASSWORD}")
+    old = site.master_host
+    status, output = site.workspace.type(
+        command_of_a_page("ansible-playbook redis_ha.sentinel.failover -i hosts").replace("stg1", old)
+    )
+    assert status == 0, output
+    assert site.master_host != old
+
+
+@exhaustive
+def test_the_own_play_of_the_manual_works_on_hosts_with_two_networks(site):
+    ((play,),) = (
+        yaml.safe_load(block.text)
+        for block in blocks()
+        if "hosts: redis_nodes" in block.text and "failover_avoid" in block.text
+    )
+    old = site.master_host
+    site.write(f"host_vars/{old}", {"ansible_host": "127.0.1.1"})
+    variables = {"failover_avoid": play["vars"]["failover_avoid"], "redis_ha_delegate_to": ["stg1", "stg2"]}
+    site.write("own.yml", [{"hosts": old, "gather_facts": False, "vars": variables, "tasks": play["tasks"][:1]}])
+    status, output = site.workspace.type("ansible-playbook -i hosts own.yml")
+    assert status == 0, output
+    assert site.master_host != old

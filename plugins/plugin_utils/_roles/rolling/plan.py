@@ -150,7 +150,7 @@ def _has_cordoned_replica_in_sync(group: MasterGroup, hosts: Sequence[str]) -> b
 def _refuse_outside_limit(hosts: Sequence[str], selected: Sequence[str]) -> None:
     if outside := [host for host in hosts if host not in selected]:
         raise RefusalError(
-            f"--limit leaves out {_some(outside)}, which this run would maintain. Widen the limit, or name only its hosts in rolling_hosts."
+            f"--limit leaves out {_abridged(outside)}, which this run would maintain. Widen the limit, or name only its hosts in rolling_hosts."
         )
 
 
