@@ -48,7 +48,7 @@
         playbook: history
 
     - name: Show the history
-      ansible.builtin.debug:
-        msg: >-
+      redis_ha.sentinel.say:
+        lines: >-
           {{ lookup('redis_ha.sentinel.variable', 'failover_history_file')
              | redis_ha.sentinel.history_lines(lookup('redis_ha.sentinel.variable', 'redis_ha_master_name')) }}

@@ -17,7 +17,6 @@ from ansible.errors import AnsibleError
 from ..module_utils._input.secrets import printable
 from ..plugin_utils._action.report import artifact_of, save, wanted_name
 from ..plugin_utils._action.window import WindowAction
-from ..plugin_utils._common.display import show_lines
 from ..plugin_utils._common.text import inert, listed
 from ..plugin_utils._guard.approval import PlannedMove, artifacts
 from ..plugin_utils._guard.catalog import own_specs
@@ -64,7 +63,7 @@ class ActionModule(WindowAction):
             *self._last_lines(verdict, no_report * (not is_wanted), files),
         ]
         if self._task.args.get("show", True):
-            show_lines(self._display, self._task, self.variables, lines)
+            self.terminal.show_lines(lines)
         artifact, plan = self._artifact(verdict, files), self._plan(verdict)
         failures = [window.failure or verdict.headline, *filter(None, problems)]
         return {
@@ -161,11 +160,13 @@ class ActionModule(WindowAction):
             "job": str(given["job"] or job),
         }
         if not self._has_one_master:
-            return moves_report(verdict, host=self.author.deployment, **about)
+            return moves_report(verdict, host=self.author.deployment, names=self.terminal.names, **about)
         drill = self.said.get("drill")
         seen = (self.said.get("before"), self.said.get("after"))
         failure = "" if drill else verdict.window.failure
-        return report(result, *seen, str(self.options["master_name"]), failure, drill=drill, **about)
+        return report(
+            result, *seen, str(self.options["master_name"]), failure, drill=drill, names=self.terminal.names, **about
+        )
 
     def _file_name(self, pages: Mapping[str, str], name: str, now: datetime) -> str:
         """A fleet has a report for each deployment, and names them itself."""

@@ -24,19 +24,11 @@ class ActionModule(WindowAction):
         if self.guard.get("check_mode"):
             return {}
         if "state" in self._task.args:
-            return self._store_state(self._task.args["state"])
+            failure = self.store_state(self._task.args["state"])
+            return {"failed": True, "msg": failure} if failure else {"changed": True}
         if self.history:
             self._store_pending()
         return {}
-
-    def _store_state(self, state: dict[str, Any]) -> dict[str, Any]:
-        if failure := self.write_state(state):
-            return {"failed": True, "msg": failure}
-        if self.history:
-            # If this fails, the end of the window tries again, and reports it.
-            moves = map(read_move, state.get("moves") or ())
-            self.add_to_history((move, self.author, {}) for move in moves if move.id)
-        return {"changed": True}
 
     def _store_pending(self) -> None:
         name, now = str(self.options.get("master_name") or ""), in_utc(time.time())

@@ -10,7 +10,8 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ..module_utils._input.secrets import printable
-from ..plugin_utils._common.display import quiet, show_lines
+from ..plugin_utils._action.terminal import Terminal
+from ..plugin_utils._common.display import quiet
 
 
 class ActionModule(ActionBase):
@@ -25,7 +26,7 @@ class ActionModule(ActionBase):
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         lines = [printable(str(line)) for line in self._task.args.get("lines") or ()]
-        show_lines(self._display, self._task, task_vars or {}, lines)
+        Terminal(self._display, self._task, self._templar, task_vars or {}).show_lines(lines)
         if warning := printable(str(self._task.args.get("warning") or "")):
             self._display.warning(warning)
         if failure := printable(str(self._task.args.get("failure") or "")):

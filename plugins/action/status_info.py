@@ -10,7 +10,8 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..plugin_utils._action.installed import ModuleAction
-from ..plugin_utils._common.display import quiet, show
+from ..plugin_utils._action.terminal import Terminal
+from ..plugin_utils._common.display import quiet
 from ..plugin_utils._guard.selection import SELECTION, some
 from ..plugin_utils._terminal.status import status_lines
 
@@ -25,10 +26,12 @@ class ActionModule(ModuleAction):
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         result.update(self.run_module("redis_ha.sentinel.status_info", task_vars))
-        if "masters" in result and not self._task.no_log and not self._is_brief():
+        if "masters" in result and not self._is_brief():
             selection = (task_vars or {}).get(SELECTION) or {}
             title = [f"The deployment of {some(selection['hosts'])}:"] if selection.get("rivals") else []
-            show(self._display, "\n".join([*title, *status_lines(result["masters"])]))
+            Terminal(self._display, self._task, self._templar, task_vars or {}).show(
+                "\n".join([*title, *status_lines(result["masters"])])
+            )
         return quiet(result, self._display.verbosity)
 
     def _is_brief(self) -> bool:

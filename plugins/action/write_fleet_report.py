@@ -9,6 +9,7 @@ from typing import Any
 
 from ..plugin_utils._action.report import ReportAction, options
 from ..plugin_utils._report.main import fleet_report
+from ..plugin_utils._terminal.host_names import HostNames
 
 OPTIONS = options(
     {
@@ -25,10 +26,10 @@ class ActionModule(ReportAction):
     argument_spec = OPTIONS
     result_keys = ("headline", "lines", "done")
 
-    def make(self, given: dict[str, Any], made_at: str) -> dict[str, Any]:
+    def make(self, given: dict[str, Any], made_at: str, names: HostNames) -> dict[str, Any]:
         """The report, made from the entries of the deployments."""
         about = {name: given[name] for name in ("title", "operator", "job")}
-        return fleet_report(given["entries"], given["expected"], made_at=made_at, **about)
+        return fleet_report(given["entries"], given["expected"], made_at=made_at, names=names, **about)
 
     def about(self, given: dict[str, Any], made: dict[str, Any]) -> str:
         """The first part of the file names, the same for every fleet."""

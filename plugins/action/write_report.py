@@ -10,6 +10,7 @@ from typing import Any
 from ..plugin_utils._action.report import ReportAction, options
 from ..plugin_utils._report.files import distinct
 from ..plugin_utils._report.main import report
+from ..plugin_utils._terminal.host_names import HostNames
 
 OPTIONS = options(
     {
@@ -25,10 +26,10 @@ class ActionModule(ReportAction):
 
     argument_spec = OPTIONS
 
-    def make(self, given: dict[str, Any], made_at: str) -> dict[str, Any]:
+    def make(self, given: dict[str, Any], made_at: str, names: HostNames) -> dict[str, Any]:
         """The report, made from the results of the modules."""
         about = {name: given[name] for name in ("master_name", "failure", "title", "operator", "job", "drill")}
-        return report(given["result"], given["before"], given["after"], made_at=made_at, **about)
+        return report(given["result"], given["before"], given["after"], made_at=made_at, names=names, **about)
 
     def about(self, given: dict[str, Any], made: dict[str, Any]) -> str:
         """The name of the master, and the host if there is one, as the first part of the file names."""

@@ -35,7 +35,6 @@ DOCUMENTATION:
         - recover
         - replace_host
         - rolling_connection
-        - rolling_host
         - rolling_end
         - rolling_give_back
         - rolling_plan

@@ -26,7 +26,6 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "recover": recover.course,
     "replace_host": replace_host.outcome,
     "rolling_connection": plan.connection,
-    "rolling_host": rolling.flow,
     "rolling_end": rolling.end,
     "rolling_give_back": moves.give_back,
     "rolling_plan": plan.plan,

@@ -18,10 +18,11 @@ from typing import Any
 from ansible import constants
 
 from ...module_utils._client.progress_file import ENTRIES_FILE
-from .._common.display import quiet, show
+from .._common.display import quiet
 from .installed import ModuleAction
 from .progress import ProgressFormatter
 from .progress_printer import ProgressPrinter
+from .terminal import Terminal
 
 ONLY_EVENTS = "__redis_ha_only_events"
 """The variable by which a role asks for what has happened, without the beginning of each step. With -v the steps are shown, too."""
@@ -33,6 +34,7 @@ class LiveAction(ModuleAction):
     TRANSFERS_FILES = False
     module_name: str
     shows_every_step = True
+    _terminal: Terminal
 
     def formatter(self) -> ProgressFormatter:
         """The object that turns the entries of the module into lines."""
@@ -46,6 +48,7 @@ class LiveAction(ModuleAction):
         """Run the module, and show what it does."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
+        self._terminal = Terminal(self._display, self._task, self._templar, task_vars or {})
         self.shows_every_step = bool(self._display.verbosity) or not (task_vars or {}).get(ONLY_EVENTS)
         result.update(self.on_delegate(lambda: self._run_and_show(task_vars or {}), task_vars or {}))
         return quiet(result, self._display.verbosity)
@@ -54,16 +57,19 @@ class LiveAction(ModuleAction):
         return self._run_here(task_vars) if self._connection.transport == "local" else self._run_elsewhere(task_vars)
 
     def _run_here(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        with self._entries_file() as path, ProgressPrinter(self._show, self._where(task_vars), path, self.formatter()):
+        with (
+            self._entries_file() as path,
+            ProgressPrinter(self._terminal.show, self._where(task_vars), path, self.formatter()),
+        ):
             return self.run_module(self.module_name, task_vars)
 
     def _run_elsewhere(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Run the module on another host. Its file of entries cannot be read from here, so only the beginning and the end are shown."""
         where = self._where(task_vars)
-        self._show(f"The run is on {where}. Its steps are shown when it has finished.")
-        with ProgressPrinter(self._show, where, None, self.formatter()):
+        self._terminal.show(f"The run is on {where}. Its steps are shown when it has finished.")
+        with ProgressPrinter(self._terminal.show, where, None, self.formatter()):
             result = self.run_module(self.module_name, task_vars)
-        self._show(f"The run on {where} has ended, {self.ended(result)}")
+        self._terminal.show(f"The run on {where} has ended, {self.ended(result)}")
         return result
 
     @contextmanager
@@ -83,7 +89,3 @@ class LiveAction(ModuleAction):
 
     def _where(self, task_vars: dict[str, Any]) -> str:
         return str(self._task.delegate_to or task_vars.get("inventory_hostname", "this host"))
-
-    def _show(self, line: str) -> None:
-        if not self._task.no_log:
-            show(self._display, line)

@@ -18,8 +18,8 @@ from ...module_utils._ansible.answers import without_steps
 from ...module_utils._client.clock import Clock
 from ...module_utils._client.polling import polling_loop
 from ...module_utils._wait.deadline import Verdict
-from .._common.display import show
 from .installed import ModuleAction
+from .terminal import Terminal
 
 
 class Wait(Protocol):
@@ -52,6 +52,7 @@ class PollingAction(ModuleAction):
         """Poll until nothing is missing, or until it is time to give up."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
+        terminal = Terminal(self._display, self._task, self._templar, task_vars or {})
         wait: Wait | None = None
         shown: list[str] = []
         changed: dict[str, bool] = {}
@@ -68,8 +69,7 @@ class PollingAction(ModuleAction):
             verdict, lines = wait.assess(now_s, seen)
             for line in lines:
                 shown.append(line)
-                if not self._task.no_log:
-                    show(self._display, line)
+                terminal.show(line)
             waited_s = wait.waited_s(now_s)
             if verdict != Verdict.WAIT:
                 break

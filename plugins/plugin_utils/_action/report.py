@@ -20,6 +20,8 @@ from .._common.display import quiet
 from .._common.text import inert
 from .._report.files import ENDINGS, LONGEST_NAME, distinct, file_name, write
 from .._report.markdown import bounded
+from .._terminal.host_names import HostNames
+from .terminal import host_names
 
 Options = dict[str, dict[str, Any]]
 
@@ -83,7 +85,7 @@ class ReportAction(ActionBase):
     argument_spec: Options
     result_keys: tuple[str, ...] = ("headline",)
 
-    def make(self, given: dict[str, Any], made_at: str) -> dict[str, Any]:
+    def make(self, given: dict[str, Any], made_at: str, names: HostNames) -> dict[str, Any]:
         """The report: a text for each format, and the values that ``result_keys`` names."""
         raise NotImplementedError
 
@@ -97,7 +99,7 @@ class ReportAction(ActionBase):
         del tmp
         _checked, given = self.validate_argument_spec(self.argument_spec)
         now = datetime.now(timezone.utc)
-        made = self.make(given, now.strftime("%Y-%m-%d %H:%M:%S UTC"))
+        made = self.make(given, now.strftime("%Y-%m-%d %H:%M:%S UTC"), host_names(self._templar, task_vars or {}))
         wanted = {name: made[name] for name in given["formats"]}
         files = save(Path(given["directory"]).resolve(), file_name(given["name"], self.about(given, made), now), wanted)
         # "changed" stands for a change of the deployment, and a report changes none.

@@ -30,11 +30,12 @@ from .._common.text import listed
 from .._guard import catalog
 from .._guard.resolver import resolver_of
 from .._guard.variables import Variables, evaluate
-from .._records.move import Move
+from .._records.move import Move, read_move
 from .._roles import history_file
 from .._roles.failback import Invocation, failback
 from .._roles.history import Author, record
 from .invocation import names_of, needed_options, read_invocation, secrets_of_the_host
+from .terminal import Terminal
 
 
 class WindowAction(ActionBase):
@@ -74,6 +75,10 @@ class WindowAction(ActionBase):
     def history(self) -> str:
         """The file of the history; empty if there is none, or in check mode."""
         return "" if self.guard.get("check_mode") else str(self.options.get("history_file") or "")
+
+    @functools.cached_property
+    def terminal(self) -> Terminal:
+        return Terminal(self._display, self._task, self._templar, self.variables)
 
     def value_of(self, name: str) -> Any:
         """The value of a variable; ``None`` if it is not set."""
@@ -156,6 +161,14 @@ class WindowAction(ActionBase):
         except OSError as error:
             return f"The history could not be written: {error.filename}: {error.strerror}."
         return ""
+
+    def store_state(self, state: Result) -> str:
+        """As ``write_state``, and add the new moves to the history. If only that fails, the end of the window tries again, and reports it."""
+        failure = self.write_state(state)
+        if self.history and not failure:
+            moves = map(read_move, state.get("moves") or ())
+            self.add_to_history((move, self.author, {}) for move in moves if move.id)
+        return failure
 
     def write_state(self, state: Result) -> str:
         """Write the state file of a rolling maintenance. Return why that has failed, or an empty text."""

@@ -8,7 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from typing import Any
 
 from ansible import constants
@@ -31,14 +31,6 @@ def quiet(result: dict[str, Any], verbosity: int) -> dict[str, Any]:
 def show(display: Display, line: str) -> None:
     """Print a line for the person who waits. If the standard output is JSON, as with ansible.posix.json, the line goes to the standard error."""
     display.display(printable(line), stderr="json" in str(constants.DEFAULT_STDOUT_CALLBACK))
-
-
-def show_lines(display: Display, task: Any, variables: Mapping[str, Any], lines: Sequence[str]) -> None:
-    """Print the lines of a task in one piece, so that those of two hosts do not mix. If several hosts run it, the name of the host comes first."""
-    if lines and not task.no_log:
-        is_one_of_many = len(variables.get("ansible_play_hosts_all", ())) > 1 and not task.run_once
-        heading = [f"{variables['inventory_hostname']}:"] if is_one_of_many else []
-        show(display, "\n".join([*heading, *lines]))
 
 
 HOW_IT_ENDED = ("failed", "unreachable", "skipped", "diff")

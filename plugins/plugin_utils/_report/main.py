@@ -13,6 +13,7 @@ from pathlib import PurePath
 from typing import Any
 
 from .._common.text import clean
+from .._terminal.host_names import NO_NAMES, HostNames
 from . import fleet as _fleet
 from .drill import read_drill
 from .parse import ParsedRun, read_run
@@ -31,6 +32,7 @@ def report(
     operator: str = "",
     job: str = "",
     drill: Any = None,
+    names: HostNames = NO_NAMES,
 ) -> dict[str, str]:
     """Both pages, the headline, and the name of the master.
 
@@ -39,7 +41,7 @@ def report(
             move that stands beside it.
     """
     run = read_run(result, before, after, master_name, failure, operator, job)
-    pages = _pages(run, drill, clean(title, 200), clean(made_at, 60))
+    pages = _pages(run, drill, clean(title, 200), clean(made_at, 60), names)
     return {
         "master_name": run.name,
         "headline": pages.headline,
@@ -48,12 +50,12 @@ def report(
     }
 
 
-def _pages(run: ParsedRun, drill: Any, title: str, made_at: str) -> Pages:
+def _pages(run: ParsedRun, drill: Any, title: str, made_at: str, names: HostNames) -> Pages:
     if not isinstance(drill, Mapping) or not drill:
-        return render(run, title, made_at)
+        return render(run, title, made_at, names)
     page = read_drill(drill, run)
     title = title or f"Drill of {run.name or 'a master'}"
-    return fill("drill", page.headline, {"page": page, "run": run, "title": title, "made_at": made_at})
+    return fill("drill", page.headline, {"page": page, "run": run, "title": title, "made_at": made_at}, names)
 
 
 def fleet_report(
@@ -63,6 +65,7 @@ def fleet_report(
     made_at: str = "",
     operator: str = "",
     job: str = "",
+    names: HostNames = NO_NAMES,
 ) -> dict[str, Any]:
     """Both pages, the headline, the lines for the terminal, and whether nothing is left to do.
 
@@ -82,7 +85,7 @@ def fleet_report(
         # All reports are in one folder. A link has only the name of the file, so it cannot lead anywhere else.
         "links": {it.name: PurePath(it.report).name for it in deployments if it.report},
     }
-    pages = fill("fleet", summary.headline, context)
+    pages = fill("fleet", summary.headline, context, names)
     return {
         "headline": pages.headline,
         "done": summary.tone in (GOOD, NEUTRAL),

@@ -18,6 +18,7 @@ from .._records.move import Move, shared_notes
 from .._roles.fleet import LONGEST_MESSAGE
 from .._roles.window import Verdict
 from .._terminal.clients import client_table
+from .._terminal.host_names import NO_NAMES, HostNames
 from .fleet import FleetSummary, for_a_page
 from .parse import command
 from .render import fill
@@ -84,7 +85,13 @@ def _left(failure: str, masters: Sequence[Move]) -> list[tuple[str, str]]:
 
 
 def moves_report(
-    verdict: Verdict, title: str = "", made_at: str = "", operator: str = "", job: str = "", host: str = ""
+    verdict: Verdict,
+    title: str = "",
+    made_at: str = "",
+    operator: str = "",
+    job: str = "",
+    host: str = "",
+    names: HostNames = NO_NAMES,
 ) -> dict[str, str]:
     """Both pages and the headline.
 
@@ -111,5 +118,5 @@ def moves_report(
         "way_back": command(verdict.failback),
         "about": [(label, value) for label, value in about if value],
     }
-    pages = fill("moves", summary.headline, context)
+    pages = fill("moves", summary.headline, context, names)
     return {"headline": pages.headline, "html": pages.html, "markdown": pages.markdown}

@@ -22,6 +22,7 @@ import jinja2
 from ...module_utils._model.entry_kinds import EntryKind
 from ...module_utils._model.outcome import Outcome
 from .._terminal.clients import client_table
+from .._terminal.host_names import NO_NAMES, HostNames
 from .lanes import STATES, Lane, Trace, trace
 from .markdown import Safe, block, code, escape_markdown
 from .mermaid import mermaid_sequence, mermaid_states
@@ -46,13 +47,14 @@ class Pages:
     markdown: str
 
 
-def render(run: ParsedRun, title: str = "", made_at: str = "") -> Pages:
+def render(run: ParsedRun, title: str = "", made_at: str = "", names: HostNames = NO_NAMES) -> Pages:
     """Make both pages.
 
     Args:
         run: The run.
         title: The title; if empty, it is made of the master's name.
         made_at: The time at which the report was made, as text for a person.
+        names: The inventory's names, which the pages show beside addresses.
     """
     traced = trace(run)
     summary = summarize(run, traced)
@@ -70,14 +72,15 @@ def render(run: ParsedRun, title: str = "", made_at: str = "") -> Pages:
         "state_diagram": state_diagram(run, traced) if traced else None,
         "planned": run.outcome == Outcome.PLANNED,
     }
-    return fill("report", summary.headline, context)
+    return fill("report", summary.headline, context, names)
 
 
-def fill(template: str, headline: str, context: dict[str, Any]) -> Pages:
+def fill(template: str, headline: str, context: dict[str, Any], names: HostNames) -> Pages:
     """Fill the HTML template and the Markdown template of one name: `report`, `drill` or `fleet`."""
     style = (TEMPLATES / "report.css").read_text(encoding="utf-8")
     whole = {
         **context,
+        "named": names.in_text,
         "style": style,
         "style_hash": base64.b64encode(hashlib.sha256(style.encode()).digest()).decode(),
         "collection": COLLECTION,

@@ -12,10 +12,22 @@
       become: false
       register: __rolling_topology
 
-    - name: Finish the moves of an interrupted run
-      ansible.builtin.import_tasks: finish.yml
+    # An earlier run was interrupted while it moved these masters. A move that is half done may have left no master that takes writes.
+    - name: Finish the moves of the interrupted run
+      redis_ha.sentinel.drain:
+        hosts: ["{{ item.host }}"]
+        master_names: "{{ item.master_names }}"
+        prefer: "{{ item.prefer }}"
+        max_parallel: "{{ __rolling_options.max_parallel }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
       vars:
-        __rolling_unfinished: "{{ __rolling_give_back.finish }}"
+        __redis_ha_move_options: "{{ __rolling_guard.move }}"
+      loop: "{{ __rolling_give_back.finish }}"
+      loop_control:
+        label: "{{ item.host }}"
+      register: __rolling_finished
+      failed_when: false
 
     - name: Record the planned moves
       redis_ha.sentinel.record_moves:

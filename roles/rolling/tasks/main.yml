@@ -41,14 +41,10 @@
         value: "{{ __rolling_asked | redis_ha.sentinel.decide('rolling_plan') }}"
       register: rolling_plan
 
-    - name: Fail if the plan is refused
-      ansible.builtin.fail:
-        msg: "{{ rolling_plan.refusal }}"
-      when: rolling_plan.refusal | length > 0
-
     - name: Show the order of the hosts
       redis_ha.sentinel.say:
         lines: "{{ rolling_plan.lines }}"
+        failure: "{{ rolling_plan.refusal }}"
 
     - name: Ask for confirmation
       ansible.builtin.include_role:

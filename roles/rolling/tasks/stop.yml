@@ -4,5 +4,5 @@
 ---
 - name: Fail if the previous step failed
   ansible.builtin.fail:
-    msg: "{{ __rolling_flow.stop.msg }}"
-  when: __rolling_flow.stop.msg | length > 0
+    msg: "{{ __rolling_visit.stop }}"
+  when: __rolling_visit.stop | length > 0

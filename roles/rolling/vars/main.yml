@@ -13,11 +13,12 @@ __rolling_no_state: "{{ 'unreadable' if __rolling_path is ansible.builtin.exists
 # A relative path begins in the folder where Ansible was started. A task on the controller would begin in the folder of the playbook.
 __rolling_path: "{{ __rolling_of_the_run.state_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
 __rolling_now: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"
+__rolling_hooks: "{{ __rolling_options | redis_ha.sentinel.task_files('rolling', ansible_search_path) }}"
 
 # All that was asked for and seen before the first host. The filter decides what follows from it.
 __rolling_asked:
   maintenance: "{{ __rolling_options.maintenance_tasks }}"
-  missing: "{{ (__rolling_options | redis_ha.sentinel.task_files('rolling', ansible_search_path)).missing.values() | select | list }}"
+  missing: "{{ __rolling_hooks.missing.values() | select | list }}"
   sentinels: "{{ lookup('redis_ha.sentinel.connection_options').sentinels | default([]) }}"
   wanted: "{{ __rolling_options.hosts }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
@@ -37,27 +38,17 @@ __rolling_asked:
   health: "{{ __rolling_health.results }}"
 
 # The same for the hosts that are away now.
-__rolling_seen:
-  batch: "{{ __rolling_batch }}"
-  lost: "{{ __rolling_batch | difference(ansible_play_batch) }}"
+__rolling_batch:
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
   min_replicas: "{{ __rolling_options.min_replicas }}"
   min_sentinels: "{{ __rolling_options.min_sentinels }}"
   waivers: "{{ __rolling_options.waivers }}"
   state: "{{ __rolling_state }}"
   now: "{{ __rolling_now }}"
-  began_at: "{{ __rolling_began_at }}"
   not_after: "{{ __rolling_of_the_run.not_after }}"
-  run: "{{ __rolling_start.began_s | default(__rolling_began_at) }} {{ __rolling_batch | join(',') }}"
-  finished: "{{ __rolling_finished.results | default([]) }}"
-  topology: "{{ __rolling_topology }}"
-  cordon: "{{ __rolling_cordon }}"
-  uncordon: "{{ __rolling_uncordon }}"
-  drain: "{{ __rolling_drain }}"
-  wait: "{{ __rolling_wait }}"
-  health: "{{ __rolling_health.results | default([]) }}"
-  task_failures: "{{ dict(__rolling_batch | zip(__rolling_batch | map('extract', hostvars, '__rolling_task_failures'))) }}"
-__rolling_flow: "{{ __rolling_seen | redis_ha.sentinel.decide('rolling_host') }}"
+  began_s: "{{ __rolling_start.began_s | default(__rolling_guard.began_s) }}"
+# The result if a task has failed that is no step of the maintenance.
+__rolling_unknown_end: {state: {}, done: [], left: [], stage: "", msg: ""}
 
 # The same at the end.
 __rolling_seen_at_the_end:

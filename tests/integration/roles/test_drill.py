@@ -81,7 +81,7 @@ def test_it_times_every_part_and_gives_everything_back(
     assert said[0] == f"mymaster: Sentinel moved the master by itself from {old.address} to {found['new_master']}"
     assert any("beside it, the move back: write pause" in line for line in said)
     page = Path(found["report_files"]["html"]).read_text()
-    assert f"Sentinel moved mymaster by itself from {old.address} to {found['new_master']}." in page
+    assert f"Sentinel moved mymaster by itself from {old.address} (redis-1) to {found['new_master']} (redis-1)." in page
     rows = re.findall(
         r'<td>([^<]+)</td><td class="number" [^>]+>([^<]+)</td><td class="number" [^>]+>([^<]+)</td>', page
     )

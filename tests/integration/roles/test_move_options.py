@@ -57,5 +57,5 @@ def test_a_rolling_maintenance_passes_them_on_both_ways(
     assert run.succeeded, run.stdout
     assert deployment.master() is master
     (back,) = (moved for task in run.results("Move the masters") for moved in task.get("results", ()))
-    for moved in (run.result("Move every master away"), back):
+    for moved in (run.result("Move every master away")["seen"]["drain"], back):
         assert moved["invocation"]["module_args"].items() >= {**ASKED, "timeout": 77}.items()

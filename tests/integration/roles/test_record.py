@@ -37,10 +37,30 @@ def write(workspace, files):
         (workspace.folder / name).write_text(text)
 
 
+KILLER = """\
+#!/bin/bash
+# Runs modules with Python. Before or after one of them, it kills the worker and Ansible itself.
+strike() {{
+  [[ $LAB_KILL_AT = "$1 "* && "$REDIS_HA_MODULE_FILE $2" = *"${{LAB_KILL_AT#* }}.py"* ]] || return
+  echo >> "$0.$LAB_PID"
+  (( $(wc -l < "$0.$LAB_PID") == LAB_KILL_COUNT )) || return
+  for (( pid = $$; pid > 1; pid = parent )); do
+    parent=$(awk '/^PPid/ {{print $2}}' /proc/$pid/status)
+    (( parent == LAB_PID )) && kill -9 $parent $pid $$
+  done
+}}
+strike before "$1"
+{python} "$@"
+status=$?
+strike after "$1"
+exit $status
+"""
+
+
 def kill(workspace, command, task, count=1):
-    """Run a command until a task begins, and kill Ansible there."""
+    """Run a command until a task begins, or until `before MODULE` or `after MODULE` of a rolling maintenance, and kill Ansible there."""
     killer = {"ANSIBLE_CALLBACK_PLUGINS": str(CHECKOUT / "tests/lab/callbacks"), "LAB_KILL_COUNT": str(count)}
-    status, output = workspace.type(f"exec {command} >killed.log 2>&1", LAB_KILL_AT=task, **killer)
+    status, output = workspace.type(f"LAB_PID=$$ exec {command} >killed.log 2>&1", LAB_KILL_AT=task, **killer)
     assert status == -signal.SIGKILL, output + (workspace.folder / "killed.log").read_text()
 
 
@@ -141,7 +161,9 @@ def rolling(workspace, deployment, **more):
     hosts = "".join(f"{it} ansible_connection=local ansible_python_interpreter={workspace.python}\n" for it in HOSTS)
     (sentinel,) = (it.address for it in deployment.sentinels if it.host == B)
     given = {"sentinels": sentinel, "rolling_hosts": [A, B], "rolling_poll_interval": 0.5, **more}
-    write(workspace, {"hosts": hosts, "run.json": json.dumps(given)})
+    given["rolling_python_interpreter"] = str(workspace.folder / "killer")
+    write(workspace, {"hosts": hosts, "run.json": json.dumps(given), "killer": KILLER.format(python=workspace.python)})
+    (workspace.folder / "killer").chmod(0o700)
     return "ansible-playbook redis_ha.sentinel.rolling_maintenance -i hosts -e @run.json -e history_file=moves.jsonl"
 
 
@@ -178,12 +200,12 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
 @pytest.mark.parametrize(
     ("kills", "repeated"),
     [
-        ([("Pass the host order to the next play", 1), ("Run rolling_before_tasks", 2), ("Cordon these hosts", 1)], 0),
-        ([("Move every master away", 2)], 0),
+        ([("Pass the host order to the next play", 1), ("Move every master away", 2), ("before cordon", 1)], 0),
+        ([("before drain", 2)], 0),
         (
             [
-                *(("Record the moves", 2), ("Run rolling_maintenance_tasks", 1), ("Run the post-check", 1)),
-                *(("Uncordon these hosts", 1), ("Record that these hosts are done", 1)),
+                *(("after drain", 2), ("Include the task file", 1), ("after wait_for_servers", 1)),
+                *(("before cordon", 2), ("after cordon", 2)),
             ],
             3,
         ),
@@ -223,7 +245,7 @@ def test_a_move_that_is_half_done_is_finished_and_the_printed_commands_work(two_
     )
     with Tripwire(two_masters.addresses, "SENTINEL FAILOVER shop") as wire:
         command = rolling(workspace, two_masters, rolling_maintenance_tasks="work.yml", address_map=wire.address_map)
-        kill(workspace, command, "Record the moves")
+        kill(workspace, command, "after drain")
     assert wire.struck
     status, stopped = workspace.type(rolling(workspace, two_masters, rolling_maintenance_tasks="work.yml"))
     assert (status, f"Stopped at {B}, during the maintenance itself" in stopped) == (2, True), stopped

@@ -50,7 +50,7 @@ def test_every_master_that_needs_it_is_recovered(deployment: Deployment, workspa
     assert (line["outcome"], line["lossless"]) == ("switched", False)
     report = Path(run.artifacts["redis_ha_recover"]["report_files"]["markdown"]).read_text()
     assert "writes may be lost" in report
-    assert f"{dead.address} does not answer. Before it starts" in report.replace("\\", "")
+    assert f"{dead.address} (redis-0) does not answer. Before it starts" in report.replace("\\", "")
     assert "failback" not in run.stdout
 
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 from collections.abc import Iterator
 from pathlib import Path
@@ -343,3 +344,47 @@ def test_in_check_mode_the_job_of_awx_says_the_order_and_does_nothing(
     assert order_said_by(run) == ["redis-4", "redis-5", "redis-1", "redis-2", "redis-3"]
     assert not run.results("Restart every server")
     assert not (tmp_path / "state.json").exists()
+
+
+LINES_OF_4227E575 = 358
+"""What that release prints for the restart below, with Ansible's default callback."""
+
+
+@pytest.mark.exhaustive
+def test_a_restart_of_three_hosts_is_short_and_names_the_hosts(workspace: Workspace, tmp_path: Path) -> None:
+    with (
+        Deployment(replicas=2, host=HOSTS[:3], down_after_ms=15_000) as three,
+        Away(three) as away,
+        Restarter(three, away) as restarter,
+    ):
+        look_often(three.sentinels)
+        old = three.master().address
+        run = roll_as_typed(workspace, three, restarter.url, tmp_path / "state.json")
+    assert run.succeeded, run.stdout
+    heartbeats = re.findall(r"^ +\d+\.\d s  ", run.stdout, re.MULTILINE)
+    assert len(run.stdout.splitlines()) - len(heartbeats[3:]) <= LINES_OF_4227E575 / 2, run.stdout
+    assert f"{old} (redis-1)" in run.stdout
+    assert f"{old} (redis-1)" in run.artifacts["redis_ha_report"]["markdown"]
+    assert "(redis-" not in json.dumps(run.artifacts["redis_ha_rolling"])
+
+
+@pytest.mark.exhaustive
+def test_a_hook_of_one_host_runs_in_its_place_and_its_failure_stops_the_whole_batch(
+    workspace: Workspace, tmp_path: Path
+) -> None:
+    """Only Sentinels are on redis-4 and redis-5, so they go together."""
+    for stage in ("before", "maintenance", "after", "failure"):
+        task = {"name": f"Hook {stage}", "fail" if stage == "after" else "debug": {"msg": "{{ inventory_hostname }}"}}
+        (tmp_path / f"{stage}.yml").write_text(json.dumps([task]))
+    hosts = inventory(workspace).rstrip()
+    hosts += f" rolling_before_tasks={tmp_path}/before.yml rolling_after_tasks={tmp_path}/after.yml\n"
+    given: dict[str, Any] = {
+        f"rolling_{stage}_tasks": f"{tmp_path}/{stage}.yml" for stage in ("maintenance", "failure")
+    }
+    given |= {"rolling_hosts": "redis-4,redis-5", "rolling_serial": 2, "rolling_state_file": f"{tmp_path}/state"}
+    with Deployment(replicas=2, sentinels=5, host=HOSTS, down_after_ms=15_000) as five:
+        run = workspace.run("rolling_maintenance.yml", {**given, "sentinels": five.sentinel_addresses}, inventory=hosts)
+    hooks = [name.removeprefix("Hook ") for name in run.tasks() if name.startswith("Hook ")]
+    assert hooks == ["before", "maintenance", "maintenance", "after", "failure", "failure"], run.stdout
+    stopped = run.artifacts["redis_ha_rolling"]
+    assert (run.status, stopped["stage"], stopped["left"]) == ("failed", "after", ["redis-4", "redis-5"])

@@ -21,6 +21,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.m
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import read_groups, targets
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.plan import connection, plan
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record, read_record
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.steps import Steps, StopError
 
 HOSTS = {f"redis-{number}": [f"192.0.2.{number}", f"redis-{number}"] for number in range(1, 6)}
 NOW = "2026-10-05T02:00:00Z"
@@ -626,3 +627,73 @@ def test_no_host_is_begun_after_the_window_and_the_one_in_hand_is_finished():
     assert (finished["stage"], finished["done"]) == ("", ["redis-1"])
     stored = read_record(json.dumps(finished["state"]))
     assert ([move.name for move in stored.moves], stored.worked_on_at) == (["shop"], LATER)
+
+
+# ---- the steps of a batch ------------------------------------------------------------------------------------------
+
+ALL_CALLS = [
+    *("topology_info", "store", "cordon", "drain", "store"),
+    *("wait_for_servers", "health_check", "health_check", "cordon", "store"),
+]
+
+
+class Visit:
+    """Runs the steps for redis-1. The call number ``fails_at`` ends like a killed module, or like a full disk."""
+
+    def __init__(self, fails_at: int = -1, stored: Any = None, failed_stage: str = "", **options: Any) -> None:
+        self.fails_at = fails_at
+        self.calls: list[str] = []
+        self.arguments: dict[str, Any] = {}
+        limits = dict.fromkeys(("max_parallel", "max_lag_bytes", "timeout", "stall_timeout", "poll_interval"), 5)
+        options = {**limits, "rewrite_config": True, "cordon": True, "postcheck": True, "min_sentinels": 2, **options}
+        seen = at(["redis-1"], state=stored or state([]), run=str(fails_at), began_at=NOW)
+        steps = Steps(seen, options, {"timeout": 77}, self.module, self.store, lambda _lines: None, lambda: NOW)
+        self.stopped: dict[str, Any] = {}
+        try:
+            for step, stage in (("check", "before"), ("drain", "maintenance"), ("verify", "after"), ("release", "")):
+                steps.run(step)
+                seen["task_failures"] = {"redis-1": {stage: "broken"} if stage == failed_stage else {}}
+        except StopError:
+            self.stopped = steps.stopped_result()
+        self.stored = read_record(seen["state"])
+
+    def fails(self, call: str) -> bool:
+        self.calls.append(call)
+        return len(self.calls) - 1 == self.fails_at
+
+    def store(self, _state: Any) -> str:
+        return "disk full" * self.fails("store")
+
+    def module(self, name: str, arguments: Any) -> dict[str, Any]:
+        self.arguments[name] = arguments
+        masters = [row("shop", "switched", 1, 2), row("cart", "switched", 1, 3, 6380)] if name == "drain" else MIXED
+        return {"rc": -9} if self.fails(name) else {"masters": masters, "nodes": [], "settled": True, "checks": []}
+
+
+def test_the_steps_store_each_move_before_and_after_it_is_made() -> None:
+    done = Visit()
+    assert (done.calls, done.stored.done, len(done.stored.moves)) == (ALL_CALLS, ("redis-1",), 2)
+    assert (done.arguments["drain"]["timeout"], done.arguments["wait_for_servers"]["timeout"]) == (77, 5)
+    assert (done.arguments["cordon"]["state"], done.arguments["health_check"]["min_sentinels"]) == ("absent", 2)
+    assert not {"cordon", "health_check"} & set(Visit(cordon=False, postcheck=False).calls)
+
+
+@pytest.mark.parametrize(
+    ("fails_at", "stage"),
+    list(enumerate(["look", "", "cordon", "drain", "", "wait", "postcheck", "postcheck", "uncordon", ""])),
+)
+def test_the_steps_end_at_the_first_failure(fails_at: int, stage: str) -> None:
+    """Only the result of a drain is still stored, and the post-check still looks at the other master."""
+    failed = Visit(fails_at)
+    assert failed.calls == ALL_CALLS[: fails_at + 1 + (fails_at in (3, 6))]
+    assert (failed.stopped["stage"], failed.stopped["done"], failed.stored.done) == (stage, [], ())
+
+
+@pytest.mark.parametrize(("stage", "calls"), [("before", 1), ("maintenance", 5), ("after", 8)])
+def test_no_step_follows_a_task_file_that_failed(stage: str, calls: int) -> None:
+    failed = Visit(failed_stage=stage)
+    assert (failed.calls, failed.stopped["stage"]) == (ALL_CALLS[:calls], stage)
+
+
+def test_the_steps_first_finish_the_moves_of_a_killed_drain() -> None:
+    assert Visit(stored=Visit(ALL_CALLS.index("drain")).stored.as_result()).calls == ["drain", *ALL_CALLS]
