@@ -26,6 +26,7 @@ MOST_REPLY_BYTES = 64 * 2**20
 """The longest reply is that of ``CLIENT LIST``. This is enough for more than 100,000 clients."""
 MOST_LIST_BYTES = 8 * 2**20
 MOST_LINE_BYTES = 64 * 2**10
+REPLY_NOT_ENDED = "the reply did not end in time"
 MOST_ELEMENTS = 200_000
 """``SENTINEL MASTERS`` has about 40 elements and 1 KiB for each master."""
 MOST_DEPTH = 16
@@ -175,7 +176,7 @@ class Reader:
 
     def _receive_in_time(self) -> None:
         if not self._receive(self._left_s()):
-            raise redis_errors.TimeoutError("the reply did not end in time")
+            raise redis_errors.TimeoutError(REPLY_NOT_ENDED)
 
     def _receive(self, timeout_s: float | None) -> bool:
         """Receive some bytes. Return whether any came within the time."""

@@ -15,6 +15,7 @@ from collections.abc import Iterable
 
 from .._model.address import Address
 from .._model.errors import AuthError, ErrorKind, LinkError, ReplyError, TlsError
+from .bounded_reads import REPLY_NOT_ENDED
 from .options import Access
 from .tls import KINDS_BY_VERIFY_CODE, refusal
 
@@ -142,8 +143,12 @@ def _handshake_error(name: str, causes: Iterable[BaseException]) -> LinkError | 
 def _network_error(name: str, causes: Iterable[BaseException], sent: bool) -> LinkError | None:
     if any(isinstance(cause, (redis_errors.TimeoutError, socket.timeout)) for cause in causes):
         # A login that gets no answer is part of connecting, but shows that the server has accepted the connection.
-        if sent or any("Timeout reading" in str(cause) for cause in causes):
+        if sent or any(str(cause) == REPLY_NOT_ENDED for cause in causes):
             return LinkError(name, "the reply timed out", sent, ErrorKind.NO_REPLY)
+        if any("handshake" in str(cause) for cause in causes):
+            return LinkError(
+                name, "the TLS handshake timed out; if it does not use TLS, unset tls", sent, ErrorKind.NO_REPLY
+            )
         return LinkError(name, "the connection timed out", sent)
     for cause in causes:
         if isinstance(cause, socket.gaierror):

@@ -125,6 +125,8 @@ def test_a_move_to_a_version_that_skips_writes_is_refused_until_the_remedy_is_fo
         assert view(old).program in run_module("failover", accept_loss=True, check_mode=True, **options)["msg"]
         old.restart(newer)
         old.come_back_empty()
+        # The user that Redis 6.0 has written into the file gets no channels from 7.0, and Sentinel needs one.
+        old.command("ACL", "SETUSER", "default", "allchannels")
         deployment.wait_ready(60)
         assert run_module("failover", target=old.address, **options)["lossless"]
         assert old.command("GET", "session") == "after"
