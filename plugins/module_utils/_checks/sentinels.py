@@ -339,8 +339,12 @@ def _is_announced(snapshot: Snapshot, other: SentinelView) -> bool:
 
 
 def _dead_peers(snapshot: Snapshot) -> list[Check]:
-    # ``sentinels_reachable`` names those that were replaced. Nobody can start them.
-    unreachable = {snapshot.identity(it.address) for it in snapshot.present_sentinels if not it.reachable}
+    # ``sentinels_reachable`` names those that were replaced or are stalled. Nobody can start them.
+    unreachable = {
+        snapshot.identity(view.address)
+        for view in snapshot.present_sentinels
+        if not view.reachable and view.error_kind != ErrorKind.NO_REPLY
+    }
     silent_ms: dict[Address, int] = {}
     for view in snapshot.monitoring_sentinels:
         for entry in view.peers:

@@ -12,6 +12,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from .._checks.access import STALLED_SENTINEL
 from .._checks.deployment_state import Situation, deployment_state
 from .._checks.diagnosis import diagnose
 from .._checks.node_remedies import node_remedy
@@ -19,6 +20,7 @@ from .._checks.node_state import SILENT, NodeState, node_state
 from .._checks.result import CRITICAL, Check
 from .._model.address import Address
 from .._model.condition import Condition
+from .._model.errors import ErrorKind
 from .._model.identity import own_nodes
 from .._model.snapshot import SentinelView, Snapshot
 from .deadline import Deadline, Verdict, in_vain
@@ -159,7 +161,8 @@ def unsettled_master(snapshot: Snapshot, excused: Collection[Address] = ()) -> l
 def _sentinel(snapshot: Snapshot, view: SentinelView) -> dict[str, Any]:
     state, detail, remedy = AGREED, f"reports {view.current}", ""
     if not view.reachable:
-        state, detail, remedy = UNREACHABLE, view.error, "Start it, or make it reachable."
+        state, detail = UNREACHABLE, view.error
+        remedy = STALLED_SENTINEL if view.error_kind == ErrorKind.NO_REPLY else "Start it, or make it reachable."
     elif view.master is None or view.current is None:
         state, detail, remedy = NAMES_ANOTHER, "does not know this master", "Configure it there (SENTINEL MONITOR)."
     elif view.master.failover_in_progress:

@@ -230,12 +230,13 @@ def test_renamed_commands(server: str) -> None:
         assert "ADMIN" not in str(health) + str(moved), "who renames a command often does so to hide it"
 
 
-@pytest.mark.parametrize("password", [None, "s3cret-of-sentinel"])
-def test_a_sentinel_that_accepts_and_is_silent_is_not_told_to_start(password: str | None) -> None:
-    login = {"sentinel_config": [f"requirepass {password}"], "sentinel_auth": (None, password)} if password else {}
-    with Deployment(replicas=0, sentinels=1, **login) as deployment:
+@pytest.mark.parametrize(
+    "access", [{}, {"sentinel_password": "s3cret-of-sentinel"}, {"tls": True}], ids=["command", "login", "handshake"]
+)
+def test_a_sentinel_that_accepts_and_is_silent_is_not_told_to_start(access: dict[str, object]) -> None:
+    with Deployment(replicas=0, sentinels=1) as deployment:
         deployment.sentinels[0].pause()
-        options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "sentinel_password": password}
+        options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **access}
         for module in ("failover", "topology_info"):
             result = run_module(module, connect_timeout=0.5, **options)
             assert result["error"] == "sentinel_unreachable", result

@@ -128,3 +128,10 @@ def test_what_fails_the_run() -> None:
     assert not harm([line(errors=["closed"]), line(baseline=True, **exited), line(work="busy", lost=1)])
     assert all(harm([it]) for it in (line(lost=1), line(**exited), failure))
     assert "Not measured: jedis on redis-8.2: no master" in report([failure])
+
+
+def test_a_lock_writes_nothing_and_counts_its_stops() -> None:
+    work = work_of(find("redisson"), "lock", Pace())
+    key = work.writers[0].key
+    (found,) = tally(work, [Call(key, 1, 110, 130, "ok"), Call(key, 2, 140, 160, "stopped", "held")], {}, [100])
+    assert (found.acknowledged, found.lost, found.errors, found.stops) == (1, 0, [], ["held"])

@@ -75,3 +75,10 @@ def test_another_error_is_told_at_once() -> None:
 def test_the_library_itself_tries_only_once() -> None:
     master = Sentinel([("127.0.0.1", 1)]).master_for("mymaster")
     assert master.connection_pool.make_connection().retry.get_retries() == 0
+
+
+def test_the_java_that_is_advised_is_what_the_benchmark_runs() -> None:
+    applications = PAGE.parents[1] / "tests" / "lab" / "clients"
+    measured = " ".join(word for path in applications.glob("*/Application.java") for word in path.read_text().split())
+    snippets = re.findall(r"(?<=```java\n).*?(?=```)|cancelOnError\(.*?\)", PAGE.read_text(), re.DOTALL)
+    assert [" ".join(snippet.split()) in measured for snippet in snippets] == [True, True]
