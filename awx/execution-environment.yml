@@ -16,7 +16,8 @@ dependencies:
   ansible_core:
     package_pip: ansible-core>=2.16
   ansible_runner:
-    package_pip: ansible-runner>=2.4
+    # 2.4.0 fills each job with deprecation warnings.
+    package_pip: ansible-runner>=2.4.3
   galaxy: collections/requirements.yml
   # A rolling maintenance and a drill log in to the hosts.
   system:

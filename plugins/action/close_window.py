@@ -29,6 +29,7 @@ from ..plugin_utils._report.files import ENDINGS, distinct, file_name
 from ..plugin_utils._report.main import report
 from ..plugin_utils._report.moves import moves_report
 from ..plugin_utils._roles import history, pending
+from ..plugin_utils._roles.changes import planned_changes
 from ..plugin_utils._roles.checks import precheck_artifacts
 from ..plugin_utils._roles.failback import origins, resume
 from ..plugin_utils._roles.window import Verdict, concerned, history_of, judge, labelled, read_window, verdict_lines
@@ -248,7 +249,9 @@ class ActionModule(WindowAction):
             return {}
         moves = verdict.window.moves if self._has_one_master else concerned(verdict.window.moves)
         planned = (PlannedMove(it.name, it.old_master, it.destination or it.old_master) for it in moves)
-        return artifacts(self.guard, planned, has_failed=bool(verdict.window.failure))
+        has_failed = bool(verdict.window.failure)
+        changes = planned_changes(self.said) if verdict.window.check_mode and not has_failed else []
+        return artifacts(self.guard, planned, has_failed, changes)
 
     @property
     def _stands_for_the_precheck(self) -> bool:

@@ -25,11 +25,13 @@ DOCUMENTATION:
       type: str
       required: true
       choices:
+        - approval
         - drain
         - drill
         - failover
         - fleet
         - move_back
+        - pinned_moves
         - postcheck
         - precheck
         - recover

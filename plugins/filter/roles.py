@@ -10,17 +10,30 @@ from typing import Any, Callable
 from ansible import context
 
 from ..plugin_utils._common.results import Result
-from ..plugin_utils._roles import checks, drain, drill, fleet, move_back, recover, replace_host, status, task_files
+from ..plugin_utils._roles import (
+    changes,
+    checks,
+    drain,
+    drill,
+    fleet,
+    move_back,
+    recover,
+    replace_host,
+    status,
+    task_files,
+)
 from ..plugin_utils._roles.failover import flow as failover
 from ..plugin_utils._roles.rolling import flow as rolling
 from ..plugin_utils._roles.rolling import moves, plan
 
 DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
+    "approval": changes.review,
     "drain": drain.flow,
     "drill": drill.flow,
     "failover": failover.flow,
     "fleet": fleet.fleet_entry,
     "move_back": move_back.way_back,
+    "pinned_moves": changes.pinned_moves,
     "postcheck": checks.postcheck,
     "precheck": checks.precheck,
     "recover": recover.course,

@@ -609,6 +609,7 @@ SECTIONS = (
                 "A [check](checks.md) failed. Nothing was moved.", "Fix it, or add it to `precheck_waivers`."
             ),
             "not_confirmed": Row("Not confirmed. Nothing was moved.", "Run again, or leave out `confirm`."),
+            "plan_changed": Row("The run differs from the approved plan.", "Start again, and approve the new plan."),
             "vetoed": Row("`failover_before_tasks` failed. Nothing was moved.", "Read their messages."),
             "module_failed": Row(
                 "The module ended without a result.",

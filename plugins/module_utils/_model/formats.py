@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The formats of what the collection stores and reads again later: move log, state file and baseline.
+"""The formats of what the collection stores and reads again later: history, state file, baseline and the plan in AWX's artifacts.
 
 Raise a number only if an earlier release would misread the new format. A new key needs no new number. Pure. This module is private to the
 collection redis_ha.sentinel.
@@ -17,6 +17,7 @@ from .no_log import is_masked
 HISTORY_FORMAT = 1
 STATE_FORMAT = 1
 BASELINE_FORMAT = 2
+PLAN_FORMAT = 1
 
 
 class FormatError(ValueError):

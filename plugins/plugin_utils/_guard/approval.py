@@ -16,15 +16,21 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from ...module_utils._input.times import in_utc, time_s
+from ...module_utils._model.formats import PLAN_FORMAT, FormatError, require_format
 from .resolver import OptionError, Resolver
 
 PLAN_PREFIX = "redis_ha_plan_of_"
-BOUND_ROLES = ("failover", "drain", "rolling")
+BOUND_ROLES = {
+    **dict.fromkeys(("failover", "drain", "rolling", "drill", "recover"), ("master_name", "hosts")),
+    "cordon": ("master_name", "hosts", "state"),
+    "forget": ("master_name", "servers"),
+    "move_back": ("targets", "state_file"),
+    "replace_host": ("old",),
+}
+"""Role -> the options that tell its plan from those of other nodes in the same workflow. Their digest is stored."""
 _IN_A_FLEET = "__fleet_guard"
-_SUBJECT = ("master_name", "hosts")
-"""The options that tell a plan from those of other nodes in the same workflow."""
 _REQUEST = ("target", "targets", "avoid", "master_names", "expected_master", "strategy", "accept_loss")
-"""The options that must not change between the plan and the run."""
+"""The options that must not change between the plan and the run. Their digest is stored, so this list is fixed."""
 _LAUNCH_AGAIN = "launch the workflow again, and approve its new plan"
 
 
@@ -37,55 +43,118 @@ class PlannedMove(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Plan:
-    """A plan as the next job gets it. ``not_after`` is a time in UTC, or empty."""
+class ApprovedPlan:
+    """A plan as the next job gets it.
+
+    Attributes:
+        request: The digest of its options.
+        not_after: A time in UTC, or empty.
+        changes: What the run may do, as ``_roles/changes.py`` lists it. ``None`` in a plan without a format number.
+    """
 
     request: str
     not_after: str
     moves: tuple[PlannedMove, ...]
+    changes: list[str] | None
 
 
 def bind(resolver: Resolver, role: str, options: Mapping[str, Any], check_mode: bool) -> dict[str, dict[str, Any]]:
     """The ``options`` of a role, bound to the plan of an earlier dry run if there is one, and the ``approval`` for its tasks.
 
-    ``approval`` has ``artifact`` and ``request`` for :func:`artifacts`. With a plan it also has ``masters``, which says where each master must be,
-    and the ``target`` of a failover.
+    ``approval`` says whether this run ``is_dry_run``, and whether the task file ``approve`` of the role window ``is_needed``.
+    With a plan it has its ``changes``, the ``masters``, which says where each master must be, and the ``target`` of a failover.
+    Its other keys are for :func:`artifacts`.
 
     Raises:
         OptionError: The run is not the one that was approved.
     """
-    variables = resolver.variables
-    deployment = str(variables.all.get("inventory_hostname")) if _IN_A_FLEET in variables.all else ""
-    prefix = f"{PLAN_PREFIX}{'fleet_' * bool(deployment)}{role}_"
-    subject = (deployment, resolver.find("redis_ha_sentinels").value, *map(options.get, _SUBJECT))
-    approval = {"artifact": prefix + _digest(subject), "request": _request(options)}
-    plan = None if check_mode else _approved(resolver, approval["artifact"], prefix, deployment)
+    is_dry_run = check_mode or bool(options.get("plan_only"))
+    launch = _launch(resolver, role)
+    name = _artifact_name(resolver, role, options)
+    name = name if is_dry_run else _approved_name(resolver, name, launch)
+    plan = _read(name, resolver.variables.value(name)) if name in resolver.variables.extra and not is_dry_run else None
+    approval: dict[str, Any] = {
+        "artifact": name,
+        "launch": launch,
+        "request": _request(options),
+        "is_dry_run": is_dry_run,
+        "is_needed": not is_dry_run and bool(plan or options["confirm"]),
+        "uses_exported_master": role == "failover" and _uses_exported_master(resolver, options),
+    }
     if plan is None:
         return {"options": dict(options), "approval": approval}
+    approval |= {"masters": {move.name: move.master for move in plan.moves}, "changes": plan.changes}
+    if role == "failover" and plan.moves:
+        approval["target"] = plan.moves[0].target
+    return {"options": _bound_options(role, options, plan), "approval": approval}
+
+
+def _bound_options(role: str, options: Mapping[str, Any], plan: ApprovedPlan) -> dict[str, Any]:
     # The dry run of a workflow has exported the master that it found as expected_master.
     is_exported = any(move.master == options.get("expected_master") for move in plan.moves)
-    if plan.request not in (approval["request"], is_exported and _request({**options, "expected_master": ""})):
+    if plan.request not in (_request(options), is_exported and _request({**options, "expected_master": ""})):
         raise OptionError(f"the options have changed since the approved plan was made: {_LAUNCH_AGAIN}")
-    # A deadline that the inventory has gained since then still counts.
-    bound = {**options, "not_after": min(filter(None, (plan.not_after, options["not_after"])), default="")}
-    found: dict[str, Any] = {**approval, "masters": {move.name: move.master for move in plan.moves}}
+    bound = dict(options)
+    if plan.not_after:
+        # A deadline that the inventory has gained since then still counts.
+        bound["not_after"] = min(plan.not_after, options["not_after"] or plan.not_after)
     if role == "drain":
         bound["targets"] = {move.name: move.target for move in plan.moves}
     elif role == "failover" and plan.moves:
-        bound["expected_master"], found["target"] = plan.moves[0].master, plan.moves[0].target
-    return {"options": bound, "approval": found}
+        bound["expected_master"] = plan.moves[0].master
+    return bound
 
 
-def _approved(resolver: Resolver, name: str, prefix: str, deployment: str) -> Plan | None:
+def _fleet_deployment(resolver: Resolver) -> str:
+    variables = resolver.variables.all
+    return str(variables.get("inventory_hostname")) if _IN_A_FLEET in variables else ""
+
+
+def _artifact_name(resolver: Resolver, role: str, options: Mapping[str, Any]) -> str:
+    deployment = _fleet_deployment(resolver)
+    subject = (deployment, resolver.find("redis_ha_sentinels").value, *map(options.get, BOUND_ROLES[role]))
+    return f"{PLAN_PREFIX}{'fleet_' * bool(deployment)}{role}_{_digest(subject)}"
+
+
+def _launch(resolver: Resolver, role: str) -> str:
+    """The digest of what selects a job's subject at its launch. Unlike the artifact's name, it survives a change of the inventory."""
+    variables = resolver.variables
+    subject = ("redis_ha_sentinels", "redis_ha_master_name", *(f"{role}_{option}" for option in BOUND_ROLES[role]))
+    names = [name for variable in subject for name in resolver.names(variable)]
+    given = {
+        name: variables.raw(name) for name in names if name in variables.extra or variables.is_set_by_the_play(name)
+    }
+    playbook = resolver.playbook or variables.all.get("awx_job_template_id")
+    scope = map(variables.all.get, ("awx_inventory_id", "ansible_limit"))
+    return f"sha256:{_digest((_fleet_deployment(resolver), playbook, *scope, given))}"
+
+
+def _approved_name(resolver: Resolver, name: str, launch: str) -> str:
+    """The name of the artifact that binds this run; ``name`` if there is none.
+
+    Raises:
+        OptionError: A fleet has plans, but none for this deployment.
+    """
     variables = resolver.variables
     if name in variables.extra:
-        return _read(name, variables.value(name))
-    if deployment and any(other.startswith(prefix) and variables.value(other) for other in variables.extra):
+        return name
+    prefix = name[: name.rindex("_") + 1]
+    plans = {other: variables.value(other) for other in sorted(variables.extra) if other.startswith(prefix)}
+    if (deployment := _fleet_deployment(resolver)) and any(plans.values()):
         raise OptionError(f"{deployment} is not in the approved plan: {_LAUNCH_AGAIN}")
-    return None
+    launched_alike = (
+        other for other, plan in plans.items() if isinstance(plan, Mapping) and plan.get("launch") == launch
+    )
+    return next(launched_alike, name)
 
 
-def _read(name: str, artifact: Any) -> Plan | None:
+def _uses_exported_master(resolver: Resolver, options: Mapping[str, Any]) -> bool:
+    """Whether ``expected_master`` is the artifact of an earlier pre-check or dry run."""
+    precheck = resolver.variables.value("redis_ha_precheck")
+    return isinstance(precheck, Mapping) and precheck.get("master") == options["expected_master"]
+
+
+def _read(name: str, artifact: Any) -> ApprovedPlan | None:
     """Read an artifact; ``None`` if a run has used it up.
 
     From ansible-core 2.19 on, AWX's variables arrive as if they had no quotes: an empty text is null, a time is a datetime, and a name may be a number.
@@ -93,10 +162,14 @@ def _read(name: str, artifact: Any) -> Plan | None:
     if not artifact:
         return None
     try:
+        require_format(artifact, PLAN_FORMAT)
         moves = tuple(PlannedMove(*(str(move[key]) for key in PlannedMove._fields)) for move in artifact["moves"])
         not_after = in_utc(time_s(artifact["not_after"]) or 0.0) if artifact["not_after"] else ""
-        return Plan(str(artifact["request"]), not_after, moves)
-    except (KeyError, TypeError):
+        changes = list(map(str, artifact["changes"])) if "format" in artifact else None
+        return ApprovedPlan(str(artifact["request"]), not_after, moves, changes)
+    except FormatError as error:
+        raise OptionError(f"the approved plan {error}") from None
+    except (AttributeError, KeyError, TypeError):
         raise OptionError(f"{name} is not the plan of a dry run: leave it out") from None
 
 
@@ -108,15 +181,26 @@ def _digest(values: Iterable[object]) -> str:
     return hashlib.sha256(json.dumps(list(values), default=str).encode()).hexdigest()[:16]
 
 
-def artifacts(guard: Mapping[str, Any], moves: Iterable[PlannedMove], has_failed: bool) -> dict[str, Any]:
+def artifacts(
+    guard: Mapping[str, Any], moves: Iterable[PlannedMove], has_failed: bool, changes: Iterable[str] = ()
+) -> dict[str, Any]:
     """What a role exports at its end. ``guard`` is the result of its first task.
 
-    A dry run exports its plan. The run that was bound to it exports an empty one, so that a later node, such as a failback, is free.
+    A dry run exports its plan. The run that was bound to it exports an empty one, and clears the ``expected_master``
+    that an earlier job has exported, so that a later node, such as a failback, is free.
     """
-    approval = guard.get("approval", {})
-    if "masters" in approval and not has_failed:
-        return {approval["artifact"]: {}}
-    if not approval or not guard["check_mode"] or has_failed:
+    approval = guard.get("approval")
+    if not approval or has_failed:
         return {}
-    plan = {"request": approval["request"], "not_after": guard["options"]["not_after"]}
-    return {approval["artifact"]: {**plan, "moves": [move._asdict() for move in moves]}}
+    if not approval["is_dry_run"]:
+        cleared: dict[str, Any] = {"expected_master": ""} if approval["uses_exported_master"] else {}
+        return {**cleared, approval["artifact"]: {}} if "masters" in approval else cleared
+    plan = {
+        "format": PLAN_FORMAT,
+        "launch": approval["launch"],
+        "request": approval["request"],
+        "not_after": guard["options"].get("not_after", ""),
+        "moves": [move._asdict() for move in moves],
+        "changes": list(changes),
+    }
+    return {approval["artifact"]: plan}

@@ -26,40 +26,27 @@ def flow(
     stop_on_failure: bool = False,
     cause: str = "",
     all_masters: Result | None = None,
-    approval: Result | None = None,
+    error: str = "",
 ) -> dict[str, Any]:
     """Whether to stop, why the role has failed, and the summary for the next job.
 
-    ``all_masters`` is a plan without ``master_names``, if these limit the drain. ``approval`` is from the result of the role's first task.
+    ``all_masters`` is a plan without ``master_names``, if these limit the drain. ``cause`` and ``error`` are of a task that has failed.
     """
     plan, moved, after = parse(Drain, plan_result), parse(Drain, move_result), parse(Drain, after_result)
     stay = unselected_masters(plan, parse(Drain, all_masters))
-    if not must_stop(plan, stop_on_failure) and (failure := not_approved(plan, approval or {})):
-        return {
-            "stop": True,
-            "failure": failure,
-            "summary": drain_summary(parse(Drain, {"error": "expected_master_mismatch"}), stay),
-        }
     if cause and not moved and not must_stop(plan, stop_on_failure):
-        # Between the plan and the move, only the question to a person can fail.
-        return {"stop": False, "failure": cause, "summary": drain_summary(parse(Drain, {"error": NOT_CONFIRMED}), stay)}
+        # Between the plan and the move, only the approval can fail.
+        return {
+            "stop": False,
+            "failure": cause,
+            "summary": drain_summary(parse(Drain, {"error": error or NOT_CONFIRMED}), stay),
+        }
     return {
         "stop": must_stop(plan, stop_on_failure),
         "failure": drain_failure(plan, moved, after) or cause,
         "summary": drain_summary(moved or plan, stay),
         "postscript": f"These masters were not selected, and stay on the hosts: {', '.join(stay)}." if stay else "",
     }
-
-
-def not_approved(plan: Drain, approval: Result) -> str:
-    """Why this is not the plan of an earlier dry run in the same workflow; empty if it is, or if there was none."""
-    planned = {move.name: move.old_master for move in plan.masters if move.outcome == "planned"}
-    approved = approval.get("masters", planned)
-    others = sorted(name for name in {*planned, *approved} if planned.get(name) != approved.get(name))
-    return (
-        f"These masters have moved since the approved plan was made, or cannot go where it says: {', '.join(others)}. Nothing was changed. "
-        "Launch the workflow again, and approve its new plan."
-    ) * bool(others)
 
 
 def unselected_masters(plan: Drain, all_masters: Drain) -> list[str]:

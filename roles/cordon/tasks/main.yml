@@ -23,11 +23,9 @@
         cordon_result: {}
         __cordon_failure: {}
 
-    - name: Show the plan, and ask for confirmation
-      ansible.builtin.include_tasks: confirm.yml
-      when:
-        - __cordon_options.confirm
-        - not __cordon_guard.check_mode
+    - name: Show the plan, and get it approved
+      ansible.builtin.include_tasks: approve.yml
+      when: __cordon_guard.approval.is_needed
 
     - name: Fail if the deadline has passed
       ansible.builtin.import_role:

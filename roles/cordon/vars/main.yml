@@ -10,6 +10,7 @@ __cordon_servers: "{{ cordon_result.nodes | default([]) | selectattr('changed') 
 # The option "window" of the action close_window.
 __cordon_window:
   role: cordon
+  plan: "{{ cordon_result }}"
   title: Cordon
   guard: "{{ __cordon_guard }}"
   run_once: "{{ cordon_run_once }}"

@@ -27,16 +27,8 @@
         __drain_others: {}
         __drain_failure: {}
 
-    - name: Plan the moves
-      ansible.builtin.import_tasks: module.yml
-      vars:
-        __drain_plan_only: true
-
-    - name: Save the plan
-      redis_ha.sentinel.keep:
-        value: "{{ __drain_module }}"
-      register: drain_plan
-      changed_when: false
+    - name: Make the plan
+      ansible.builtin.import_tasks: plan.yml
 
     - name: Show the plan
       redis_ha.sentinel.say:
@@ -51,14 +43,15 @@
       ansible.builtin.include_tasks: others.yml
       when: __drain_options.master_names | length > 0
 
-    - name: Ask for confirmation
+    - name: Get the plan approved
       ansible.builtin.include_role:
         name: redis_ha.sentinel.window
-        tasks_from: confirm
-      when:
-        - __drain_options.confirm
-        - not __drain_guard.check_mode
-        - drain_plan.counts.planned | default(0) > 0
+        tasks_from: approve
+      vars:
+        __window: "{{ __drain_run }}"
+        __window_has_work: "{{ drain_plan.counts.planned | default(0) > 0 }}"
+        __window_plans_again: true
+      when: __drain_guard.approval.is_needed
 
     - name: Move the masters, and verify the result
       ansible.builtin.include_tasks: move.yml

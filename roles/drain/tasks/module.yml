@@ -8,7 +8,7 @@
     hosts: "{{ __drain_options.hosts }}"
     avoid: "{{ __drain_options.avoid }}"
     master_names: "{{ [] if __drain_all | default(false) else __drain_options.master_names }}"
-    targets: "{{ __drain_options.targets }}"
+    targets: "{{ __drain_options.targets | combine(__window_confirmed.targets | default({})) }}"
     max_parallel: "{{ __drain_options.max_parallel }}"
     stop_on_failure: "{{ __drain_options.stop_on_failure }}"
   # This replaces what the task would inherit.

@@ -7,11 +7,12 @@ __drain_options: "{{ __drain_guard.options }}"
 # The filter decides what follows from the results of the module.
 __drain_flow: >-
   {{ drain_plan | redis_ha.sentinel.decide('drain', drain_result, __drain_after, __drain_options.stop_on_failure, __drain_failure.msg | default(''),
-                                                 __drain_others, __drain_guard.approval) }}
+                                                 __drain_others, __drain_failure.error | default('')) }}
 
 # The option "window" of the actions record_moves and close_window.
 __drain_run:
   role: drain
+  plan: "{{ drain_plan }}"
   title: Drain
   guard: "{{ __drain_guard }}"
   run_once: "{{ drain_run_once }}"

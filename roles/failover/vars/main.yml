@@ -12,8 +12,9 @@ __failover_runs_a_last_hook: "{{ not __failover_guard.check_mode and __failover_
 __failover_last_hook: "{{ 'failure_tasks' if __window_end.result.failure else 'after_tasks' }}"
 __failover_keeps_history: "{{ not __failover_guard.check_mode and __failover_options.history_file | length > 0 }}"
 
+__failover_confirmed: "{{ (failover_plan if __failover_options.confirm else {}) | redis_ha.sentinel.decide('pinned_moves') }}"
 # The replica that an approved plan names. If somebody has moved the master there, it is left out, so that the module refuses for expected_master.
-__failover_approved_target: "{{ __failover_guard.approval.target | default('') }}"
+__failover_approved_target: "{{ __failover_guard.approval.target | default(__failover_confirmed.targets.values() | join) }}"
 __failover_master_before: "{{ precheck_result.snapshot.master | default(__failover_snapshot_before.snapshot.master | default(none)) }}"
 __failover_is_there_already: "{{ __failover_master_before == __failover_approved_target != __failover_options.expected_master }}"
 
@@ -22,7 +23,7 @@ __failover_ask: "{{ __failover_ask_first }}"
 __failover_ask_first:
   target: "{{ __failover_options.target or ('' if __failover_is_there_already else __failover_approved_target) }}"
   avoid: "{{ __failover_options.avoid }}"
-  expected_master: "{{ __failover_options.expected_master }}"
+  expected_master: "{{ __failover_options.expected_master or __failover_confirmed.masters.values() | join }}"
 
 # A run of the module that only verifies the move, or cleans up after it, chooses no replica and has no deadline.
 __failover_follow_up: "{{ __failover_guard.move | combine({'prefer': [], 'not_after': ''}) }}"

@@ -23,11 +23,9 @@
         forget_result: {}
         __forget_failure: {}
 
-    - name: Show the plan, and ask for confirmation
-      ansible.builtin.include_tasks: confirm.yml
-      when:
-        - __forget_options.confirm
-        - not __forget_guard.check_mode
+    - name: Show the plan, and get it approved
+      ansible.builtin.include_tasks: approve.yml
+      when: __forget_guard.approval.is_needed
 
     - name: Fail if the deadline has passed
       ansible.builtin.import_role:

@@ -10,6 +10,7 @@ __forget_servers: "{{ forget_result.forgotten | default([]) | map(attribute='add
 # The option "window" of the action close_window.
 __forget_window:
   role: forget
+  plan: "{{ forget_result }}"
   title: Forget servers
   guard: "{{ __forget_guard }}"
   run_once: "{{ forget_run_once }}"

@@ -23,29 +23,22 @@
     group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
   run_once: "{{ move_back_run_once | redis_ha.sentinel.switch }}"
   block:
-    - name: Query the Sentinels and the nodes
-      redis_ha.sentinel.topology_info:
-      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      become: false
-      register: __move_back_topology
-
-    - name: Fail if the plan is refused
-      ansible.builtin.fail:
-        msg: "{{ __move_back_way.refusal }}"
-      when: __move_back_way.refusal | length > 0
+    - name: Make the plan
+      ansible.builtin.import_tasks: plan.yml
 
     - name: Show the plan
       redis_ha.sentinel.say:
         lines: "{{ __move_back_way.lines }}"
 
-    - name: Ask for confirmation
+    - name: Get the plan approved
       ansible.builtin.include_role:
         name: redis_ha.sentinel.window
-        tasks_from: confirm
-      when:
-        - __move_back_options.confirm
-        - not __move_back_guard.check_mode
-        - __move_back_way.drains | length > 0
+        tasks_from: approve
+      vars:
+        __window: "{{ __move_back_run }}"
+        __window_has_work: "{{ __move_back_way.drains | length > 0 }}"
+        __window_plans_again: true
+      when: __move_back_guard.approval.is_needed
 
     - name: Record the planned moves
       redis_ha.sentinel.record_moves:

@@ -18,6 +18,7 @@ __move_back_way: "{{ __move_back_seen | redis_ha.sentinel.decide('move_back') }}
 # The option "window" of the actions record_moves and close_window.
 __move_back_run:
   role: move_back
+  plan: "{{ __move_back_way }}"
   title: Move back
   guard: "{{ __move_back_guard }}"
   run_once: "{{ move_back_run_once }}"

@@ -36,30 +36,22 @@
         msg: "{{ __replace_host_hook.missing.stop_sentinel_tasks }} Nothing was changed."
       when: __replace_host_hook.missing.stop_sentinel_tasks | length > 0
 
-    - name: Plan the replacement
-      redis_ha.sentinel.replace_host_info:
-        old_host: "{{ __replace_host_options.old }}"
-        new_host: "{{ __replace_host_options.new }}"
-        ports: "{{ __replace_host_options.ports }}"
-        accept_loss: "{{ __replace_host_options.accept_loss }}"
-        rewrite_config: "{{ __replace_host_options.rewrite_config }}"
-        not_after: "{{ __replace_host_options.not_after | default(omit, true) }}"
-      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      become: false
-      register: replace_host_plan
+    - name: Make the plan
+      ansible.builtin.import_tasks: plan.yml
 
     - name: Show the plan
       redis_ha.sentinel.say:
         lines: "{{ __replace_host_outcome.plan }}"
 
-    - name: Ask for confirmation
+    - name: Get the plan approved
       ansible.builtin.include_role:
         name: redis_ha.sentinel.window
-        tasks_from: confirm
-      when:
-        - __replace_host_options.confirm
-        - not __replace_host_guard.check_mode
-        - __replace_host_outcome.has_work
+        tasks_from: approve
+      vars:
+        __window: "{{ __replace_host_run }}"
+        __window_has_work: "{{ __replace_host_outcome.has_work }}"
+        __window_plans_again: true
+      when: __replace_host_guard.approval.is_needed
 
     - name: Replace the servers
       ansible.builtin.include_tasks: steps.yml

@@ -19,6 +19,7 @@ __replace_host_outcome: "{{ __replace_host_results | redis_ha.sentinel.decide('r
 # The option "window" of the actions record_moves and close_window.
 __replace_host_run:
   role: replace_host
+  plan: "{{ replace_host_plan }}"
   title: Replace a host
   guard: "{{ __replace_host_guard }}"
   run_once: "{{ replace_host_run_once }}"

@@ -46,13 +46,15 @@
         lines: "{{ rolling_plan.lines }}"
         failure: "{{ rolling_plan.refusal }}"
 
-    - name: Ask for confirmation
+    - name: Get the plan approved
       ansible.builtin.include_role:
         name: redis_ha.sentinel.window
-        tasks_from: confirm
-      when:
-        - __rolling_options.confirm
-        - not __rolling_guard.check_mode
+        tasks_from: approve
+      vars:
+        __window: "{{ __rolling_run }}"
+        __window_has_work: true
+        __window_plans_again: false
+      when: __rolling_guard.approval.is_needed
 
     - name: Record the start of the maintenance
       redis_ha.sentinel.record_moves:

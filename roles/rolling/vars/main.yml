@@ -63,5 +63,6 @@ __rolling_ended: "{{ __rolling_state | redis_ha.sentinel.decide('rolling_end', _
 # The option "window" of the actions record_moves and close_window.
 __rolling_run:
   role: rolling
+  plan: "{{ rolling_plan | default({}) }}"
   title: Rolling maintenance
   guard: "{{ __rolling_guard | combine({'options': __rolling_of_the_run}) }}"

@@ -6,7 +6,7 @@
 - name: Fail if the run is not interactive
   ansible.builtin.fail:
     msg: >-
-      confirm needs an interactive terminal, and there is none where AWX or ansible-runner runs the playbook. Nothing was changed.
+      confirm needs an interactive terminal, and there is none where AWX or ansible-runner runs the playbook. {{ __window_so_far }}
       Leave confirm out. In AWX, put an approval node before the job.
   # AWX and ansible-runner have a pseudo-terminal, too. So a terminal does not show that somebody can answer.
   when: awx_job_id is defined or tower_job_id is defined or lookup('ansible.builtin.env', 'AWX_ISOLATED_DATA_DIR') | length > 0
@@ -18,5 +18,5 @@
 
 - name: Fail if not confirmed
   ansible.builtin.fail:
-    msg: Not confirmed. Nothing was changed.
+    msg: Not confirmed. {{ __window_so_far }}
   when: __window_answer.user_input | default('') | trim | lower != 'yes'

@@ -12,3 +12,4 @@
     report_files: {}
     report_headline: ""
     __window_answer: {}
+    __window_confirmed: {}

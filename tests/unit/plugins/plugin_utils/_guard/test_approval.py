@@ -9,6 +9,7 @@ from datetime import UTC, datetime
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.approval import PlannedMove, artifacts
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import CHANGING
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.main import Asked, GuardError, admit
 from unit.plugins.plugin_utils._guard.test_main import Plain
 
@@ -76,7 +77,7 @@ def test_a_plan_binds_no_other_master_and_no_other_dry_run(other):
 def test_only_a_dry_run_that_succeeds_exports_a_plan():
     assert artifacts(guard(check_mode=True, **ASKED), [MOVE], has_failed=True) == {}
     assert artifacts(guard(**ASKED), [MOVE], has_failed=False) == {}
-    assert artifacts(guard("move_back", check_mode=True), [MOVE], has_failed=False) == {}
+    assert artifacts(guard("precheck", check_mode=True, master_name="m"), [MOVE], has_failed=False) == {}
 
 
 def test_a_request_that_has_changed_is_refused():
@@ -98,3 +99,73 @@ def test_a_fleet_refuses_a_deployment_that_the_plan_lacks():
     with pytest.raises(GuardError, match="mail is not in the approved plan"):
         guard(inventory=mail, **asked, **plan)
     assert guard(inventory=mail, **asked, **{name: {} for name in plan})["options"]["expected_master"] == ""
+
+
+STORED_MOVES = [{"name": "m", "master": "a:1", "target": "b:1"}]
+DEADLINE = "1970-01-01T00:26:40Z"
+OF_4227E575 = {
+    "redis_ha_plan_of_failover_88b0d48613eeb08e": {
+        "request": "sha256:8ddbd4e1f151cbdd",
+        "not_after": DEADLINE,
+        "moves": STORED_MOVES,
+    },
+    "redis_ha_plan_of_drain_5c6e3159487aa9b7": {
+        "request": "sha256:3e95513d40be3291",
+        "not_after": "",
+        "moves": STORED_MOVES,
+    },
+    "redis_ha_plan_of_rolling_5c6e3159487aa9b7": {
+        "request": "sha256:a17291318b46dbd9",
+        "not_after": DEADLINE,
+        "moves": [],
+    },
+}
+
+
+def test_the_plans_that_a_release_without_a_format_number_exported_still_bind():
+    failover = guard(began_s=9000.0, **ASKED, **OF_4227E575)
+    assert (failover["options"]["expected_master"], failover["approval"]["target"]) == ("a:1", "b:1")
+    assert failover["move"]["not_after"] == DEADLINE
+    drain = guard("drain", drain_hosts="a", **OF_4227E575)
+    assert (drain["options"]["targets"], drain["approval"]["masters"]) == ({"m": "b:1"}, {"m": "a:1"})
+    rolling = guard("rolling", began_s=9000.0, rolling_hosts="a", not_after="10m", **OF_4227E575)
+    assert (rolling["options"]["not_after"], rolling["approval"]["changes"]) == (DEADLINE, None)
+
+
+def test_a_plan_of_a_later_format_is_refused():
+    ((name, plan),) = planned(**ASKED).items()
+    with pytest.raises(GuardError, match="format 2"):
+        guard(**ASKED, **{name: {**plan, "format": plan["format"] + 1}})
+
+
+@pytest.mark.parametrize("role", sorted(set(CHANGING.values()) - {"fleet"}))
+def test_every_role_that_changes_something_is_bound(role):
+    site = {
+        "master_name": "m",
+        "drain_hosts": "a",
+        "cordon_hosts": "a",
+        "replace_host_old": "a",
+        "replace_host_new": "b",
+        "not_after": "10m",
+    }
+    plan = artifacts(guard(role, site, check_mode=True), [], False, ["forget a:1"])
+    run = guard(role, site, began_s=9000.0, **plan)
+    assert (run["approval"]["is_needed"], run["approval"]["changes"]) == (True, ["forget a:1"])
+    assert role == "recover" or run["options"]["not_after"] == DEADLINE
+    assert not guard(role, site)["approval"]["is_needed"]
+
+
+@pytest.mark.parametrize("variable", ["rolling_hosts", "redis_ha_sentinels"])
+def test_a_change_of_the_inventory_does_not_free_the_run(variable):
+    plan = planned("rolling", {variable: ["a"]})
+    run = guard("rolling", {variable: ["a", "b"]}, **plan)
+    assert run["approval"]["is_needed"]
+    assert artifacts(run, [], has_failed=False) == {name: {} for name in plan}
+    assert not guard("rolling", {variable: ["b"], "ansible_limit": "staging"}, **plan)["approval"]["is_needed"]
+
+
+def test_the_exported_master_is_cleared_by_the_move_that_it_guarded():
+    run = guard(**ASKED, expected_master="a:1", redis_ha_precheck={"master": "a:1"})
+    assert artifacts(run, [MOVE], has_failed=False) == {"expected_master": ""}
+    assert artifacts(run, [MOVE], has_failed=True) == {}
+    assert artifacts(guard(**ASKED, expected_master="a:1"), [MOVE], has_failed=False) == {}

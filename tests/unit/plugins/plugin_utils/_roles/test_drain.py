@@ -202,15 +202,6 @@ def test_each_move_has_its_line_as_soon_as_it_has_ended() -> None:
     assert formatter.step == "2 of 2"
 
 
-@pytest.mark.parametrize(
-    ("approved", "differs"),
-    [({"m": "a:1"}, ""), ({"m": "a:2"}, "m"), ({}, "m"), ({"m": "a:1", "stays": "a:3"}, "stays")],
-)
-def test_a_drain_stops_unless_its_plan_is_the_approved_one(approved, differs):
-    rows = [("m", "planned", "a:1"), ("stays", "unchanged", "b:1")]
-    plan = {"masters": [dict(zip(("name", "outcome", "old_master"), row, strict=True)) for row in rows]}
-    found = flow(plan, approval={"masters": approved})
-    assert (found["stop"], found["summary"]["error"]) == (
-        (True, "expected_master_mismatch") if differs else (False, None)
-    )
-    assert (f": {differs}. Nothing was changed." in found["failure"]) is bool(differs)
+def test_a_drain_that_is_not_approved_exports_the_error():
+    found = flow({"masters": []}, cause="Not the plan.", error="expected_master_mismatch")
+    assert (found["failure"], found["summary"]["error"]) == ("Not the plan.", "expected_master_mismatch")

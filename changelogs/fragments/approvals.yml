@@ -1,0 +1,7 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+bugfixes:
+  - roles - every plan binds its run, after ``confirm`` and after a dry run in an AWX workflow. A run that would do something else is refused.
+  - failover role - a successful move clears the artifact ``expected_master``, so that a failback node can follow it in a workflow.

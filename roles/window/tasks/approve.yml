@@ -1,0 +1,32 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+---
+# Holds a run to the plan that was approved, by an approval node of AWX or at the prompt of "confirm". The role has shown its plan, and passes:
+#   __window              its role, guard and plan
+#   __window_has_work     whether there is anything to confirm
+#   __window_plans_again  whether its tasks/plan.yml must run again after the prompt, because its module cannot be given the plan
+- name: Compare the plan with that of the earlier job
+  ansible.builtin.import_tasks: compare.yml
+
+- name: Let the operator approve the plan
+  when:
+    # Ansible tests this for each task. Once the plan is saved, the rest must run, whatever the second plan has.
+    - __window_confirmed | length > 0 or (__window.guard.options.confirm and __window_has_work)
+  block:
+    - name: Save the plan to confirm
+      ansible.builtin.set_fact:
+        __window_confirmed: "{{ __window_review }}"
+
+    - name: Ask for confirmation
+      ansible.builtin.import_tasks: confirm.yml
+
+    - name: Plan again
+      ansible.builtin.include_role:
+        name: redis_ha.sentinel.{{ __window.role }}
+        tasks_from: plan
+        rolespec_validate: false # The first task has checked the variables.
+      when: __window_plans_again
+
+    - name: Compare the plan with the confirmed one
+      ansible.builtin.import_tasks: compare.yml

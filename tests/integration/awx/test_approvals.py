@@ -1,0 +1,169 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What was approved is what runs, whether an approval node of AWX has waited or the prompt of `confirm`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from lab import Deployment, Process
+from lab.jobs import Workflow, launched
+from lab.modules import run_module
+from lab.playbooks import PlaybookRun, Workspace
+from lab.priorities import priority, shown_priorities
+from lab.prompt import at_the_prompt
+from lab.releases import HOSTS, inventory
+
+
+@pytest.fixture
+def deployment() -> Iterator[Deployment]:
+    with Deployment(host=HOSTS, down_after_ms=5000) as started:
+        started.ask_every_second()
+        yield started
+
+
+def plan_of(run: PlaybookRun) -> dict[str, Any]:
+    assert run.succeeded, run.stdout
+    plan: dict[str, Any]
+    (plan,) = (artifact for name, artifact in run.artifacts.items() if name.startswith("redis_ha_plan_of_"))
+    return plan
+
+
+def listed(sentinel: Process) -> dict[str, bool]:
+    """Whether the Sentinel sees each of its replicas down."""
+    with sentinel.client() as client:
+        return {row["name"]: row["is_sdown"] for row in client.sentinel_slaves("mymaster")}
+
+
+def let_die(deployment: Deployment, replica: Process) -> None:
+    replica.kill()
+    asked: dict[str, Any] = {"sentinels": deployment.sentinel_addresses, "dead_for": 1, "check_mode": True}
+    deployment.wait_for(
+        lambda: all(listed(sentinel)[replica.address] for sentinel in deployment.sentinels), 60, "s_down"
+    )
+    deployment.wait_for(
+        lambda: replica.address in str(run_module("forget", **asked)["forgotten"]), 60, "dead_for to pass"
+    )
+
+
+def test_a_server_that_dies_after_the_plan_is_not_forgotten(deployment: Deployment, workspace: Workspace) -> None:
+    first, second = deployment.replicas()
+    let_die(deployment, first)
+    job = launched("forget", sentinels=deployment.sentinel_addresses[0], forget_dead_for=1)
+    planned = workspace.run("forget.yml", job, check=True)
+    assert plan_of(planned)["changes"] == [f"forget {first.address}"]
+    let_die(deployment, second)
+    run = workspace.run("forget.yml", {**planned.artifacts, **job})
+    assert (run.status, run.artifacts["redis_ha_forget"]["error"]) == ("failed", "plan_changed")
+    assert set(listed(deployment.sentinels[0])) == {first.address, second.address}
+
+
+@pytest.mark.exhaustive
+def test_a_server_that_dies_during_the_prompt_is_not_forgotten(deployment: Deployment, workspace: Workspace) -> None:
+    """The role gets its variables as parameters, which must also reach its second plan."""
+    first, second = deployment.replicas()
+    let_die(deployment, first)
+    given = {"redis_ha_sentinels": deployment.sentinel_addresses, "forget_dead_for": 1, "forget_confirm": True}
+    play = {"hosts": "localhost", "gather_facts": False, "roles": [{"role": "redis_ha.sentinel.forget", **given}]}
+    (workspace.folder / "play.yml").write_text(json.dumps([play]))
+    with at_the_prompt(workspace, "play.yml", {}) as run:
+        let_die(deployment, second)
+    assert (run.status, f"forget {second.address}" in run.after) == (2, True), run.after
+    assert set(listed(deployment.sentinels[0])) == {first.address, second.address}
+
+
+@pytest.mark.exhaustive
+def test_the_deadline_of_a_cordon_counts_from_its_plan(deployment: Deployment, workspace: Workspace) -> None:
+    replica = deployment.replicas()[0]
+    job = launched("cordon", sentinels=deployment.sentinel_addresses[0], cordon_hosts=replica.host, not_after="1h")
+    planned = workspace.run("cordon.yml", job, check=True)
+    plan = plan_of(planned)
+    # The hour passes while the approval waits. The survey's answer is still 1h.
+    deadline, plan["not_after"] = plan["not_after"], "2026-01-31T02:00:00Z"
+    late = workspace.run("cordon.yml", {**planned.artifacts, **job})
+    assert (late.status, late.artifacts["redis_ha_cordon"]["error"], priority(replica)) == ("failed", "too_late", 100)
+    plan["not_after"] = deadline
+    assert plan_of(workspace.run("cordon.yml", {**planned.artifacts, **job})) == {}
+    assert priority(replica) > 100
+
+
+@pytest.mark.exhaustive
+def test_a_host_that_joins_the_group_after_the_plan_is_not_maintained(
+    deployment: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    (tmp_path / "tasks.yml").write_text(json.dumps([{"name": "Own task", "ansible.builtin.debug": {}}]))
+    workflow = Workflow(
+        "Sentinel rolling maintenance window",
+        workspace,
+        {},
+        sentinels=deployment.sentinel_addresses[0],
+        rolling_maintenance_tasks=str(tmp_path / "tasks.yml"),
+        rolling_state_file=str(tmp_path / "state.json"),
+        rolling_hosts="due",
+    )
+    first, second = deployment.replicas()
+    approved = f"{inventory(workspace)}[due]\n{first.host}\n"
+    assert f"maintain {first.host}" in plan_of(*workflow.run("plan", approved))["changes"]
+    (refused,) = workflow.run("maintenance", f"{approved}{second.host}\n")
+    assert f"maintain {second.host}" in refused.message
+    assert (refused.results("Own task"), (tmp_path / "state.json").exists()) == ([], False)
+    (run,) = workflow.run("maintenance", approved)
+    assert (plan_of(run), len(run.results("Own task"))) == ({}, 1)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("playbook", ["failover", "move_back"])
+def test_a_failback_node_may_follow_the_window(playbook: str, deployment: Deployment, workspace: Workspace) -> None:
+    master = deployment.master()
+    asked = {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster"}
+    workflow = Workflow("Sentinel maintenance window", workspace, {}, **asked)
+    assert plan_of(*workflow.run("precheck"))
+    assert not plan_of(*workflow.run("failover"))
+    assert deployment.master() is not master
+    deployment.wait_ready()
+    job = launched(playbook, **asked, target=master.address, move_back_targets=f"mymaster={master.address}")
+    run = workspace.run(f"{playbook}.yml", {**job, **workflow.artifacts, **asked})
+    assert run.succeeded, run.stdout
+    assert deployment.master() is master
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("playbook", ["failover", "drain"])
+def test_the_confirmed_replica_is_promoted(playbook: str, deployment: Deployment, workspace: Workspace) -> None:
+    def prefer(replica: Process, value: int) -> None:
+        replica.command("CONFIG", "SET", "replica-priority", value)
+        deployment.wait_for(lambda: shown_priorities(deployment, replica) == {value}, 30, "the priority")
+
+    confirmed, other = deployment.replicas()
+    prefer(confirmed, 50)
+    asked = {"drain_hosts": deployment.master().host} if playbook == "drain" else {"master_name": "mymaster"}
+    with at_the_prompt(
+        workspace, f"redis_ha.sentinel.{playbook}", {"sentinels": deployment.sentinel_addresses, **asked}
+    ) as run:
+        prefer(other, 10)
+    assert (run.status, deployment.master()) == (0, confirmed), run.after
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("playbook", ["failover", "drain", "move_back"])
+def test_a_master_that_moves_during_the_prompt_stays(
+    playbook: str, deployment: Deployment, workspace: Workspace
+) -> None:
+    confirmed, other = deployment.replicas()
+    connection: dict[str, Any] = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+    asked = {
+        "failover": {"prefer": confirmed.host},
+        "drain": {"drain_hosts": f"{deployment.master().host},{other.host}"},
+        "move_back": {"move_back_targets": f"mymaster={confirmed.address}"},
+    }[playbook]
+    with at_the_prompt(workspace, f"redis_ha.sentinel.{playbook}", {**connection, **asked}) as run:
+        assert run_module("failover", **connection, target=other.address)["outcome"] == "switched"
+        deployment.wait_ready()
+    assert (run.status, deployment.master()) == (2, other), run.after
+    assert ("expected_master" if playbook == "failover" else f"move mymaster from {other.address}") in run.after
