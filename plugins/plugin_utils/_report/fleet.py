@@ -42,7 +42,7 @@ class Deployment:
     def tone(self) -> str:
         if any(master.may_have_lost for master in self.masters):
             return BAD
-        return ATTENTION if not self.begun or self.failure or any(it.is_left for it in self.masters) else GOOD
+        return ATTENTION if not self.begun or self.failure or any(master.is_left for master in self.masters) else GOOD
 
 
 @dataclass(frozen=True)
@@ -62,19 +62,19 @@ def read(entries: Iterable[Any], expected: Sequence[str] = ()) -> list[Deploymen
         entries: The entries that the deployments exported. Anything else in the list is ignored.
         expected: The names of all deployments of the run. One without an entry has not begun.
     """
-    told = [it for it in entries if isinstance(it, Mapping) and it.get("deployment")]
-    found = {clean(it["deployment"], 120): _deployment(it) for it in told}
+    exported = [entry for entry in entries if isinstance(entry, Mapping) and entry.get("deployment")]
+    found = {clean(entry["deployment"], 120): _deployment(entry) for entry in exported}
     names = dict.fromkeys([*(clean(name, 120) for name in expected), *sorted(found)])
     return [found.get(name, Deployment(name, begun=False)) for name in names]
 
 
-def _deployment(told: Result) -> Deployment:
-    rows = [row for row in told.get("masters") or () if isinstance(row, Mapping)]
+def _deployment(entry: Result) -> Deployment:
+    rows = [row for row in entry.get("masters") or () if isinstance(row, Mapping)]
     return Deployment(
-        name=clean(told["deployment"], 120),
-        failure=clean(told.get("failure"), LONGEST_MESSAGE),
+        name=clean(entry["deployment"], 120),
+        failure=clean(entry.get("failure"), LONGEST_MESSAGE),
         masters=tuple(for_a_page(read_move(row)) for row in rows),
-        report=clean(told.get("report")),
+        report=clean(entry.get("report")),
     )
 
 
@@ -126,21 +126,21 @@ def _sentences(deployments: Sequence[Deployment], masters: Sequence[Move]) -> li
     waiting = [deployment.name for deployment in deployments if not deployment.begun]
     is_open_ended = any(deployment.failure and not deployment.masters for deployment in deployments)
     outcomes = ", ".join(f"{number} {outcome.replace('_', ' ')}" for outcome, number in _counted(masters))
-    told = [
+    sentences = [
         loss_warning(lost),
         f"{count(len(deployments), 'deployment')}, {count(len(masters), 'master')}{f': {outcomes}' if outcomes else ''}.",
         f"Failed: {', '.join(failed)}." if failed else "",
         f"Not begun: {', '.join(waiting)}." if waiting else "",
         *cost(masters, is_open_ended),
     ]
-    return [sentence for sentence in told if sentence]
+    return [sentence for sentence in sentences if sentence]
 
 
 def _counted(masters: Sequence[Move]) -> list[tuple[str, int]]:
     """The number of masters for each outcome. Outcomes that leave nothing to do come first."""
     counts = Counter(master.outcome for master in masters)
     order = {outcome: place for place, outcome in enumerate(NOTHING_LEFT)}
-    return sorted(counts.items(), key=lambda it: (order.get(it[0], len(order)), it[0]))
+    return sorted(counts.items(), key=lambda pair: (order.get(pair[0], len(order)), pair[0]))
 
 
 def lines(deployments: Sequence[Deployment]) -> list[str]:

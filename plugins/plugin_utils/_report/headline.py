@@ -57,7 +57,9 @@ def were_writes_discarded(run: ParsedRun, traced: Trace | None) -> bool:
     if not run.moved or run.lossless:
         return False
     both_ms = traced.two_masters_ms if traced is not None else 0.0
-    was_healthy = any(it.address == run.old_master and it.following and not it.excused for it in run.replicas)
+    was_healthy = any(
+        replica.address == run.old_master and replica.following and not replica.excused for replica in run.replicas
+    )
     return both_ms > 0 or (run.strategy == "plain" and was_healthy)
 
 

@@ -83,7 +83,7 @@ def fleet_report(
         "made_at": clean(made_at, 60),
         "about": [(label, value) for label, value in about if value],
         # All reports are in one folder. A link has only the name of the file, so it cannot lead anywhere else.
-        "links": {it.name: PurePath(it.report).name for it in deployments if it.report},
+        "links": {deployment.name: PurePath(deployment.report).name for deployment in deployments if deployment.report},
     }
     pages = fill("fleet", summary.headline, context, names)
     return {

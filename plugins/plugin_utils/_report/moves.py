@@ -79,9 +79,9 @@ def _left(failure: str, masters: Sequence[Move]) -> list[tuple[str, str]]:
     if not failure:
         return []
     # A rolling maintenance that was resumed may have a later row for the same master.
-    left = [master for master in {it.name: it for it in masters}.values() if master.is_left]
-    rows = [(f"{it.name}: {it.msg.removesuffix(it.remedy)}", it.remedy) for it in left]
-    return rows if any(it.msg and it.msg in failure for it in left) else [(failure, ""), *rows]
+    left = [master for master in {move.name: move for move in masters}.values() if master.is_left]
+    rows = [(f"{move.name}: {move.msg.removesuffix(move.remedy)}", move.remedy) for move in left]
+    return rows if any(move.msg and move.msg in failure for move in left) else [(failure, ""), *rows]
 
 
 def moves_report(

@@ -140,11 +140,13 @@ def _markdown() -> jinja2.Environment:
     return environment
 
 
-def what_happened(it: ParsedEntry) -> str:
+def what_happened(entry: ParsedEntry) -> str:
     """The kind of an entry as text for a person; for an entry of a Sentinel, the name of its event."""
-    if it.sentinel:
-        return it.kind
-    return f"step {it.step.replace('_', ' ')}" if it.kind == EntryKind.STEP_BEGINS else it.kind.replace("_", " ")
+    if entry.sentinel:
+        return entry.kind
+    return (
+        f"step {entry.step.replace('_', ' ')}" if entry.kind == EntryKind.STEP_BEGINS else entry.kind.replace("_", " ")
+    )
 
 
 def event_lines(timeline: tuple[ParsedEntry, ...]) -> Safe:
@@ -154,15 +156,15 @@ def event_lines(timeline: tuple[ParsedEntry, ...]) -> Safe:
             filter(
                 None,
                 (
-                    f"{it.at_ms:10.1f} ms",
-                    f"Sentinel {it.sentinel}" if it.sentinel else "this run",
-                    what_happened(it),
-                    "" if it.sentinel else it.subject,
-                    it.detail,
+                    f"{entry.at_ms:10.1f} ms",
+                    f"Sentinel {entry.sentinel}" if entry.sentinel else "this run",
+                    what_happened(entry),
+                    "" if entry.sentinel else entry.subject,
+                    entry.detail,
                 ),
             )
         )
-        for it in timeline
+        for entry in timeline
     ]
     return block("\n".join(lines), "text")
 

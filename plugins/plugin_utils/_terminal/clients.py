@@ -33,9 +33,9 @@ def client_table(clients: Iterable[Mapping[str, Any]], most_rows: int = MOST_ROW
         counts = groups.setdefault((*texts, _REACHED[reached] if isinstance(reached, bool) else ""), Counter())
         counts.update({key: row[key] for key in _COUNTS if isinstance(row.get(key), int)})
     ranked = sorted(groups.items(), key=lambda item: -item[1]["connections"])
-    rows = [(*key[:3], *(str(counts[it]) for it in _COUNTS), *key[3:]) for key, counts in ranked[:most_rows]]
+    rows = [(*key[:3], *(str(counts[column]) for column in _COUNTS), *key[3:]) for key, counts in ranked[:most_rows]]
     if rest := sum((counts for _key, counts in ranked[most_rows:]), Counter[str]()):
-        rows.append((f"{len(ranked) - most_rows} more", "", "", *(str(rest[it]) for it in _COUNTS), "", ""))
+        rows.append((f"{len(ranked) - most_rows} more", "", "", *(str(rest[column]) for column in _COUNTS), "", ""))
     width = len(HEADER) - (not any(row[-1] for row in rows))
     return [tuple(cell or NO_VALUE for cell in row[:width]) for row in (HEADER, *rows)] if rows else []
 

@@ -46,7 +46,7 @@ def with_results(record: Record, intents: Sequence[Move], rows: Sequence[Move], 
     """
     by_name = {row.name: row for row in rows if row.outcome != "unknown"}
     found, settled = [], []
-    for begun in (it for it in intents if it.name in by_name):
+    for begun in (move for move in intents if move.name in by_name):
         row = by_name[begun.name]
         made = completed(begun, row.old_master) if is_later else None
         found += [made] if made else []
@@ -82,6 +82,6 @@ def give_back(seen: Result) -> dict[str, Any]:
     moved = read_moves((seen.get("moved") or {}).get("results") or ())
     return {
         "finish": finishing_drains(gone),
-        "begun": replace(before, pending=(*(it for it in before.pending if it in gone), *intents)).as_result(),
+        "begun": replace(before, pending=(*(move for move in before.pending if move in gone), *intents)).as_result(),
         "ended": with_results(record, record.pending, moved, "", is_later=False).as_result(),
     }
