@@ -20,6 +20,7 @@ from ..plugin_utils._action.window import WindowAction
 from ..plugin_utils._common.text import inert, listed
 from ..plugin_utils._guard.approval import PlannedMove, artifacts
 from ..plugin_utils._guard.catalog import own_specs
+from ..plugin_utils._guard.delegates import failed_delegates
 from ..plugin_utils._guard.variables import evaluate
 from ..plugin_utils._records.health import Health
 from ..plugin_utils._records.move import BEGUN, Move, shared_notes
@@ -31,7 +32,7 @@ from ..plugin_utils._report.moves import moves_report
 from ..plugin_utils._roles import history, pending
 from ..plugin_utils._roles.changes import planned_changes
 from ..plugin_utils._roles.checks import precheck_artifacts
-from ..plugin_utils._roles.failback import origins, resume
+from ..plugin_utils._roles.commands import origins, resume
 from ..plugin_utils._roles.window import Verdict, concerned, history_of, judge, labelled, read_window, verdict_lines
 from ..plugin_utils._terminal.failover import failover_lines
 
@@ -82,11 +83,14 @@ class ActionModule(WindowAction):
     def _has_one_master(self) -> bool:
         return "result" in self.said
 
+    @property
+    def _master_before(self) -> str:
+        return str(((self.said.get("before") or {}).get("snapshot") or {}).get("master") or "")
+
     def _interrupted_runs(self, own: Sequence[Move]) -> Found:
         if not self.history:
             return []
-        master = ((self.said.get("before") or {}).get("snapshot") or {}).get("master") or ""
-        seen = [move if move.old_master else replace(move, old_master=master) for move in own]
+        seen = [move if move.old_master else replace(move, old_master=self._master_before) for move in own]
         views = (self.said.get("topology") or {}).get("masters") or {}
         seen += [Move(name, "unchanged", old_master=view.get("master") or "") for name, view in views.items()]
         others = [it for run, it in pending.load(self.history).items() if run != self.run_id]
@@ -216,9 +220,19 @@ class ActionModule(WindowAction):
             return [*self.said.get("checks", ()), *failover_lines(parse(Switchover, result), name, headline)]
         return verdict_lines(verdict, with_masters=not self.said.get("has_shown_masters"))
 
+    def _resume(self, verdict: Verdict, deadlines: Sequence[str]) -> str:
+        """The command that continues a rolling maintenance, or a run that has lost its delegate. A drill is never repeated."""
+        if self.said.get("can_resume"):
+            return self.command(lambda run: resume(run, deadlines))
+        if not (verdict.window.failure and failed_delegates()) or self.author.role == "drill":
+            return ""
+        is_guarded = any(self.options.get(name) for name in ("target", "avoid", "expected_master"))
+        expected = self._master_before if self._has_one_master and not is_guarded else ""
+        return self.command(lambda run: resume(run, (), expected) if run.has_one_deployment else "")
+
     def _last_lines(self, verdict: Verdict, note: str, files: Mapping[str, str]) -> list[str]:
         deadlines = ("not_after", f"{self.author.role}_not_after") if self.said.get("is_late") else ()
-        again = self.command(lambda run: resume(run, deadlines)) if self.said.get("can_resume") else ""
+        again = self._resume(verdict, deadlines)
         withheld = self.invocation.withheld if verdict.failback or again else ()
         facts = [
             ("note", note),

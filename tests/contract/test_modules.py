@@ -22,6 +22,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.argspec
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.ranges import RANGES
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.redis_py import redis_py_to_install
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.command_line import COMMANDS
 
 from lab import Deployment
 from lab.modules import modules_that_run, run_module
@@ -261,7 +262,8 @@ def test_a_watch_writes_no_file_in_check_mode(
 
 def assert_as_documented(documented: dict[str, Any], result: dict[str, Any], where: str = "") -> None:
     """Check that every returned field is documented, and that every field documented as always returned is there."""
-    extra = set(result) - set(documented) - (COMMON if not where else set())
+    # The action plugin takes the commands out of the result.
+    extra = set(result) - set(documented) - (COMMON | {COMMANDS} if not where else set())
     assert not extra, f"{where}: not documented: {sorted(extra)}"
     for key, rules in documented.items():
         if rules.get("returned") == "always" and not where:

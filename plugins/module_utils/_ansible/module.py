@@ -22,6 +22,7 @@ from .._client.pool import ConnectionPool
 from .._client.redis_py import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, redis_py_to_install, redis_py_version
 from .._input.inventory_names import INVENTORY_VARIABLE, InventoryNames
 from .._input.secrets import MASK, has_credentials
+from .._model.command_line import with_commands
 from .._model.errors import FailoverError, ServerError
 from .._model.notes import warnings_of
 from .answers import BRIEF, Answer
@@ -123,7 +124,7 @@ def run_module(
             "error": "sentinel_" + getattr(error, "code", "not_permitted"),
             "remedy": "Check this server and the connection options.",
         }
-    result = mask_of(module.params)(answer.of(result, module.params))
+    result = mask_of(module.params)(with_commands(answer.of(result, module.params)))
     for warning in warnings_of(result):
         module.warn(warning)
     if result.get("failed"):

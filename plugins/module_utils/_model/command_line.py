@@ -43,15 +43,16 @@ class Shell:
 class Command(Shell):
     """A call of a module of this collection. Empty options are left out, and of a secret only the name is kept."""
 
-    def __init__(self, module: str, options: Mapping[str, object]) -> None:
-        self.module = module
+    def __init__(self, module: str, options: Mapping[str, object], is_failback: bool = False) -> None:
+        self.module, self.is_failback = module, is_failback
         self.secrets = [name for name in options if name in SECRET_OPTIONS]
         given = {name: _flat(value) for name, value in options.items() if value is not None}
         self.options = {name: value for name, value in given.items() if value and name not in SECRET_OPTIONS}
         super().__init__(module_command(module, self.options))
 
     def __str__(self) -> str:
-        return with_reminder(self.line, self.secrets)
+        # The result has a key for the failback alone, which programs run as it is.
+        return self.line if self.is_failback else with_reminder(self.line, self.secrets)
 
 
 class Remedy(str):
@@ -63,13 +64,6 @@ class Remedy(str):
         remedy = super().__new__(cls, " ".join(str(step) for step in steps if step))
         remedy.commands = list(_commands_in(steps))
         return remedy
-
-
-def bare(command: Command) -> Remedy:
-    """A command without the reminder of its secrets, for a key of a result that holds nothing else."""
-    remedy = Remedy(command.line)
-    remedy.commands = [command]
-    return remedy
 
 
 def with_reminder(line: str, missing: Iterable[str]) -> str:
@@ -152,7 +146,8 @@ def _yaml(value: object) -> str:
     return ("!unsafe " if _is_unsafe(value) else "") + json.dumps(value, ensure_ascii=False, default=str)
 
 
-def split_at_commands(text: str) -> list[tuple[str, bool]]:
-    """The parts of a text, and for each whether :func:`module_command` has built it."""
-    parts = re.split(r" ?(ansible localhost -m \S+ -a (?:'[^']*'|\"'\")+) ?", text)
-    return [(part, bool(number % 2)) for number, part in enumerate(parts) if part]
+def steps_of(remedy: str, commands: Sequence[str]) -> list[tuple[str, bool]]:
+    """The parts of a remedy, and for each whether it is one of ``commands``."""
+    longest_first = "|".join(map(re.escape, sorted(commands, key=len, reverse=True)))
+    parts = re.split(f" ?({longest_first}) ?", remedy) if commands else [remedy]
+    return [(part, part in commands) for part in parts if part]

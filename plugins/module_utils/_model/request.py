@@ -12,8 +12,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from .address import Address
-from .command_line import Command, Remedy, bare
-from .move_options import AUTO, FAILBACK_OPTIONS, LATE, REQUEST_FIELDS
+from .command_line import Command, Remedy
+from .move_options import AUTO, FAILBACK_OPTIONS, LATE, MOVE_OPTIONS, REQUEST_FIELDS
+from .strategy import Strategy
 
 
 @dataclass(frozen=True)
@@ -79,16 +80,20 @@ def understood(request: Request) -> str:
 def failback(request: Request, old_master: Address, new_master: Address, connection: Mapping[str, object]) -> str:
     """The command that moves the master back. ``connection`` has the Sentinels and the other options that reach them."""
     move = {"master_name": request.master_name, "target": old_master, "expected_master": new_master}
-    return bare(
-        Command("failover", {"sentinels": connection["sentinels"], **move, **inherited_options(request), **connection})
-    )
+    inherited = inherited_options({name: getattr(request, field) for name, field in REQUEST_FIELDS.items()})
+    options = {"sentinels": connection["sentinels"], **move, **inherited, **connection}
+    return Remedy(Command("failover", options, is_failback=True))
 
 
-def inherited_options(request: Request) -> dict[str, object]:
-    """The options that a further move of the same master takes over, unless they have their defaults. None accepts a loss."""
-    usual = Request(request.master_name)
-    values = {name: getattr(request, REQUEST_FIELDS[name]) for name in FAILBACK_OPTIONS}
-    return {name: value for name, value in values.items() if value != getattr(usual, REQUEST_FIELDS[name])}
+def inherited_options(options: Mapping[str, object]) -> dict[str, object]:
+    """Those options of a move that its failback takes over. Defaults are left out, and so is whatever accepts a loss."""
+    names = (*FAILBACK_OPTIONS, *(() if options.get("strategy") == Strategy.PLAIN else ("strategy",)))
+    # Where the default is empty, a role writes 0 and a request an empty tuple.
+    return {
+        name: value
+        for name, value in options.items()
+        if name in names and (value or None) != (MOVE_OPTIONS[name].default or None)
+    }
 
 
 def command(module: str, sentinels: Sequence[Address], master_name: str, **options: object) -> Remedy:

@@ -18,13 +18,19 @@ from typing import Any, Callable
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
+from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._input.secrets import printable
+from ...module_utils._model.command_line import COMMANDS
+from .._common.display import show
 from .._guard.catalog import COLLECTION
 from .._guard.delegates import CONTROLLER, in_order, note_failure, setting
 from .._guard.inventory import Inventory
 from .._guard.resolver import resolver_of
 from .._guard.variables import Variables
+from .._roles.commands import rewrite
+from .._terminal.checks import remedy_lines
 from .connection_hints import Place, hints, with_hints
+from .invocation import InvocationReader, written
 from .transport import connect, detect_dead_peer
 
 PROBE = "redis_ha.sentinel.locate_hosts"
@@ -53,18 +59,44 @@ Run = Callable[[], "dict[str, Any]"]
 class DelegatingAction(ActionBase):
     """Chooses where a module runs. A task that the user has written runs where the user says."""
 
+    _connection: Any
     _is_placed = False
 
     def on_delegate(self, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Call ``run``, which runs a module, and return the result. In a role, a delegate that cannot serve is replaced."""
-        if self._is_placed or "hostvars" not in task_vars:
+        if "hostvars" not in task_vars:
             return run()
+        if self._is_placed:
+            return self._with_commands_for_this_run(run(), task_vars)
         self._is_placed = True
         try:
             result = self._on_first_that_serves(run, task_vars) if self._is_own_task() else run()
         finally:
             self._is_placed = False
-        return self._explained(result, task_vars)
+        result = self._explained(self._with_commands_for_this_run(result, task_vars), task_vars)
+        self._show_remedy(result)
+        return result
+
+    def _with_commands_for_this_run(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        if not (commands := result.pop(COMMANDS, None)):
+            return result
+        connection = {name: value for name, value in self._task.args.items() if name in OPTIONS}
+        reader = InvocationReader(self._loader, self._templar, task_vars, connection)
+        host = str(self._task.delegate_to or task_vars.get("inventory_hostname"))
+
+        def write() -> dict[str, Any]:
+            if failback := next((command for command in commands if command.get("is_failback")), None):
+                reader.note_sentinels(failback["options"]["sentinels"])
+            becomes = bool(getattr(self._connection, "become", None))
+            run = reader.of_role(_role(task_vars), {}) if self._is_own_task() else reader.of_module(host, becomes)
+            return rewrite(result, commands, run, "" if self._connection.transport == "local" else host)
+
+        return written(write, result, self._display)
+
+    def _show_remedy(self, result: Mapping[str, Any]) -> None:
+        """Ansible prints a failure as JSON, from which no command can be copied. Checks and masters are shown with their own remedies."""
+        if result.get("remedy_commands") and not result.keys() & {"checks", "masters"} and not self._task.no_log:
+            show(self._display, "\n".join(remedy_lines(result)))
 
     def warn_without_spare(self, task_vars: dict[str, Any]) -> None:
         """Warn if several delegates are named, and only the one in use can run a module."""

@@ -26,15 +26,13 @@ from ...module_utils._input.times import in_utc
 from .._common.display import quiet
 from .._common.files import replace_file
 from .._common.results import Result
-from .._common.text import listed
-from .._guard import catalog
 from .._guard.resolver import resolver_of
 from .._guard.variables import Variables, evaluate
 from .._records.move import Move, read_move
 from .._roles import history_file
-from .._roles.failback import Invocation, failback
+from .._roles.commands import Invocation, failback
 from .._roles.history import Author, record
-from .invocation import names_of, needed_options, read_invocation, secrets_of_the_host
+from .invocation import InvocationReader, failback_options, written
 from .terminal import Terminal
 
 
@@ -120,34 +118,18 @@ class WindowAction(ActionBase):
     def invocation(self) -> Invocation:
         """How this run was started."""
         hooks = {name: path for name, path in self.said.get("task_files", {}).items() if path}
-        connection = self.connection_options
-        needed = needed_options(self.author.role, {**self.options, **hooks}, connection, self.value_of)
-        playbook = self.value_of("redis_ha_playbook")
-        short = catalog.short_names(playbook).values() if playbook in catalog.PLAYBOOKS else ()
-        own = {*catalog.role_variables(), *short} - set(listed(self.value_of("redis_ha_other_variables")))
-        run = read_invocation(self._loader, needed, connection, own)
-        host, hostvars = str(self.variables.get("inventory_hostname")), self.variables.get("hostvars") or {}
-        if host == "localhost" or host not in hostvars or not run.playbooks:
-            return run
-        only_there = set(hostvars[host]) - run.in_files - {*run.inline, *run.withheld} - set(hostvars["localhost"])
-        return replace(run, needed={**needed, **secrets_of_the_host(host, only_there)})
+        reader = InvocationReader(self._loader, self._templar, self.variables, self.connection_options)
+        return reader.of_role(self.author.role, failback_options(self.author.role, {**self.options, **hooks}))
 
     def failback(self, moves: Sequence[Move], has_one_master: bool) -> str:
         """The command that moves these masters back; empty if there is none."""
         if not any(move.moved for move in moves):
             return ""
-        return self.command(lambda run: failback(moves, run, names_of, has_one_master))
+        return self.command(lambda run: failback(moves, run, has_one_master))
 
     def command(self, build: Callable[[Invocation], str]) -> str:
-        """A command for the operator; empty, with a warning, if it cannot be built. The master has moved, so report and history must follow."""
-        try:
-            return build(self.invocation)
-        except Exception as error:  # noqa: BLE001
-            # The message may quote a variable.
-            self._display.warning(
-                f"No command to fail back or resume could be made of this run's variables ({type(error).__name__})."
-            )
-            return ""
+        """A command for the operator; empty, with a warning, if it cannot be built."""
+        return written(lambda: build(self.invocation), "", self._display)
 
     def add_to_history(self, entries: Iterable[tuple[Move, Author, Mapping[str, str]]]) -> str:
         """Add moves to the history, each with its author and its report. Return why that has failed, or an empty text."""

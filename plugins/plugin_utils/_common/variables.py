@@ -46,3 +46,6 @@ ARTIFACTS = frozenset(
 
 DEPLOYMENT_ARTIFACT_PREFIX = "redis_ha_fleet_of_"
 """The prefix of the variable in which one deployment of a fleet exports its result."""
+
+REQUIRED_VARIABLES = "redis_ha_required_variables"
+"""The variable in which a printed command names the extra variables that it has left out, and that its run needs."""

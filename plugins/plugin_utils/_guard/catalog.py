@@ -23,6 +23,7 @@ from ...module_utils._ansible.argspec import DRAIN, FAILOVER, HEALTH, MARKER, SE
 from ...module_utils._ansible.connection_options import CONNECTION, OPTIONS
 from ...module_utils._model.move_options import MOVE_OPTIONS
 from .._common.host_match import ADDRESS
+from .._common.variables import REQUIRED_VARIABLES
 
 COLLECTION = Path(__file__).resolve().parents[3]
 
@@ -132,6 +133,7 @@ SHARED = frozenset(
         *OF_THE_FLEET_PLAY,
         "redis_ha_playbook",
         ADDRESS,
+        REQUIRED_VARIABLES,
     }
 )
 """Variables that are valid although no role has them as an option of its own."""
@@ -257,5 +259,5 @@ def followed(playbook: str, fleet_role: str = "") -> frozenset[str] | None:
         names -= OF_THE_REPORT_ON_ONE
     names |= {f"redis_ha_{name}" for name in OF_EVERY_ROLE if f"{acting}_{name}" in names}
     names |= {"redis_ha_master_name"} if acting == "drain" else set()
-    names |= {"redis_ha_playbook", ADDRESS, *(OF_THE_FLEET_PLAY if playbook == "fleet" else ())}
+    names |= {"redis_ha_playbook", ADDRESS, REQUIRED_VARIABLES, *(OF_THE_FLEET_PLAY if playbook == "fleet" else ())}
     return frozenset(names | {short for name, short in short_names(playbook).items() if name in names})

@@ -64,7 +64,7 @@ def in_order(resolver: Resolver, role: str, addresses: Callable[[str], Sequence[
     if len(hosts) == 1:
         return hosts
     maintained, inventory = _maintained(resolver), resolver.variables.all["groups"]["all"]
-    failed = {host: position for position, host in enumerate(_failures(), 1)}
+    failed = {host: position for position, host in enumerate(failed_delegates(), 1)}
 
     def rank(host: str) -> tuple[int, bool]:
         return failed.get(host, 0), bool(maintained & {host, *(addresses(host) if host in inventory else ())})
@@ -88,7 +88,8 @@ def _failures_file() -> Path:
     return Path(constants.DEFAULT_LOCAL_TMP) / "redis_ha_failed_delegates"
 
 
-def _failures() -> list[str]:
+def failed_delegates() -> list[str]:
+    """The hosts that could not run a module in this run, in the order of time."""
     return _failures_file().read_text(encoding="utf-8").splitlines() if _failures_file().exists() else []
 
 

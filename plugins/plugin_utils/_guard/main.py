@@ -15,6 +15,7 @@ from ...module_utils._ansible.read_move import WAIVABLE
 from ...module_utils._input.lists import trimmed
 from ...module_utils._input.secrets import shown
 from .._common.text import listed
+from .._common.variables import REQUIRED_VARIABLES
 from . import catalog
 from .approval import BOUND_ROLES, bind
 from .delegates import CONTROLLER, ON_THE_CONTROLLER, candidates
@@ -65,6 +66,7 @@ def admit(variables: Source, asked: Asked) -> Admitted:
         GuardError: A word of the operator cannot be followed.
     """
     try:
+        _require_withheld(variables)
         return _admit(variables, asked)
     except OptionError as error:
         raise GuardError("option_invalid", f"No server was contacted: {error}.") from None
@@ -156,6 +158,16 @@ def _idle_prefixes(role: str, playbook: str) -> tuple[str, ...]:
     running = {role, *(catalog.PLAYBOOKS[playbook].roles if playbook else ())} - {""}
     running |= {inner for outer in running for inner in catalog.ROLES[outer].runs}
     return tuple(f"{name}_" for name in catalog.ROLES if name not in running) if role or playbook else ()
+
+
+def _require_withheld(variables: Source) -> None:
+    """Refuse a pasted command until it has the extra variables that were left out of it."""
+    given = variables.extra | variables.blank
+    if missing := [name for name in listed(variables.value(REQUIRED_VARIABLES)) if name not in given]:
+        raise OptionError(
+            "the run that printed this command had extra variables that your tasks may need: "
+            f"add {' '.join(f'-e {name}=...' for name in missing)}, or take the names out of {REQUIRED_VARIABLES}"
+        )
 
 
 def _refuse_names(unknown: tuple[str, ...], ignored: tuple[str, ...] = ()) -> None:

@@ -54,6 +54,7 @@ class Move:
     notes: tuple[str, ...] = ()
     clients: tuple[Result, ...] = field(default=(), compare=False)
     repaired: tuple[str, ...] = field(default=(), compare=False)
+    remedy_commands: tuple[str, ...] = field(default=(), compare=False)
     interrupted: bool = False
     id: str = ""
 

@@ -12,7 +12,7 @@ import textwrap
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ...module_utils._model.command_line import split_at_commands
+from ...module_utils._model.command_line import steps_of
 from .table import table
 
 WIDTH = 110
@@ -50,14 +50,14 @@ def _findings(labelled: Iterable[tuple[str, Mapping[str, Any]]]) -> list[str]:
     for label, check in labelled:
         lines += _check(label, check)
         if remedy := check["remedy"]:
-            lines += _remedy("as above." if remedy == last else remedy)
+            lines += remedy_lines({"remedy": "as above."} if remedy == last else check)
             last = remedy
     return lines
 
 
-def _remedy(text: str) -> list[str]:
-    """A command gets a line of its own, however long, so that it can be pasted."""
-    parts = split_at_commands(f"What to do: {text}")
+def remedy_lines(finding: Mapping[str, Any]) -> list[str]:
+    """The remedy of a check or a result. A command gets a line of its own, however long, so that it can be pasted."""
+    parts = steps_of(f"What to do: {finding['remedy']}", finding.get("remedy_commands", ()))
     return [line for part, is_command in parts for line in ([" " * 11 + part] if is_command else _wrapped("", part))]
 
 

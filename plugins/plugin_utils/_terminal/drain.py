@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ...module_utils._model.command_line import split_at_commands
+from ...module_utils._model.command_line import steps_of
 from .._common.host_match import host_part
 from .._common.results import Result
 from .._records.move import Move
@@ -51,7 +51,7 @@ def master_lines(master: Move, action: str = "") -> list[str]:
     if master.outcome == "switched":
         return [f"{way}  {_write_stop_and_loss(master)}"]
     lines = [f"{master.name}  {master.outcome.upper()}  {master.msg.removesuffix(master.remedy).strip()}"]
-    parts = split_at_commands(f"What to do: {master.remedy}") if master.remedy else []
+    parts = steps_of(f"What to do: {master.remedy}", master.remedy_commands) if master.remedy else []
     return lines + [f"{'    ' if is_command else '  '}{part}" for part, is_command in parts]
 
 

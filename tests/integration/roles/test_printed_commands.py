@@ -10,9 +10,14 @@ import re
 
 import pytest
 
+from lab import Deployment, broken
+from lab.modules import run_module
 from lab.playbooks import Workspace
 
 pytestmark = pytest.mark.timeout(1800)
+HOSTS = {"stg1": "127.0.0.2", "stg2": "127.0.0.3", "stg3": "127.0.0.4"}
+PASSWORD = "correct-horse"
+SITE = "-i inventory --vault-password-file vault-password"
 
 
 @pytest.fixture
@@ -49,3 +54,113 @@ def test_the_record_is_whole_and_has_no_foreign_value(deployment, workspace):
     assert all(name in output for name in ("gitlab_pat", "dsn", "--ssh-common-args", "report_title"))
     assert f" sentinels={sentinel} " in failback_in(output)
     deployment.wait_ready()
+
+
+@pytest.fixture
+def staging(workspace):
+    """A deployment whose variables are in a group, in a vault. Each of its hosts notes in the file `ran` that it has run a module."""
+    with Deployment(
+        "redis-7.0",
+        host=tuple(HOSTS.values()),
+        node_config=[f"requirepass {PASSWORD}", f"masterauth {PASSWORD}"],
+        sentinel_master_config=[f"sentinel auth-pass {{name}} {PASSWORD}"],
+        node_auth=(None, PASSWORD),
+    ) as deployment:
+        deployment.ask_every_second()
+        folder = workspace.folder
+        variables = {
+            "redis_ha_sentinels": f"stg3:{deployment.sentinels[2].port}",
+            "redis_ha_master_name": "mymaster",
+            "redis_ha_redis_password": PASSWORD,
+            "ansible_connection": "local",
+            "ansible_python_interpreter": str(folder / "python"),
+        }
+        files = {
+            "inventory/hosts": "[staging]\n" + "".join(f"{name} ansible_host={host}\n" for name, host in HOSTS.items()),
+            "inventory/group_vars/staging.json": json.dumps(variables),
+            "vault-password": "open sesame\n",
+            "python": f'#!/bin/sh\ntouch {folder}/ran\nexec {workspace.python} "$@"\n',
+            "hook.yml": "- assert:\n    that: ticket is defined\n",
+        }
+        (folder / "inventory/group_vars").mkdir(parents=True)
+        for name, text in files.items():
+            (folder / name).write_text(text)
+        (folder / "python").chmod(0o700)
+        succeed(
+            workspace, "ansible-vault encrypt --vault-password-file vault-password inventory/group_vars/staging.json"
+        )
+        yield deployment
+
+
+def playbook(name):
+    return f"""ansible-playbook redis_ha.sentinel.{name} {SITE} --limit staging -e '{{"redis_ha_delegate_to": ["stg2", "stg3"]}}'"""
+
+
+def paste(workspace, command):
+    """Run a command in another folder, and check that its modules have run on a host of the deployment."""
+    assert PASSWORD not in command
+    (workspace.folder / "ran").unlink()
+    output = succeed(workspace, f"cd home && {command}")
+    assert (workspace.folder / "ran").exists()
+    return output
+
+
+def offers(output, name):
+    found = re.findall(rf"^ +(ansible-playbook redis_ha\.sentinel\.{name} .*)$", output, re.MULTILINE)
+    assert found, output
+    return found
+
+
+def kill_master(deployment):
+    """Kill the master, and wait until no server has heard of it for longer than a healthy master is ever silent."""
+    for sentinel in deployment.sentinels:
+        sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", "600000")
+    broken.write(deployment, deployment.master(), "key", deployment.replicas())
+    deployment.master().kill()
+    options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "redis_password": PASSWORD}
+    deployment.wait_for(
+        lambda: run_module("health_check", **options)["state"]["name"] == "master_dead", 90, "a dead master"
+    )
+
+
+def test_the_failback_of_an_ad_hoc_call_runs_on_its_host(staging, workspace):
+    old = staging.master()
+    options = "sentinels={{ redis_ha_sentinels }} master_name=mymaster redis_password={{ redis_ha_redis_password }}"
+    output = succeed(workspace, f"ansible stg2 {SITE} -m redis_ha.sentinel.failover -a '{options}'")
+    assert staging.master() is not old
+    staging.wait_ready()
+    paste(workspace, re.findall(r'"way_back": "(.*)"', output)[0])
+    assert staging.master() is old
+
+
+@pytest.mark.parametrize("looking", ["status", pytest.param("precheck", marks=pytest.mark.exhaustive)])
+def test_the_recovery_that_a_playbook_advises_can_be_pasted(staging, workspace, looking):
+    replicas = staging.replicas()
+    for sentinel in staging.sentinels:
+        sentinel.command("SENTINEL", "SET", "mymaster", "quorum", "4")
+    kill_master(staging)
+    _status, output = workspace.type(playbook(looking))
+    paste(workspace, offers(output, "recover")[0])
+    assert staging.master() in replicas
+
+
+@pytest.mark.exhaustive
+def test_the_move_of_a_dead_master_that_status_advises_can_be_pasted(staging, workspace):
+    replicas = staging.replicas()
+    kill_master(staging)
+    paste(workspace, offers(succeed(workspace, playbook("status")), "failover")[0])
+    assert staging.master() in replicas
+
+
+@pytest.mark.exhaustive
+def test_a_failback_with_a_hook_asks_for_the_withheld_variable(staging, workspace):
+    old = staging.master()
+    failback = failback_in(
+        succeed(workspace, f"{playbook('failover')} -e failover_after_tasks=hook.yml -e ticket=MARKER")
+    )
+    assert (f" sentinels={staging.sentinels[2].address} " in failback, "MARKER" in failback) == (True, False)
+    status, refused = workspace.type(failback)
+    assert (status, "-e ticket=" in refused, staging.master() is old) == (2, True, False), refused
+    staging.wait_ready()
+    paste(workspace, f"{failback} -e ticket=2")
+    assert staging.master() is old

@@ -13,13 +13,14 @@ from collections import UserDict
 from pathlib import Path
 
 import pytest
-from ansible import context
+from ansible import constants, context
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.redis_ha.sentinel.plugins.action.close_window import ActionModule as CloseWindow
 from ansible_collections.redis_ha.sentinel.plugins.action.record_moves import ActionModule as RecordMoves
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.invocation import RUNNER
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.report import LONGEST_ARTIFACT_BYTES
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.delegates import note_failure
 from unit.actions import Started
 
 A, B, C = "a:1", "b:1", "c:1"
@@ -29,6 +30,7 @@ CONNECTION = {"sentinels": ["s"], "redis_password": "hunter2", "tls": "false", "
 @pytest.fixture(autouse=True)
 def project(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
     monkeypatch.delenv(RUNNER, raising=False)
     monkeypatch.setattr(context, "CLIARGS", UserDict(args=("redis_ha.sentinel.drain",)))
 
@@ -130,7 +132,10 @@ def test_the_moves_of_a_state_file_enter_the_history_once():
     ended = act(CloseWindow, "rolling", said, options=options)
     assert [line[:2] for line in history()] == [("shop", "switched"), (None, "stopped")]
     assert (json.loads(Path("state").read_text()), Path("state").stat().st_mode & 0o777) == (state, 0o600)
-    assert "resume    ansible-playbook redis_ha.sentinel.drain -e waivers=clocks" in ended["msg"]
+    assert (
+        "resume    ansible-playbook redis_ha.sentinel.drain -e waivers=clocks -e sentinels=s:26379 -e redis_ha_required_variables=env"
+        in ended["msg"]
+    )
     assert "note      Add not_after for the next window." in ended["msg"]
     assert "cannot be written" in act(RecordMoves, "rolling", state=state, options={"state_file": "no/state"})["msg"]
 
@@ -181,7 +186,10 @@ def test_the_failback_of_a_job_names_none_of_its_files(monkeypatch):
 
 
 def test_a_password_of_the_play_s_host_is_referred_to():
-    variables = {"inventory_hostname": "db", "hostvars": {"db": {"redis_ha_redis_password": "x"}, "localhost": {}}}
+    variables = {
+        "inventory_hostname": "db",
+        "hostvars": {"db": {"redis_ha_redis_password": "hunter2"}, "localhost": {}},
+    }
     reference = {"redis_password": '{{ hostvars["db"].redis_ha_redis_password }}'}
     assert json.dumps(reference) in words(drain(moved(), variables=variables))
 
@@ -223,7 +231,7 @@ def test_what_may_be_secret_is_named_without_its_value(name, given, variables):
     ended = act(CloseWindow, said={"results": [{"masters": [moved()]}], "can_resume": True}, variables=variables)
     stored = [Path(path).read_text() for path in ("moves.jsonl", *ended["files"].values())]
     assert "MARKER" not in str([ended, stored])
-    assert any(line.endswith(f": {name}, --ssh-common-args") for line in ended["msg"])
+    assert any(line.endswith(f": {name}, --ssh-common-args, redis_password") for line in ended["msg"])
 
 
 def test_a_fault_in_the_failback_does_not_cost_the_record():
@@ -232,3 +240,16 @@ def test_a_fault_in_the_failback_does_not_cost_the_record():
     ended = drain(moved())
     assert (ended["failure"], ended["artifact"]["way_back"], len(ended["files"])) == ("", None, 2)
     assert history() == [("shop", "switched", B, True)]
+
+
+def test_a_failover_that_has_lost_its_delegate_resumes_without_a_second_move():
+    def resumes():
+        said = {"result": {"outcome": "unknown"}, "failure": "lost", "before": {"snapshot": {"master": A}}}
+        return [line.split() for line in act(CloseWindow, "failover", said)["msg"] if line.startswith("resume")]
+
+    context.CLIARGS.update(args=("redis_ha.sentinel.failover",), check=True, skip_tags=("notify",))
+    assert resumes() == []
+    note_failure("a")
+    assert {f"expected_master={A}", "--check", "--skip-tags=notify"} <= set(*resumes())
+    context.CLIARGS.update(args=("redis_ha.sentinel.fleet",))
+    assert resumes() == [], "the other deployments would move again"

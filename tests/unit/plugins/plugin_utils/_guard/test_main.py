@@ -287,3 +287,10 @@ def test_an_option_of_cordon_or_forget_without_its_prefix_is_refused_only_there(
     assert "which has forget_servers" in refusal("forget", servers="a")
     assert not admitted(master_name="m", state="absent", servers="a").warnings
     assert options("forget", forget_servers="a b:1 [::1]:2")["servers"] == ["a", "b:1", "[::1]:2"]
+
+
+def test_a_pasted_command_asks_for_the_variables_that_it_has_withheld():
+    given = {"redis_ha_required_variables": "env,ticket", "ticket": "1"}
+    refused = refusal(inventory={"env": "production"}, **given)
+    assert (refused.split()[0], "-e env=" in refused, "-e ticket=" in refused) == ("option_invalid", True, False)
+    assert options(env="staging", master_name="m", **given)

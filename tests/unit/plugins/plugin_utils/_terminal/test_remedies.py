@@ -13,7 +13,10 @@ REMEDY = f"Run: {COMMAND} Then wait."
 
 
 def shown(*remedies):
-    checks = [{"name": "quorum", "status": "critical", "detail": "lost", "remedy": it} for it in remedies]
+    checks = [
+        {"name": "quorum", "status": "critical", "detail": "lost", "remedy": it, "remedy_commands": [COMMAND]}
+        for it in remedies
+    ]
     return [line.strip() for line in check_lines(checks) if not line.startswith("FAILED")]
 
 
@@ -23,7 +26,15 @@ def test_a_command_has_a_line_of_its_own():
 
 
 def test_a_command_has_a_line_of_its_own_in_a_drain():
-    master = {"name": "a", "outcome": "refused", "msg": "It is down.", "remedy": REMEDY, "repaired": [], "notes": []}
+    master = {
+        "name": "a",
+        "outcome": "refused",
+        "msg": "It is down.",
+        "remedy": REMEDY,
+        "remedy_commands": [COMMAND],
+        "repaired": [],
+        "notes": [],
+    }
     master |= {"old_master": None, "new_master": None, "planned_master": None}
     assert COMMAND in [line.strip() for line in master_lines(read_move(master))]
 

@@ -1,0 +1,258 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Writes every command for the run that prints it: those of remedies, the failback, and the one that resumes a run.
+
+They reach the deployment as that run did, and hold no secret. Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, Callable
+
+from ...module_utils._model.command_line import (
+    COLLECTION,
+    SECRET_OPTIONS,
+    extra_variables,
+    module_command,
+    playbook_command,
+    with_reminder,
+)
+from ...module_utils._model.move_options import FAILBACK_OPTIONS, MOVE_OPTIONS
+from ...module_utils._model.no_log import is_masked
+from .._common.results import Result
+from .._common.variables import REQUIRED_VARIABLES
+from .._records.move import Move
+
+NOT_INHERITED = frozenset(
+    {
+        *(MOVE_OPTIONS.keys() - FAILBACK_OPTIONS),
+        *(
+            "target",
+            "targets",
+            "avoid",
+            "expected_master",
+            "keep_diverged",
+            "state_file",
+            "report_name",
+            "report_title",
+        ),
+    }
+)
+"""Options that say what one run is to do. A failback or a remedy does something else, so it takes none of them over."""
+
+
+@dataclass(frozen=True)
+class Names:
+    """The variables of one playbook.
+
+    Attributes:
+        spellings: Option -> the variables that set it, the preferred one first. It has every option that the playbook follows.
+        of_the_collection: The variables of all playbooks.
+    """
+
+    spellings: Mapping[str, tuple[str, ...]]
+    of_the_collection: Collection[str]
+
+    def option_of(self, variable: str) -> str:
+        """The option that a variable sets; empty if the playbook does not follow it."""
+        return next((option for option, names in self.spellings.items() if variable in names), "")
+
+
+@dataclass(frozen=True)
+class Invocation:
+    """How a run was started.
+
+    Attributes:
+        names_of: Gives the variables of a playbook of this collection.
+        playbooks: The playbooks on the command line. Empty in AWX, whose jobs cannot be repeated from a shell.
+        arguments: The words for the inventory, the files of variables, the vault and the connection to hosts.
+        scope: The words for check mode and tags.
+        limit: The value of ``--limit``.
+        deployment_limit: The limit with which a playbook of this collection selects the same deployment.
+        in_files: The names of the variables in those files.
+        inline: The other extra variables, if they belong to this collection and are not secret.
+        withheld: The names of the remaining extra variables, and the options of Ansible, whose values may be secret.
+        inherited: Option -> value, for the options that a further command needs as this run did. A secret is a reference.
+        hooks: The variables that name task files.
+        ad_hoc_host: The host of the module, if the user has called it directly. Then commands are ad-hoc calls.
+    """
+
+    names_of: Callable[[str], Names]
+    playbooks: tuple[str, ...] = ()
+    arguments: tuple[str, ...] = ()
+    scope: tuple[str, ...] = ()
+    limit: str = ""
+    deployment_limit: str = ""
+    in_files: frozenset[str] = frozenset()
+    inline: Mapping[str, Any] = field(default_factory=dict)
+    withheld: tuple[str, ...] = ()
+    inherited: Mapping[str, Any] = field(default_factory=dict)
+    hooks: tuple[str, ...] = ()
+    ad_hoc_host: str = ""
+
+    @property
+    def has_one_deployment(self) -> bool:
+        """Whether the run is known to reach one deployment. A fleet, or the user's own playbook, may reach several."""
+        return (
+            len(self.playbooks) == 1
+            and self.playbooks[0].startswith(f"{COLLECTION}.")
+            and not self.playbooks[0].endswith(".fleet")
+        )
+
+
+def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_host: str = "") -> dict[str, Any]:
+    """The result of a module with its commands written for this run, and with ``remedy_commands`` beside each remedy that has some.
+
+    Args:
+        result: What the module has returned.
+        commands: The commands in it.
+        run: How the run was started.
+        remote_host: Where the module ran, unless on the controller. A command of another program has that host's addresses and files.
+    """
+    by_line = {command["line"]: command for command in commands}
+    steps = {
+        with_reminder(command["line"], command.get("secrets", ())): _step(command, run)
+        for command in commands
+        if not command.get("is_failback")
+    }
+    places = {
+        line: f"On {remote_host}: " for line, command in by_line.items() if remote_host and "module" not in command
+    }
+
+    def rewritten(value: Any, key: str = "") -> Any:
+        if isinstance(value, Mapping):
+            lines = [line for old, (line, _missing) in steps.items() if old in str(value.get("remedy"))]
+            return {
+                **{name: rewritten(part, name) for name, part in value.items()},
+                **({"remedy_commands": lines} if lines else {}),
+            }
+        if isinstance(value, list):
+            return [rewritten(part) for part in value]
+        if key == "way_back" and value in by_line:
+            return _step(by_line[value], run)[0]
+        for old, new in steps.items() if isinstance(value, str) else ():
+            value = value.replace(old, places.get(old, "") + with_reminder(*new))
+        return value
+
+    return dict(rewritten(result))
+
+
+def _step(command: Result, run: Invocation) -> tuple[str, Sequence[str]]:
+    """The line of a command for this run, and the names of what the operator must add to it."""
+    if "module" not in command or is_masked(command["line"]):
+        return command["line"], command.get("secrets", ())
+    module, options = command["module"], command["options"]
+    if run.ad_hoc_host:
+        secrets = {name: run.inherited[name] for name in command["secrets"] if name in run.inherited}
+        line = module_command(
+            module, {**options, **secrets}, run.ad_hoc_host, [*run.arguments, *extra_variables(run.inline)]
+        )
+        return line, list(dict.fromkeys([*(name for name in command["secrets"] if name not in secrets), *run.withheld]))
+    # A remedy moves the master of a deployment that is not healthy. The module makes the checks that a move needs.
+    unchecked = {"precheck": False, "postcheck": False} if module == "failover" and not command["is_failback"] else {}
+    return _playbook_run(module, {**options, **unchecked}, run), run.withheld
+
+
+def origins(moves: Sequence[Move]) -> dict[str, tuple[str, str]]:
+    """Where each master was before its first move and where it is now, for those that are elsewhere and can go back."""
+    made = [move for move in moves if move.moved]
+    was = {move.name: move.old_master for move in reversed(made)}
+    now = {move.name: move.new_master for move in made}
+    one_way = {move.name for move in made if not move.is_reversible}
+    return {name: (was[name], now[name]) for name in now if was[name] != now[name] and name not in one_way}
+
+
+def failback(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> str:
+    """The command that moves each master to where it was before its first move; empty if none is elsewhere.
+
+    Args:
+        moves: The moves, in the order of time.
+        run: How the run was started.
+        has_one_master: Whether the run was about one master. Then the playbook ``failover`` moves it back, with its checks and hooks.
+    """
+    places = origins(moves)
+    # Nobody could run a command in which Ansible has masked a part.
+    if not places or is_masked(json.dumps(places)):
+        return ""
+    if not has_one_master:
+        return _playbook_run("move_back", {"targets": {name: was for name, (was, _now) in places.items()}}, run)
+    ((name, (was, now)),) = places.items()
+    return _playbook_run("failover", {"master_name": name, "target": was, "expected_master": now}, run)
+
+
+def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: str = "") -> str:
+    """The command that repeats a run; empty if it was not started from a shell.
+
+    Args:
+        run: How the run was started.
+        deadlines: The variables to clear, because they have passed.
+        expected_master: Where the master was, if the same command would move it a second time.
+    """
+    if not run.playbooks:
+        return ""
+    variables = {name: value for name, value in run.inline.items() if name not in deadlines}
+    variables.update({name: "" for name in deadlines if name in run.in_files})
+    first, *further = run.playbooks
+    variables.update({"expected_master": expected_master} if expected_master else {})
+    if run.has_one_deployment and "sentinels" in run.inherited:
+        given = sorted({"sentinels", "redis_ha_sentinels"} & {*run.in_files, *run.inline})
+        variables.update(dict.fromkeys(given or ["sentinels"], run.inherited["sentinels"]))
+    return playbook_command(
+        first, {**variables, **_required(run)}, [*further, *run.arguments, *run.scope, *_limit(run.limit)]
+    )
+
+
+def _playbook_run(playbook: str, options: Mapping[str, Any], run: Invocation) -> str:
+    names = run.names_of(playbook)
+    variables = _variables(run, names, {**run.inherited, **options})
+    required = _required(run) if any(map(names.option_of, run.hooks)) else {}
+    return playbook_command(
+        f"{COLLECTION}.{playbook}", {**variables, **required}, [*run.arguments, *_limit(run.deployment_limit)]
+    )
+
+
+def _limit(pattern: str) -> list[str]:
+    return ["--limit", pattern] if pattern else []
+
+
+def _required(run: Invocation) -> dict[str, str]:
+    """The variable that makes a run ask for the withheld ones. Without them, a hook might act on something else.
+
+    A password is not asked for, because it may come from anywhere, and the login fails without it.
+    """
+    names = [
+        name for name in run.withheld if name.isidentifier() and name.removeprefix("redis_ha_") not in SECRET_OPTIONS
+    ]
+    return {REQUIRED_VARIABLES: ",".join(names)} if names else {}
+
+
+def _variables(run: Invocation, names: Names, wanted: Mapping[str, Any]) -> dict[str, Any]:
+    """The extra variables that give a playbook these options, whatever the files of the run set."""
+
+    def applies(variable: str) -> bool:
+        option = names.option_of(variable)
+        is_ours = variable in names.of_the_collection
+        return not is_ours or (option != "" and option not in NOT_INHERITED and option not in wanted)
+
+    # A blank extra variable counts as not given.
+    variables: dict[str, Any] = {name: "" for name in sorted(run.in_files) if not applies(name)}
+    variables.update({name: value for name, value in run.inline.items() if applies(name)})
+    for option, value in wanted.items():
+        spellings = names.spellings.get(option, ())
+        in_files = [name for name in spellings if name in run.in_files]
+        is_pinned = option in (*NOT_INHERITED, "sentinels", "master_name")
+        if in_files and not is_pinned and not set(spellings) & set(run.inline) and _is_of_connection(spellings):
+            # The file has the value that the run has used, and may be encrypted.
+            variables = {name: kept for name, kept in variables.items() if name not in in_files}
+        else:
+            variables.update(dict.fromkeys(in_files or spellings[:1], value))
+    return variables
+
+
+def _is_of_connection(spellings: Sequence[str]) -> bool:
+    """Whether an option is one of the connection. All roles read those alike, so no role's own variable can have beaten the file."""
+    return tuple(spellings) == (spellings[0], f"redis_ha_{spellings[0]}")
