@@ -13,12 +13,13 @@ short_description: Make the node with the newest data the only master when Senti
 version_added: 0.1.0
 description:
   - Use it when no node takes writes, several do, or the Sentinels report the wrong one. It changes nothing on a healthy deployment.
-  - Chooses by replication history and offset, never by the number of keys. It then demotes the other masters, promotes that node, and points the Sentinels
-    and the replicas to it. It edits no file and starts no server.
-  - If no node is known to have every write of the others, it refuses, and asks for O(target) and O(accept_loss).
-  - It refuses while a replica or a Sentinel still hears a master that does not answer the module. It waits for a failover that is making progress.
-    It leaves nodes of other deployments alone.
-  - A master that has restarted and is still loading its data counts as lost if one of its replicas has kept running.
+  - Chooses by replication history, or by a comparison that proves the data equal. It then demotes the other masters, promotes that node, and points the
+    Sentinels and the replicas to it. It starts no server.
+  - Before it waits or refuses, it holds the nodes whose data are in danger, and reports a change. A held node copies no master until this module ends the hold.
+  - If no node is proved to have every write of the others, it refuses, and asks for O(target) with O(keep_diverged) or O(accept_loss).
+  - It waits for nodes that load, for a master that only stalls, and for a failover that is making progress. A replica that has outlived a master which
+    loads a snapshot is promoted at once.
+  - It refuses while a replica or a Sentinel still hears a master that does not answer the module. It leaves nodes of other deployments alone.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -33,7 +34,7 @@ attributes:
     description: Shows the table of nodes and each step while the module runs on the controller.
     support: full
   check_mode:
-    details: Returns the table of nodes and the choice, tries the permissions, and refuses what a real run would refuse.
+    details: Returns the table of nodes and the choice, and tries the permissions. It holds nothing, and does not wait for nodes that load.
   diff_mode:
     details: Shows the roles that change, and the master that each Sentinel reports.
     support: full
@@ -54,10 +55,16 @@ options:
     description:
       - The node to make the master, as C(host:port), or a host that has one node. By default it is the node with the newest data.
     type: str
+  keep_diverged:
+    description:
+      - Whether nodes that may have writes which O(target) lacks stay held and readable beside it. It wins over O(accept_loss).
+    type: bool
+    default: false
   accept_loss:
     description:
       - Whether to overwrite nodes that may have writes which O(target) lacks.
-      - It is also required if fewer than a majority of the Sentinels answer, or if the chosen node is empty and another node does not answer.
+      - It is also required if fewer than a majority of the Sentinels answer, or if a node does not answer and the chosen one is empty or has had
+        no link since it started.
     type: bool
     default: false
   min_sentinels:
@@ -67,14 +74,25 @@ options:
     type: int
   rewrite_config:
     description:
-      - Whether the nodes save their roles with C(CONFIG REWRITE).
+      - Whether the nodes save their roles and holds with C(CONFIG REWRITE).
     type: bool
     default: true
   timeout:
     description:
-      - Time in seconds to wait for a failover in progress, and for the other nodes to follow. From 5 to 86400.
+      - Time in seconds to wait for a failover in progress, for nodes that load or stall, and for the other nodes to follow. From 5 to 86400.
     type: float
     default: 120.0
+  _plan_only:
+    description:
+      - "[INTERNAL] For the role, and may change in any release. Whether to hold, wait and compare, but change no role."
+    type: bool
+    default: false
+  _approved:
+    description:
+      - "[INTERNAL] For the role, and may change in any release. The master of an approved plan, then the nodes that it overwrites."
+    type: list
+    elements: str
+    default: []
 notes:
   - If a run is killed, nodes may refuse writes until the next run, which finishes the recovery.
 seealso:
@@ -90,12 +108,12 @@ EXAMPLES = r"""
     nodes: ["192.0.2.21:6379", "192.0.2.22:6379", "192.0.2.23:6379"]
   delegate_to: localhost
 
-- name: Keep the data of one of two masters
+- name: Choose one of two masters, and keep the data of the other
   redis_ha.sentinel.recover:
     sentinels: ["192.0.2.11:26379", "192.0.2.12:26379", "192.0.2.13:26379"]
     master_name: mymaster
     target: 192.0.2.22:6379
-    accept_loss: true
+    keep_diverged: true
   delegate_to: localhost
 """
 
@@ -104,6 +122,7 @@ outcome:
   description:
     - V(switched) after a recovery, V(unchanged) if none is needed, and V(planned) in check mode.
     - After a failure it is V(refused), V(aborted) if the masters got their roles back, or V(incomplete) if a node was promoted.
+      A refusal may have held nodes.
   returned: always
   type: str
   sample: switched
@@ -139,7 +158,7 @@ lossless:
   type: bool
   sample: false
 lossless_reason:
-  description: The reason for RV(lossless). Null if nothing was recovered.
+  description: The reason for RV(lossless), or what a plan may lose. Otherwise null.
   returned: always
   type: str
   sample: 192.0.2.21:6379 does not answer, and writes that only it has are lost
@@ -179,10 +198,76 @@ nodes:
     covered:
       description: Whether the chosen node is known to have all its writes.
       type: bool
+    held:
+      description: Whether it is held.
+      type: bool
+    save_command:
+      description: The shell command that makes it save its data.
+      type: str
     detail:
       description: The reason for RV(nodes[].covered).
       type: str
   sample: [{address: "192.0.2.22:6379", role: replica, offset: 51234, key_count: 500, covered: true}]
+table:
+  description: RV(nodes) and RV(comparison) as lines of text.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+certainty:
+  description: Whether it is V(proved), V(likely) or V(unknown) that the chosen node has the best data. Null if none was chosen.
+  returned: always
+  type: str
+  sample: proved
+suggested_target:
+  description: The node that the comparison speaks for. Null unless RV(certainty) is V(likely).
+  returned: always
+  type: str
+  sample: 192.0.2.22:6379
+comparison:
+  description: How the data differ. Null if they were not compared.
+  returned: always
+  type: dict
+  contains:
+    complete:
+      description: Whether all keys were read in time.
+      type: bool
+    covered_percent:
+      description: How many of the keys were read.
+      type: int
+    pairs:
+      description:
+        - For two nodes C(here) and C(there), the numbers of keys that are C(only_here), C(only_there), C(different), C(same) and C(unknown),
+          and whether the nodes are proved C(equal).
+      type: list
+      elements: dict
+    unread:
+      description: The C(address) of each node that could not be read, and the C(reason).
+      type: list
+      elements: dict
+    changed:
+      description: The nodes whose data may have changed meanwhile.
+      type: list
+      elements: str
+  sample: {complete: true, covered_percent: 100, pairs: [], unread: [], changed: []}
+held:
+  description: The nodes that are held when the run ends.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+kept:
+  description: The nodes that stay held beside RV(new_master), with their own data.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+endangered:
+  description: The nodes that should be held and are not, for example in check mode.
+  returned: always
+  type: list
+  elements: str
+  sample: []
 discarded:
   description: The nodes whose own data are overwritten because of O(accept_loss).
   returned: always
@@ -257,6 +342,9 @@ def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         Address(target.host, target.port or 0) if target else None,
         params["accept_loss"],
         params["min_sentinels"],
+        params["keep_diverged"],
+        params["_plan_only"],
+        tuple(params["_approved"]),
     )
     with job_of(module, pool) as job:
         return recover(job, request)

@@ -104,20 +104,20 @@ def configure(process: Process, drop: Sequence[str] = (), add: Sequence[str] = (
     process.config_path.write_text("\n".join([*lines, *add, ""]))
 
 
-def _folder(node: Process) -> Path:
+def folder_of(node: Process) -> Path:
     (line,) = (it for it in node.config_path.read_text().splitlines() if it.startswith("dir "))
     return Path(shlex.split(line)[1])
 
 
 def delete_snapshot(node: Process) -> None:
-    (_folder(node) / "dump.rdb").unlink(missing_ok=True)
+    (folder_of(node) / "dump.rdb").unlink(missing_ok=True)
 
 
 def write_append_only_file(node: Process, keys: Iterable[str]) -> None:
     """Give a node that has ended a file with these keys, in the form that every version reads."""
-    shutil.rmtree(_folder(node) / "appendonlydir", ignore_errors=True)
+    shutil.rmtree(folder_of(node) / "appendonlydir", ignore_errors=True)
     commands = (f"*3\r\n$3\r\nSET\r\n${len(key)}\r\n{key}\r\n$1\r\n1\r\n" for key in keys)
-    (_folder(node) / "appendonly.aof").write_bytes("".join(commands).encode())
+    (folder_of(node) / "appendonly.aof").write_bytes("".join(commands).encode())
 
 
 def start_as(node: Process, master: Process | None) -> None:
@@ -183,7 +183,8 @@ def sentinels_were_reset(deployment: Deployment) -> Broken:
         node.command("REPLICAOF", b.host, b.port)
     keys |= write(deployment, b, "after", [a, c])
     reset_sentinels(deployment, a.host, a.port)
-    return Broken(b, keys, lossless=True)
+    # A hello that reaches the old master after the promotion costs a full synchronization, and then nothing is proved.
+    return Broken(b, keys, lossless=info(b)["sync_full"] == 0)
 
 
 def all_follow_a_dead_address(deployment: Deployment) -> Broken:
@@ -243,7 +244,7 @@ def power_cut_with_append_only_files(deployment: Deployment) -> Broken:
     deployment.wait_for(lambda: not any(info(it)[state] for it in nodes for state in states), 30, "the files")
     keys = write(deployment, a, "all", [b, c])
     _restart_as_masters(deployment, nodes)
-    return Broken(c, keys, {"target": c.address, "accept_loss": True}, "target_needed")
+    return Broken(a, keys)
 
 
 def _restart_as_masters(deployment: Deployment, nodes: Sequence[Process]) -> None:

@@ -14,6 +14,7 @@ QUESTIONS = frozenset(
         "DBSIZE",
         "ECHO",
         "EVAL_RO",
+        "EVAL_RO",
         "EXEC",
         "HELLO",
         "INFO",

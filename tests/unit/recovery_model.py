@@ -7,13 +7,17 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from itertools import combinations
 from typing import Any
+from unittest import mock
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.job import Job
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address, parse_address
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, LinkError, ReplyError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover import triage
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice import RecoverRequest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import Comparison, Difference
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.main import recover
 from unit.answers import row
 from unit.faults import Killed
@@ -31,6 +35,10 @@ USUAL = {
     "min-replicas-max-lag": "10",
     "replica-priority": "100",
     "replica-read-only": "yes",
+    "masteruser": "",
+    "masterauth": "",
+    "repl-diskless-sync": "no",
+    "repl-diskless-sync-delay": "5",
 }
 
 
@@ -51,7 +59,8 @@ class Node:
     changes: int = 0
     saves: int = 0
     served: int = 0
-    was_promoted: bool = False
+    commands: set[str] = field(default_factory=set)
+    appendonly: str = "no"
     settings: dict[str, str] = field(default_factory=USUAL.copy)
     dump: tuple[frozenset[str], str, int] = (frozenset(), "", 0)
     file: object = None
@@ -76,6 +85,7 @@ class Model(Clock):
     Attributes:
         before_order: Called before each command that changes something, with the server and the command.
         cut_off: Servers that only the module does not reach.
+        stalled: Servers that accept connections, and do not answer.
         refused: Commands that every server refuses.
     """
 
@@ -84,6 +94,7 @@ class Model(Clock):
         self.before_order: Callable[[Address, str], None] = lambda _address, _command: None
         self.orders: list[str] = []
         self.cut_off: set[Address] = set()
+        self.stalled: set[Address] = set()
         self.refused: set[str] = set()
         self.events: list[tuple[float, Callable[[], object]]] = []
         self.nodes = {it: Node(self._id(), self._id(), None if it == NODES[0] else NODES[0]) for it in NODES}
@@ -114,6 +125,7 @@ class Model(Clock):
     def write(self, node: int, key: str) -> None:
         self.node(node).keys.add(key)
         self.node(node).changes += 1
+        self.node(node).commands.add("set")
         self.publish(node)
 
     def publish(self, node: int) -> None:
@@ -145,6 +157,7 @@ class Model(Clock):
         new = Node(self._id(), self._id(), None if as_master else NOWHERE, loads_until_s=self.time_s + loading_s)
         new.started_s = self.time_s
         if source == "append-only":
+            new.appendonly = "yes"
             new.keys, new.changes, new.dump = set(old.keys), len(old.keys), old.dump
         elif source == "snapshot":
             keys, replid, offset = new.dump = old.dump
@@ -159,9 +172,20 @@ class Model(Clock):
         options["nodes"] = tuple(map(_address, options.get("nodes", ())))
         options["target"] = _address(options["target"]) if "target" in options else None
         job = Job(Pool(self, list(self.sentinels)), self, check_mode, 20.0, rewrite_config)
-        result = recover(job, RecoverRequest(NAME, **options))
+        with mock.patch.object(triage, "compare", lambda _pool, _clock, addresses: self._compare(addresses)):
+            result = recover(job, RecoverRequest(NAME, **options))
         assert_plain(result)
         return result
+
+    def _compare(self, addresses: list[Address]) -> Comparison:
+        """The model runs no Lua, and its keys have no values."""
+        if "EVAL" in self.refused:
+            return Comparison(unread=dict.fromkeys(addresses, "no permission"))
+        differences = {}
+        for pair in combinations(addresses, 2):
+            here, there = (self.nodes[address].keys for address in pair)
+            differences[pair] = Difference(len(here - there), len(there - here), same=len(here & there))
+        return Comparison(tuple(addresses), differences, is_complete=True, covered_percent=100)
 
     def kill_the_module_at(self, number: int) -> None:
         """Let the module end before its order of this number, counted from 0."""
@@ -199,7 +223,7 @@ class Model(Clock):
             return
         if master is None:
             self._shift(node, self._id())
-            node.was_promoted = True
+        node.commands.add("replicaof")
         node.master, node.linked = master, False
         for other in self.nodes.values():
             other.linked = other.linked and self.nodes.get(other.master or NOWHERE) is not node
@@ -213,7 +237,12 @@ class Model(Clock):
             master = self.nodes.get(node.master or NOWHERE)
             if master is None or master is node or self._is_loading(master) or self._is_loading(node):
                 continue
-            if node.alive and master.alive and (master.master is None or master.linked):
+            cannot_log_in = node.settings["masterauth"] and node.settings["masteruser"] not in ("", "replica")
+            is_postponed = (
+                master.settings["repl-diskless-sync"] == "yes" and int(master.settings["repl-diskless-sync-delay"]) > 5
+            )
+            is_served = node.linked or not (cannot_log_in or is_postponed)
+            if is_served and node.alive and master.alive and (master.master is None or master.linked):
                 if not node.linked:
                     self._synchronize(node, master)
                 node.changes += len(master.keys - node.keys)
@@ -237,6 +266,8 @@ class Model(Clock):
         server = self.nodes.get(address) or self.sentinels.get(address)
         if server is None or not server.alive or address in self.cut_off:
             raise LinkError(str(address), "Connection refused")
+        if address in self.stalled:
+            raise LinkError(str(address), "the reply timed out", sent=True, kind=ErrorKind.NO_REPLY)
         if self.refused & {words[0], " ".join(words[:2])}:
             return ReplyError(str(address), "NOPERM", "no permission")
         if words[:2] == ["CONFIG", "SET"] and isinstance(server, Node) and self._is_loading(server) and not self.modern:
@@ -257,14 +288,14 @@ class Model(Clock):
         elif command == "CONFIG REWRITE":
             node.file = (node.master, dict(node.settings))
         elif command == "CONFIG GET":
-            return row(**{name: value for name, value in node.settings.items() if words[2] in (name, "*")})
+            settings = {**node.settings, "appendonly": node.appendonly}
+            return row(**{name: value for name, value in settings.items() if words[2] in (name, "*")})
         elif words[0] == "ROLE":
             link = "connected" if node.linked else "connect"
             return ["slave", node.master.host, node.master.port, link, 0] if node.master else ["master", 0, []]
         elif words[0] == "INFO":
-            return (
-                "cmdstat_replicaof:calls=1" * node.was_promoted if command == "INFO commandstats" else self._info(node)
-            )
+            calls = "\n".join(f"cmdstat_{name}:calls=1" for name in node.commands)
+            return calls if command == "INFO commandstats" else self._info(node)
         return {"CLIENT ID": 5, "CLIENT LIST": node.clients}.get(command, [])
 
     def _info(self, node: Node) -> str:

@@ -74,6 +74,9 @@ RECOVER: dict[str, dict[str, Any]] = {
     "min_sentinels": {"type": "int"},
     "rewrite_config": {"type": "bool", "default": True},
     "timeout": {"type": "float", "default": 120.0},
+    "keep_diverged": {"type": "bool", "default": False},
+    "_plan_only": {"type": "bool", "default": False},
+    "_approved": {"type": "list", "elements": "str", "default": []},
 }
 """The options of ``recover`` alone."""
 

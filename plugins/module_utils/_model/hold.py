@@ -15,7 +15,6 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from urllib.parse import quote, unquote
 
 from .snapshot import NodeView
 
@@ -24,7 +23,7 @@ HOLD_FORMAT = 1
 PLACEHOLDER_AUTH = "redis_ha.sentinel:hold"
 """The ``masterauth`` of a held node that had none. Without one a replica does not log in, and ignores its ``masteruser``."""
 
-_MARKER = re.compile(rf"{re.escape(HOLD_PREFIX)}{HOLD_FORMAT}:([0-9]*):([^:]*)")
+_MARKER = re.compile(rf"{re.escape(HOLD_PREFIX)}{HOLD_FORMAT}:([0-9]*):(.*)", re.DOTALL)
 
 
 @dataclass(frozen=True)
@@ -48,7 +47,7 @@ class Hold:
     def marker(self) -> str:
         """The ``masteruser`` of the held node."""
         priority = "" if self.priority is None else self.priority
-        return f"{HOLD_PREFIX}{HOLD_FORMAT}:{priority}:{quote(self.user, safe='', errors='surrogateescape')}"
+        return f"{HOLD_PREFIX}{HOLD_FORMAT}:{priority}:{self.user}"
 
 
 def is_held(node: NodeView | None) -> bool:
@@ -61,4 +60,4 @@ def hold_of(node: NodeView) -> Hold | None:
     found = _MARKER.fullmatch(node.config.get("masteruser", ""))
     if found is None:
         return None
-    return Hold(unquote(found[2], errors="surrogateescape"), int(found[1]) if found[1] else None)
+    return Hold(found[2], int(found[1]) if found[1] else None)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The decision of a recovery: which node becomes the master, and whose data are overwritten.
+"""The decisions of a recovery: which node becomes the master, whose data that puts at stake, and who is held until then.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -9,191 +9,225 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from .._checks.markers import own_priority, without_override
-from .._checks.node_state import is_loading
+from .._checks.node_state import is_loading, node_state
 from .._model.address import Address
-from .._model.errors import FailoverError, failure
+from .._model.condition import Condition
+from .._model.hold import is_held
 from .._model.identity import holds_data
 from .._model.replies import Position
 from .._model.snapshot import NodeView, Snapshot
-from .history import Histories, replication_of, was_promoted
-from .members import followed, follows_itself, is_linked, is_marked, is_reported
+from .evidence import Evidence
+from .history import replication_of, was_promoted
+from .members import followed, follows, follows_itself, is_linked, is_reported, loads_a_transfer
+from .settings import is_kept, is_marked, usual_priority
 
 
 @dataclass(frozen=True)
 class RecoverRequest:
-    """The options of ``recover``. A port of 0 in ``nodes`` or ``target`` means that only the host was given."""
+    """The options of ``recover``. A port of 0 in ``nodes`` or ``target`` means that only the host was given.
+
+    Attributes:
+        plan_only: Hold, wait and compare, but change no role.
+        approved: The master of a plan that somebody has approved, followed by the nodes that it overwrites.
+    """
 
     master_name: str
     nodes: tuple[Address, ...] = ()
     target: Address | None = None
     accept_loss: bool = False
     min_sentinels: int | None = None
+    keep_diverged: bool = False
+    plan_only: bool = False
+    approved: tuple[str, ...] = ()
+
+    @property
+    def overwrites(self) -> bool:
+        """Whether nodes that may have other writes are to be overwritten."""
+        return self.target is not None and self.accept_loss and not self.keep_diverged
+
+    def may_overwrite(self, address: Address) -> bool:
+        return self.overwrites and (not self.approved or str(address) in self.approved[1:])
 
 
 @dataclass(frozen=True)
 class Choice:
-    """The best node, and what choosing it costs.
+    """A node as the master, and what choosing it costs.
 
     Attributes:
-        master: The target, or else the node that lacks the writes of the fewest others.
+        master: The target, or else the best node. If nothing shows which that is, only the node that the others are compared with.
         nodes: All nodes that answer.
         lacking: The nodes that may have a write that ``master`` lacks, each with the reason.
-        given_up: The nodes whose data do not count: see :func:`given_up`.
+        given_up: The nodes that have no say in the choice: see :func:`given_up`.
+        likely: What suggests ``master``, if no proof does.
     """
 
     master: NodeView
     nodes: tuple[NodeView, ...]
     lacking: Mapping[Address, str]
     given_up: frozenset[Address]
+    likely: str = ""
 
     @property
     def others(self) -> list[NodeView]:
         return [node for node in self.nodes if node is not self.master]
 
+    @property
+    def contested(self) -> list[NodeView]:
+        """The nodes of ``lacking`` on which nobody has decided yet."""
+        has_precedence = not is_kept(self.master)
+        return [node for node in self.nodes if node.address in self.lacking and not (has_precedence and is_kept(node))]
 
-def given_up(snapshot: Snapshot, nodes: Sequence[NodeView]) -> frozenset[Address]:
-    """The nodes that count as lost: a master that loads its data while a replica has outlived it, and those that a killed run has marked.
+    @property
+    def certainty(self) -> str:
+        return "proved" if not self.contested else "likely" if self.likely else "unknown"
 
-    A mark counts only while the node has copied nobody and served nobody since.
+
+def given_up(evidence: Evidence) -> frozenset[Address]:
+    """The nodes that a killed run has judged and marked, and a master that loads a snapshot while a replica has outlived it.
+
+    A snapshot is usually old, so nobody waits for that master. It is judged when it has loaded.
     """
-    found = set()
-    for node in nodes:
-        if is_marked(node) and (follows_itself(snapshot, node) or (node.is_master and node.was_never_followed)):
+    snapshot, found = evidence.snapshot, set()
+    for node in evidence.nodes:
+        if is_marked(node) and follows_itself(snapshot, node):
             found.add(node.address)
-        if node.is_master and is_loading(node) and any(_has_outlived(snapshot, it, node) for it in nodes):
+        # While it loads, INFO shows aof_enabled:0 in any case.
+        loads_a_snapshot = node.is_master and is_loading(node) and node.config.get("appendonly") == "no"
+        if loads_a_snapshot and any(_has_outlived(snapshot, replica, node) for replica in evidence.loaded):
             found.add(node.address)
     return frozenset(found)
 
 
 def _has_outlived(snapshot: Snapshot, replica: NodeView, master: NodeView) -> bool:
     """Whether a replica, promoted since or not, still has what it got from a master. One that has restarted, too, has no backlog."""
-    waits = snapshot.same(followed(replica), master.address) or follows_itself(snapshot, replica)
+    waits = follows(snapshot, replica, master) or follows_itself(snapshot, replica)
     waits = waits or (was_promoted(replica) and (replica.uptime_s or 0) > (master.uptime_s or 0))
-    return waits and holds_data(replica) and not is_loading(replica) and replication_of(replica).backlog_active
+    return waits and holds_data(replica) and replication_of(replica).backlog_active and not is_kept(replica)
 
 
-def choose(snapshot: Snapshot, nodes: Sequence[NodeView], target: Address | None, lost: Collection[Address]) -> Choice:
-    """Find the node with the newest data. :func:`objection` says whether it may become the master.
-
-    Args:
-        snapshot: What everybody said.
-        nodes: The nodes of this deployment that answer.
-        target: The node that the caller wants.
-        lost: The nodes that are given up.
-
-    Raises:
-        RefusedError: No node can be the master, or the target cannot.
-    """
-    able = [it for it in nodes if not _why_no_candidate(snapshot, nodes, it)]
-    candidates = able if target is None else [_target(snapshot, nodes, target)]
-    if not candidates:
-        raise failure("no_node", f"no node of {snapshot.master_name} answers and has loaded its data")
-    return min((with_master(snapshot, nodes, it, lost) for it in candidates), key=lambda it: _rank(snapshot, it, lost))
+def candidates(evidence: Evidence) -> list[NodeView]:
+    """The nodes that may become the master without being asked for."""
+    return [node for node in evidence.loaded if not why_unfit(evidence, node) and not evidence.is_resyncing(node)]
 
 
-def with_master(snapshot: Snapshot, nodes: Sequence[NodeView], master: NodeView, lost: Collection[Address]) -> Choice:
-    """What it costs to make this node the master. If it was given up itself, every node counts."""
-    histories = Histories(node for node in nodes if not is_loading(node))
-    lost = frozenset(() if master.address in lost else lost)
-    reasons = {
-        it.address: _why_ahead(histories, master, it)
-        if it.address in lost
-        else _why_lacking(snapshot, histories, master, it)
-        for it in nodes
-    }
-    return Choice(master, tuple(nodes), {address: why for address, why in reasons.items() if why}, lost)
-
-
-def _why_no_candidate(snapshot: Snapshot, nodes: Sequence[NodeView], node: NodeView) -> str:
-    if is_loading(node):
-        return "it is still loading its data"
-    for master in nodes:
-        if (
-            master.is_master
-            and not is_loading(master)
-            and is_linked(node)
-            and snapshot.same(followed(node), master.address)
-        ):
-            return f"it is a replica of the running master {master.address}"
+def why_unfit(evidence: Evidence, node: NodeView | None) -> str:
+    """Why a node cannot be the master, even when it has loaded. Empty if it can."""
+    if node is None:
+        return "it does not answer, or is not a node of this deployment"
+    master = evidence.master_of(node)
+    if master is not None and not is_loading(master) and (is_linked(node) or loads_a_transfer(node)):
+        return f"it is a replica of the running master {master.address}"
     return ""
 
 
-def _target(snapshot: Snapshot, nodes: Sequence[NodeView], target: Address) -> NodeView:
-    node = next((it for it in nodes if snapshot.same(it.address, target)), None)
-    why = (
-        _why_no_candidate(snapshot, nodes, node) if node else "it does not answer, or is not a node of this deployment"
+def choose(evidence: Evidence, request: RecoverRequest, lost: Collection[Address]) -> Choice | None:
+    """The target, or else the node with the newest data; ``None`` if no such node is ready. ``lost`` are the nodes that are given up."""
+    able = candidates(evidence)
+    if request.target is not None:
+        able = [node for node in evidence.loaded if node.address == request.target and not why_unfit(evidence, node)]
+    choices = (with_master(evidence, node, lost) for node in able)
+    return min(choices, key=lambda choice: _rank(evidence.snapshot, choice, request, lost), default=None)
+
+
+def with_master(evidence: Evidence, master: NodeView, lost: Collection[Address]) -> Choice:
+    """What it costs to make this node the master. If it is empty or was given up itself, every node counts."""
+    counts_all = master.address in lost or not holds_data(master)
+    exempt = frozenset(
+        node.address
+        for node in evidence.nodes
+        if node.address in lost and not counts_all and (is_loading(node) or is_marked(node))
     )
-    if node is None or why:
-        raise failure("target_unfit", f"the target {target} cannot be made the master: {why}")
-    return node
+    reasons = {
+        node.address: _why_ahead(evidence, master, node)
+        if node.address in exempt
+        else evidence.why_lacking(master, node)
+        for node in evidence.nodes
+    }
+    choice = Choice(master, tuple(evidence.nodes), {address: why for address, why in reasons.items() if why}, exempt)
+    return replace(choice, likely=evidence.why_likely(master, choice.contested))
 
 
-def _why_lacking(snapshot: Snapshot, histories: Histories, master: NodeView, other: NodeView) -> str:
-    if not is_loading(other):
-        return histories.why_lacking(master, other)
-    is_copying = master.is_master and snapshot.same(followed(other), master.address)
-    return "" if is_copying else "is still loading its data, which cannot be compared yet"
-
-
-def _why_ahead(histories: Histories, master: NodeView, lost: NodeView) -> str:
+def _why_ahead(evidence: Evidence, master: NodeView, lost: NodeView) -> str:
     """A node that was given up counts again if the history shows that it had more than the master, even before its own writes."""
-    if is_loading(lost) or not histories.are_related(master, lost) or not histories.why_lacking(master, lost):
+    if is_loading(lost) or not evidence.histories.are_related(master, lost) or evidence.covers(master, lost):
         return ""
-    it = replication_of(lost)
-    loaded = Position(it.replid, it.began_at_offset if lost.was_never_followed else it.offset)
-    missing_bytes = histories.bytes_beyond(master, loaded)
+    own = replication_of(lost)
+    loaded = Position(own.replid, own.began_at_offset if lost.was_never_followed else own.offset)
+    missing_bytes = evidence.histories.bytes_beyond(master, loaded)
     return (
         f"has loaded {missing_bytes} bytes of replication history that {master.address} lacks" if missing_bytes else ""
     )
 
 
-def _is_barred(snapshot: Snapshot, node: NodeView) -> bool:
-    """Whether a node has priority 0. That says nothing about the master that the Sentinels report."""
-    return own_priority(node) == 0 and not (node.is_master and is_reported(snapshot, node))
+def is_barred(snapshot: Snapshot, node: NodeView) -> bool:
+    """Whether a node has priority 0, of its own or because it is kept. That says nothing about the master that the Sentinels report."""
+    return (usual_priority(node) == 0 or is_kept(node)) and not (node.is_master and is_reported(snapshot, node))
 
 
-def _rank(snapshot: Snapshot, choice: Choice, lost: Collection[Address]) -> tuple[object, ...]:
-    """Among nodes with the same writes: the one that changes least, then one that all can copy, then by priority."""
+def _rank(snapshot: Snapshot, choice: Choice, request: RecoverRequest, lost: Collection[Address]) -> tuple[object, ...]:
+    """Proved before likely. Among nodes with the same writes: the one that changes least, then one that all can copy, then by priority."""
     node = choice.master
     return (
-        len(choice.lacking),
+        bool(choice.contested),
+        not choice.likely,
+        len(choice.contested),
         not holds_data(node) and any(map(holds_data, choice.nodes)),
-        _is_barred(snapshot, node),
+        is_barred(snapshot, node),
         node.address in lost,
+        str(node.address) not in request.approved[:1],
         not node.is_master,
         not is_reported(snapshot, node),
         sum(other.older_than(node) for other in choice.nodes),
-        without_override(own_priority(node) or 0),
-        -replication_of(node).offset if choice.lacking else 0,
+        usual_priority(node) or 0,
         node.address,
     )
 
 
-def objection(snapshot: Snapshot, choice: Choice, request: RecoverRequest) -> FailoverError | None:
-    """The refusal if the choice needs a ``target`` or an ``accept_loss`` that was not given."""
-    master = choice.master.address
-    reasons = "; ".join(f"{address} {why}" for address, why in choice.lacking.items())
-    saving = " and ".join(f"`redis-cli -h {it.host} -p {it.port} BGSAVE`" for it in choice.lacking)
-    save = f"To keep the data that would be overwritten, first run {saving}, and copy the dump file to another folder."
-    if request.target is None and choice.lacking:
-        return failure(
-            "target_needed",
-            f"no node is known to have every write: {reasons}",
-            remedy=f"Choose the node whose data are kept, and rerun with target and accept_loss=true, for example target={master}. {save}",
+def endangered(evidence: Evidence) -> list[NodeView]:
+    """The nodes to hold: those whose data a master that they may be made to copy is not known to have.
+
+    If no reported master answers, one copy of each newest state is enough. Sentinel can promote that node, and lead the others to it.
+    """
+    snapshot = evidence.snapshot
+    exposed = [node for node in evidence.nodes if _has_own_data(snapshot, node)]
+    masters = [node for node in evidence.nodes if node.is_master]
+    reported = [node for node in masters if is_reported(snapshot, node) or not snapshot.monitoring_sentinels]
+    is_master_known = reported and (snapshot.monitoring_sentinels or all(node.reachable for node in snapshot.nodes))
+    newest = [] if is_master_known else _newest(evidence, exposed)
+    return [
+        node
+        for node in exposed
+        if node in newest
+        or any(not evidence.covers(master, node) for master in (*reported, evidence.master_of(node) or node))
+    ]
+
+
+def _has_own_data(snapshot: Snapshot, node: NodeView) -> bool:
+    """Whether a node has data, and no living master feeds it. A link to a host that is gone shows as up for a minute."""
+    master = followed(node)
+    if master is not None and is_linked(node) and node_state(snapshot, master).condition != Condition.DEAD:
+        return False
+    return (holds_data(node) or is_loading(node)) and not loads_a_transfer(node)
+
+
+def _newest(evidence: Evidence, nodes: Sequence[NodeView]) -> list[NodeView]:
+    """Nodes that together have all writes. Of equal replicas, the one that Sentinel would promote (``compareSlavesForPromotion``)."""
+
+    def order(node: NodeView) -> tuple[object, ...]:
+        priority = usual_priority(node) or 0
+        return (
+            not is_held(node),
+            not node.is_master,
+            priority == 0,
+            priority,
+            -replication_of(node).offset,
+            node.run_id,
         )
-    if request.target is None and _is_barred(snapshot, choice.master):
-        return failure(
-            "target_needed",
-            f"{master} has the newest data, but replica-priority 0",
-            remedy=f"Rerun with target={master}, which discards nothing, and move the master later. Another target needs accept_loss=true.",
-        )
-    if choice.lacking and not request.accept_loss:
-        return failure(
-            "loss_not_accepted",
-            f"with {master} as the master, data would be overwritten: {reasons}",
-            remedy=f"Choose another target, or rerun with accept_loss=true. {save}",
-        )
-    return None
+
+    newest: list[NodeView] = []
+    for node in sorted(nodes, key=order):
+        if not any(evidence.covers(other, node) for other in newest):
+            newest = [*(other for other in newest if not evidence.covers(node, other)), node]
+    return newest

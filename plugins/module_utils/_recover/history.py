@@ -11,15 +11,25 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
 
 from .._model.identity import holds_data
+from .._model.profile import keys_by_database
 from .._model.replies import Position, Replication
 from .._model.snapshot import NodeView
 
 ALL = 2**63
 UNRELATED = -1
+ROLE_COMMANDS = frozenset({"replicaof", "slaveof"})
+DELETING_COMMANDS = frozenset(
+    {"del", "unlink", "getdel", "flushdb", "flushall", "rename", "hdel", "srem", "spop", "zrem", "zpopmin", "lrem"}
+    | {"lpop", "rpop", "blpop", "brpop", "lmove", "blmove", "rpoplpush", "brpoplpush"}
+)
+WRITING_COMMANDS = DELETING_COMMANDS | (
+    {"set", "setex", "psetex", "setnx", "setrange", "mset", "append", "incr", "incrby", "decr", "decrby"}
+    | {"hset", "hmset", "hincrby", "lpush", "rpush", "sadd", "zadd", "xadd"}
+)
+"""The common ones. That a master has run one shows that it is in use; that it has run none proves nothing."""
 
 
 def replication_of(node: NodeView) -> Replication:
@@ -31,15 +41,25 @@ def replication_of(node: NodeView) -> Replication:
 
 def key_count(node: NodeView) -> int:
     """How many keys a node has in all its databases."""
-    rows = (value for name, value in node.info.items() if re.fullmatch(r"db\d+", name))
-    return sum(int(found[1]) for row in rows if (found := re.match(r"keys=(\d+)", row)))
+    return sum(keys_by_database(node.info).values())
+
+
+def has_run(node: NodeView, commands: frozenset[str]) -> bool:
+    """Whether a node is known to have run one of these commands since it started."""
+    return node.profile is not None and not node.profile.commands.isdisjoint(commands)
 
 
 def was_promoted(node: NodeView) -> bool:
     """Whether a master got its role by a command, and so did not start as one."""
-    return (
-        node.is_master and node.profile is not None and not node.profile.commands.isdisjoint(("replicaof", "slaveof"))
-    )
+    return node.is_master and has_run(node, ROLE_COMMANDS)
+
+
+def has_only_its_files(node: NodeView) -> bool:
+    """Whether a node has had no replication link since it started. Its data may be of any age."""
+    own = replication_of(node)
+    has_new_backlog = not own.backlog_active or own.backlog_first_offset == own.second_offset
+    has_had_link = own.link_up or 0 <= own.link_down_s <= (node.uptime_s or 0)
+    return node.was_never_followed and has_new_backlog and not has_had_link
 
 
 def is_unwritten(node: NodeView) -> bool:
@@ -47,22 +67,26 @@ def is_unwritten(node: NodeView) -> bool:
 
     A save resets the count of changes, so there must have been none. Servers before 7.0 do not count their saves.
     """
-    counts = (node.info.get(it) for it in ("rdb_changes_since_last_save", "rdb_saves", "rdb_last_bgsave_time_sec"))
-    return tuple(counts) == ("0", "0", "-1")
+    info = node.info
+    if (info.get("rdb_changes_since_last_save"), info.get("rdb_saves")) != ("0", "0"):
+        return False
+    # CONFIG RESETSTAT clears the count of saves. A diskless synchronization has the duration of a save, and is none.
+    started_s = int(info.get("server_time_usec", 0)) // 10**6 - (node.uptime_s or 0)
+    return info.get("rdb_last_bgsave_time_sec") == "-1" or int(info.get("rdb_last_save_time", ALL)) <= started_s + 1
 
 
 class Histories:
     """The replication histories of some nodes that have answered. What one node says of two ids holds for all nodes."""
 
-    def __init__(self, nodes: Iterable[NodeView]) -> None:
+    def __init__(self, nodes: Iterable[NodeView], earlier: Iterable[NodeView] = ()) -> None:
+        """``earlier`` has older answers. They still connect two ids that a promotion has made everybody forget."""
+        nodes = list(nodes)
         self._forks: dict[str, list[Position]] = {}
-        self._unwritten: list[Replication] = []
-        for node in nodes:
-            it = replication_of(node)
-            if it.second_offset > 0:
-                self._forks.setdefault(it.replid, []).append(Position(it.replid2, it.second_offset - 1))
-                self._forks.setdefault(it.replid2, []).append(Position(it.replid, it.second_offset - 1))
-                self._unwritten += [it] if is_unwritten(node) else []
+        for own in map(replication_of, (*nodes, *earlier)):
+            if own.second_offset > 0:
+                self._forks.setdefault(own.replid, []).append(Position(own.replid2, own.second_offset - 1))
+                self._forks.setdefault(own.replid2, []).append(Position(own.replid, own.second_offset - 1))
+        self._unwritten = [own for own in map(replication_of, filter(is_unwritten, nodes)) if own.second_offset > 0]
         self._shared: dict[str, dict[str, int]] = {}
 
     def shared_offset(self, one: str, other: str) -> int:
@@ -90,35 +114,41 @@ class Histories:
 
     def why_lacking(self, holder: NodeView, other: NodeView) -> str:
         """Why ``holder`` may lack a write of ``other``, as words that follow the address of ``other``. Empty if it has them all."""
-        own, it = replication_of(holder), replication_of(other)
-        if holder is other or (own.is_master and it.link_up and it.replid == own.replid):
+        own, theirs = replication_of(holder), replication_of(other)
+        if holder is other or (own.is_master and theirs.link_up and theirs.replid == own.replid):
             return ""
         related = self.are_related(holder, other)
-        if not holds_data(other) and (not holds_data(holder) or (not related and it.second_offset <= 1)):
-            # It came back empty, or has copied a node that did. A node that has deleted its keys has a history that shows it.
+        if not holds_data(other) and (not holds_data(holder) or (not related and _came_back_empty(other))):
             return ""
-        if not holds_data(holder):
+        # A replica may have dropped its keys for a transfer. A master with a backlog has deleted them, and its history shows that.
+        if not holds_data(holder) and not (related and own.is_master and own.backlog_active):
             return f"has keys, and {holder.address} has none"
         if not related:
             return f"has a replication history that cannot be compared with that of {holder.address}"
-        if missing_bytes := self.bytes_beyond(holder, self._last_write(it)):
+        if missing_bytes := self.bytes_beyond(holder, self._last_write(theirs)):
             return f"has {missing_bytes} bytes of replication history that {holder.address} lacks"
         return _why_uncounted(other)
 
-    def _last_write(self, it: Replication) -> Position:
+    def _last_write(self, theirs: Replication) -> Position:
         """The position of a node, without the end of its stream if that is known to have no write."""
         for witness in self._unwritten:
-            if witness.replid == it.replid and (witness.is_master or it.offset <= witness.offset):
-                return Position(it.replid, min(it.offset, witness.second_offset - 1))
-        return it.position
+            if witness.replid == theirs.replid and (witness.is_master or theirs.offset <= witness.offset):
+                return Position(theirs.replid, min(theirs.offset, witness.second_offset - 1))
+        return theirs.position
+
+
+def _came_back_empty(node: NodeView) -> bool:
+    """Whether a node without keys started so, or has copied one that did. Otherwise it has deleted them, and deletions are writes."""
+    has_changes = node.is_master and node.info.get("rdb_changes_since_last_save", "0") != "0"
+    return replication_of(node).second_offset <= 1 and not (has_changes or has_run(node, WRITING_COMMANDS))
 
 
 def _why_uncounted(node: NodeView) -> str:
     """Why a node may have writes that its offset does not count."""
-    it = replication_of(node)
+    theirs = replication_of(node)
     if is_unwritten(node):
         return ""
-    if it.second_offset > 0 and not it.backlog_active:
+    if theirs.second_offset > 0 and not theirs.backlog_active:
         return "was promoted without a replication backlog, so its offset does not count its writes"
     if node.config.get("replica-read-only", "yes") != "yes":
         return "has replica-read-only no, so its offset may not count all its writes"

@@ -15,11 +15,14 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
 from .._checks.deployment_state import Situation, deployment_state
-from .._checks.markers import FENCE_MIN_REPLICAS, own_priority, without_override
+from .._checks.markers import own_priority
+from .._checks.node_state import is_loading
 from .._model.address import CLOSED_PORT, Address
+from .._model.hold import is_held
 from .._model.identity import ID_DIGITS, is_foreign
 from .._model.snapshot import NodeView, Snapshot
 from .history import Histories, replication_of
+from .settings import is_marked
 
 
 @dataclass(frozen=True)
@@ -54,10 +57,28 @@ def follows_itself(snapshot: Snapshot, node: NodeView) -> bool:
     return master is not None and (snapshot.same(master, node.address) or master.port == CLOSED_PORT)
 
 
-def is_marked(node: NodeView) -> bool:
-    """Whether a recovery has given a node up: it is fenced and has a raised priority, which no switchover does to one node."""
-    priority = own_priority(node) or 0
-    return (node.number("min-replicas-to-write") or 0) >= FENCE_MIN_REPLICAS and priority != without_override(priority)
+def follows(snapshot: Snapshot, node: NodeView, master: NodeView) -> bool:
+    return snapshot.same(followed(node), master.address)
+
+
+def is_in_place(snapshot: Snapshot, master: NodeView, node: NodeView) -> bool:
+    """Whether a node follows a running master, directly or through another replica."""
+    is_chained = is_linked(node) and replication_of(node).replid == replication_of(master).replid
+    return master.is_master and (follows(snapshot, node, master) or is_chained)
+
+
+def loads_a_transfer(node: NodeView) -> bool:
+    """Whether a replica loads what its master has sent. Nothing brings its former data back."""
+    return node.info.get("async_loading") == "1" or (is_loading(node) and replication_of(node).sync_in_progress)
+
+
+def is_established(snapshot: Snapshot, node: NodeView) -> bool:
+    """Whether a node is a master that every answering Sentinel reports, without leading a failover."""
+    views = snapshot.monitoring_sentinels
+    return bool(node.is_master and views) and all(
+        snapshot.same(view.current, node.address) and view.master and not view.master.failover_in_progress
+        for view in views
+    )
 
 
 def is_reported(snapshot: Snapshot, node: NodeView) -> bool:
@@ -71,11 +92,12 @@ def members_of(snapshot: Snapshot, named: Collection[Address]) -> Members:
     listed = {node.address for node in snapshot.nodes if is_reported(snapshot, node) or snapshot.rows(node.address)}
     known = listed | {node.address for node in snapshot.nodes if snapshot.identity(node.address) in given}
     strangers: dict[Address, str] = {}
-    for group in _groups(snapshot):
+    for group in groups_of(snapshot, snapshot.nodes):
         if why := _why_foreign(snapshot, group, listed, known):
             strangers.update({node.address: why for node in group})
     for node in snapshot.nodes:
-        if node.address not in listed and follows_itself(snapshot, node) and own_priority(node) == 0:
+        is_detached = follows_itself(snapshot, node) and own_priority(node) == 0 and not is_held(node)
+        if is_detached and node.address not in listed:
             strangers[node.address] = "it was removed: it follows itself with priority 0, and no Sentinel lists it"
     ours = [node for node in snapshot.nodes if node.address not in strangers]
     answering = tuple(node for node in ours if node.reachable)
@@ -83,7 +105,7 @@ def members_of(snapshot: Snapshot, named: Collection[Address]) -> Members:
         node
         for node in ours
         if not node.reachable
-        and (node.address in known or any(snapshot.same(followed(it), node.address) for it in answering))
+        and (node.address in known or any(snapshot.same(followed(member), node.address) for member in answering))
     )
     return Members(answering, silent, strangers, _doubtful(snapshot, answering, given))
 
@@ -92,23 +114,28 @@ def _doubtful(snapshot: Snapshot, answering: Iterable[NodeView], given: Collecti
     master = snapshot.node(snapshot.master_address)
     if deployment_state(snapshot).situation != Situation.WORKING or master is None or master.was_never_followed:
         return ()
-    unnamed = [it for it in answering if it.is_master and snapshot.identity(it.address) not in given]
-    return tuple(it.address for it in unnamed if is_foreign(snapshot, it.address) and not is_marked(it))
+    unnamed = [member for member in answering if member.is_master and snapshot.identity(member.address) not in given]
+    return tuple(member.address for member in unnamed if is_foreign(snapshot, member.address) and not is_marked(member))
 
 
-def _groups(snapshot: Snapshot) -> list[list[NodeView]]:
-    histories = Histories(node for node in snapshot.nodes if node.reachable)
+def groups_of(snapshot: Snapshot, nodes: Collection[NodeView], by_replicaof: bool = False) -> list[list[NodeView]]:
+    """The nodes that share a history or a live link. With ``by_replicaof`` a link that is down counts, too, and so does a common master."""
+    histories = Histories(node for node in nodes if node.reachable)
 
     def belong_together(one: NodeView, other: NodeView) -> bool:
         pairs = ((one, other), (other, one))
-        if any(is_linked(node) and snapshot.same(followed(node), master.address) for node, master in pairs):
+        if any((by_replicaof or is_linked(node)) and follows(snapshot, node, master) for node, master in pairs):
+            return True
+        if by_replicaof and snapshot.same(followed(one), followed(other)):
             return True
         return one.reachable and other.reachable and histories.are_related(one, other)
 
     groups: list[list[NodeView]] = []
-    for node in snapshot.nodes:
-        joined = [group for group in groups if any(belong_together(node, it) for it in group)]
-        groups = [group for group in groups if group not in joined] + [[*(it for old in joined for it in old), node]]
+    for node in nodes:
+        joined = [group for group in groups if any(belong_together(node, member) for member in group)]
+        groups = [group for group in groups if group not in joined] + [
+            [*(member for old in joined for member in old), node]
+        ]
     return groups
 
 

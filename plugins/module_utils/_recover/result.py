@@ -12,45 +12,73 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._checks.node_state import is_loading
-from .._model.address import Address
+from .._model.hold import is_held
 from .._model.outcome import Outcome
 from .._model.snapshot import NodeView
+from .advice import Advice, held_start
 from .choice import Choice
+from .evidence import Evidence
 from .history import key_count, replication_of
-from .members import Members, followed
+from .members import Members, followed, loads_a_transfer
 
-FACTS = ("follows", "replid", "replid2", "offset", "second_offset", "key_count", "uptime_s")
+_UNKNOWN_IF_SILENT = (
+    *("follows", "replid", "replid2", "offset", "second_offset", "key_count", "uptime_s"),
+    *("covered", "held", "save_command"),
+)
+_OF_THE_CHOSEN = {
+    "proved": "is the best choice",
+    "likely": "is likely the best choice",
+    "unknown": "is only the node that the others are compared with",
+}
 
 
 def nothing_found() -> dict[str, Any]:
     """The keys that only ``recover`` returns, before anything is known."""
-    unknown = dict.fromkeys(("old_master", "new_master", "lossless", "lossless_reason"))
-    return {"outcome": str(Outcome.REFUSED), "nodes": [], "discarded": [], "silent": [], **unknown}
+    unknown = ("old_master", "new_master", "lossless", "lossless_reason", "certainty", "suggested_target", "comparison")
+    lists = ("nodes", "table", "discarded", "silent", "held", "kept", "endangered")
+    return {"outcome": str(Outcome.REFUSED), **{key: [] for key in lists}, **dict.fromkeys(unknown)}
 
 
-def rows_of(choice: Choice, members: Members) -> list[dict[str, Any]]:
+def rows_of(advice: Advice, choice: Choice | None) -> list[dict[str, Any]]:
     """A row for each node of the deployment."""
     silent = [
-        {"address": str(it.address), "role": "silent", **dict.fromkeys((*FACTS, "covered")), "detail": it.error}
-        for it in members.silent
+        {"address": str(node.address), "role": "silent", **dict.fromkeys(_UNKNOWN_IF_SILENT), "detail": node.error}
+        for node in advice.members.silent
     ]
-    return [*(_row(choice, node) for node in choice.nodes), *silent]
+    return [*(_row(advice, choice, node) for node in advice.evidence.nodes), *silent]
 
 
-def _row(choice: Choice, node: NodeView) -> dict[str, Any]:
-    it, master = replication_of(node), followed(node)
-    has_second = it.second_offset > 0
-    second = (it.replid2, it.offset, it.second_offset) if has_second else (None, it.offset, None)
-    facts = (str(master) if master else None, it.replid, *second, key_count(node), node.uptime_s)
-    covered, detail = True, f"{choice.master.address} has all its writes"
+def _row(advice: Advice, choice: Choice | None, node: NodeView) -> dict[str, Any]:
+    own, master = replication_of(node), followed(node)
+    covered, detail = _verdict(advice.evidence, choice, node) if choice else (None, "is not judged")
+    return {
+        "address": str(node.address),
+        "role": "loading" if is_loading(node) else own.role,
+        "follows": str(master) if master else None,
+        "replid": own.replid,
+        "replid2": own.replid2 if own.second_offset > 0 else None,
+        "offset": own.offset,
+        "second_offset": own.second_offset if own.second_offset > 0 else None,
+        "key_count": key_count(node),
+        "uptime_s": node.uptime_s,
+        "covered": covered,
+        "held": is_held(node),
+        "save_command": advice.redis_cli(node.address, "BGSAVE").line,
+        "detail": detail,
+    }
+
+
+def _verdict(evidence: Evidence, choice: Choice, node: NodeView) -> tuple[bool, str]:
+    """Whether the chosen node has all writes of this one, and why."""
     if node is choice.master:
-        detail = "is the best choice"
-    elif node.address in choice.lacking:
-        covered, detail = False, choice.lacking[node.address]
-    elif node.address in choice.given_up:
-        covered, detail = False, "counts as lost"
-    role = "loading" if is_loading(node) else it.role
-    return {"address": str(node.address), "role": role, **dict(zip(FACTS, facts)), "covered": covered, "detail": detail}
+        return True, _OF_THE_CHOSEN[choice.certainty]
+    if node.address in choice.lacking:
+        return False, choice.lacking[node.address]
+    if node.address in choice.given_up:
+        return False, "is judged when it has loaded" if is_loading(node) else "was given up by an interrupted run"
+    if evidence.is_resyncing(node):
+        return True, "has dropped its data for those of its master" if loads_a_transfer(node) else "is resynchronizing"
+    return True, f"{choice.master.address} has all its writes"
 
 
 def line_of(row: Mapping[str, Any]) -> str:
@@ -59,10 +87,13 @@ def line_of(row: Mapping[str, Any]) -> str:
         return f"{row['address']}  silent   {row['detail']}"
     earlier = f" (until {row['second_offset'] - 1}: {row['replid2'][:8]})" if row["replid2"] else ""
     facts = f"id {row['replid'][:8]}{earlier}, offset {row['offset']}, {row['key_count']} keys, up {row['uptime_s']} s"
-    return f"{row['address']}  {row['role']:<7}  {facts}: {row['detail']}"
+    return f"{row['address']}  {row['role']:<7}  {facts}{', held' if row['held'] else ''}: {row['detail']}"
 
 
-def silent_rows(members: Members, master: Address) -> list[dict[str, str]]:
+def silent_rows(members: Members, master: NodeView) -> list[dict[str, str]]:
     """The nodes that could return as masters. No server shows what its file says, so that is every silent one."""
-    advice = f"Before it starts, put `replicaof {master.host} {master.port}` into its configuration file, or it may return as a second master."
+    advice = (
+        f"Before it starts, put `replicaof {master.address.host} {master.address.port}` into its configuration file, or it may return as a second master."
+        f" To keep writes that only it has, also append {held_start(master)}."
+    )
     return [{"address": str(node.address), "advice": advice} for node in members.silent]

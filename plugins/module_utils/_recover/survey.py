@@ -21,48 +21,64 @@ from .._client.views import ask_node, ask_sentinel, ask_settings, master_count, 
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import ServerError
 from .._model.identity import is_name
+from .._model.profile import Profile, parse_commands
 from .._model.replies import parse_info, parse_master_entry
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .choice import RecoverRequest
-from .members import followed
-from .plan import MARKED_SETTINGS, require_a_sentinel
+from .history import ROLE_COMMANDS
+from .members import followed, is_linked
+from .plan import no_sentinel
+from .settings import SETTINGS
 
 
 def survey(pool: ConnectionPool, request: RecoverRequest) -> tuple[Snapshot, list[Address]]:
     """Return a snapshot with every node that can be found, and the addresses that the caller has named.
 
     Raises:
-        RefusedError: No Sentinel knows the master.
+        RefusedError: No Sentinel knows the master. If all are down, ``nodes`` with ports are enough.
     """
     given = [*request.nodes, *([request.target] if request.target else [])]
-    listed = take_snapshot(pool, request.master_name, PROBED_COMMANDS, hosts=[it.host for it in given], listen=False)
-    require_a_sentinel(listed)
-    reported = next(view.master.address for view in listed.monitoring_sentinels if view.master)
+    listed = take_snapshot(
+        pool, request.master_name, PROBED_COMMANDS, hosts=[place.host for place in given], listen=False
+    )
+    reported = _model_address(listed, request)
     # A host on which the Sentinels list a node needs no guess at its port.
     given = [
-        it for it in given if it.port or not any(listed.on_host(node.address, (it.host,)) for node in listed.nodes)
+        place
+        for place in given
+        if place.port or not any(listed.on_host(node.address, (place.host,)) for node in listed.nodes)
     ]
-    named = [_as_sentinel_would(pool, reported, it) for it in given]
+    named = [_as_sentinel_would(pool, reported, place) for place in given]
     nodes, asked = (
         list(listed.nodes),
-        {pool.endpoint(it) for node in listed.nodes for it in listed.aliases(node.address)},
+        {pool.endpoint(place) for node in listed.nodes for place in listed.aliases(node.address)},
     )
     while True:
-        leads = (_as_sentinel_would(pool, reported, it) for it in _leads(nodes))
-        further = {pool.endpoint(it): it for it in (*leads, *named) if pool.endpoint(it) not in asked}
+        leads = (_as_sentinel_would(pool, reported, place) for place in _leads(nodes))
+        further = {pool.endpoint(place): place for place in (*leads, *named) if pool.endpoint(place) not in asked}
         if not further:
             break
         asked |= further.keys()
         require_few_servers(request.master_name, replicas=len(asked) - 1)
         answers = pool.gather(further.values(), lambda address: ask_node(pool.node(address)))
         nodes += [_view(address, answer) for address, answer in answers.items()]
-    unread = {node.address: node for node in nodes if node.reachable and not node.config}
-    read = pool.gather(unread, lambda address: _with_settings(pool, unread[address]))
+    answering = {node.address: node for node in nodes if node.reachable}
+    read = pool.gather(answering, lambda address: _with_details(pool, answering[address]))
     nodes = [_view(node.address, read.get(node.address, node)) for node in nodes]
     also = [*named, *([request.target] if request.target else [])]
     sentinels = listed.sentinels if len(nodes) == len(listed.nodes) else _with_all_masters(pool, listed)
     whole = snapshot_of(pool, request.master_name, sentinels, nodes, also, listed.hosts)
     return replace(whole, identities={**whole.identities, **listed.identities}), named
+
+
+def _model_address(listed: Snapshot, request: RecoverRequest) -> Address:
+    """The address from which other nodes take their port and their spelling."""
+    addresses = [view.master.address for view in listed.monitoring_sentinels if view.master]
+    if all(view.error_code == "unreachable" for view in listed.sentinels):
+        addresses = [address for address in request.nodes if address.port]
+    if not addresses:
+        raise no_sentinel(listed)
+    return addresses[0]
 
 
 def _with_all_masters(pool: ConnectionPool, listed: Snapshot) -> tuple[SentinelView, ...]:
@@ -87,7 +103,7 @@ def _as_sentinel_would(pool: ConnectionPool, reported: Address, address: Address
 def _leads(nodes: Iterable[NodeView]) -> list[Address]:
     """The masters and replicas that these nodes name."""
     found = [followed(node) for node in nodes]
-    found += [it.address for node in nodes if node.replication for it in node.replication.attached]
+    found += [place.address for node in nodes if node.replication for place in node.replication.attached]
     return [address for address in found if address is not None and address.port > CLOSED_PORT]
 
 
@@ -95,25 +111,42 @@ def _view(address: Address, answer: NodeView | ServerError) -> NodeView:
     return NodeView(address, *text_and_code(answer)) if isinstance(answer, ServerError) else answer
 
 
-def _with_settings(pool: ConnectionPool, node: NodeView) -> NodeView:
+def _with_details(pool: ConnectionPool, node: NodeView) -> NodeView:
+    """Add what a snapshot leaves out: the settings of nodes that load or look foreign, and whether a replica was told whom to follow."""
     client = pool.node(node.address)
-    if not is_loading(node):
-        return ask_settings(client, node, PROBED_COMMANDS)
+    if node.profile is None:
+        node = ask_settings(client, node, PROBED_COMMANDS)
+    if not (node.is_master or is_linked(node)):
+        commands = parse_commands(client.query("INFO", "commandstats")) & ROLE_COMMANDS
+        node = replace(node, profile=replace(node.profile or Profile(), commands=commands))
+    return _with_settings(pool, node)
+
+
+def _with_settings(pool: ConnectionPool, node: NodeView) -> NodeView:
     with suppress(ServerError):
-        replies = client.query_many([("CONFIG", "GET", name) for name in MARKED_SETTINGS])
-        return replace(node, config=dict(replies))
+        replies = pool.node(node.address).query_many([("CONFIG", "GET", name) for name in ("masterauth", *SETTINGS)])
+        values = {reply[0]: reply[1] or "" for reply in replies if reply}
+        has_password = bool(values.pop("masterauth", ""))
+        return replace(node, config={**node.config, **values}, master_auth_set=has_password)
     return node
 
 
+def has_one_loaded(pool: ConnectionPool, nodes: Iterable[NodeView]) -> bool:
+    """Whether one of these nodes no longer says that it loads."""
+    answers = pool.gather([node.address for node in nodes], lambda address: ask_node(pool.node(address)))
+    return any(isinstance(answer, ServerError) or not is_loading(answer) for answer in answers.values())
+
+
 def ask_again(pool: ConnectionPool, snapshot: Snapshot, nodes: Sequence[NodeView]) -> tuple[Snapshot, list[NodeView]]:
-    """What these nodes and the Sentinels say now. Servers that were silent are not asked, and the nodes' settings are those of before."""
+    """What these nodes and the Sentinels say now. Servers that were silent are not asked."""
     before = {node.address: node for node in nodes}
 
     def ask(address: Address) -> NodeView | SentinelView:
         if address not in before:
             return ask_sentinel(pool.sentinel(address), [snapshot.master_name])[snapshot.master_name]
+        known = _with_settings(pool, before[address])
         now = ask_node(pool.node(address))
-        return replace(before[address], run_id=now.run_id, role=now.role, replication=now.replication, info=now.info)
+        return replace(known, run_id=now.run_id, role=now.role, replication=now.replication, info=now.info)
 
     answers = pool.gather([*before, *(view.address for view in snapshot.monitoring_sentinels)], ask)
     sentinels = tuple(

@@ -76,14 +76,15 @@ def assert_recovered(deployment: Deployment, state: Broken) -> None:
         assert node.command("CONFIG", "GET", "min-replicas-to-write")[1] == "0"
         assert node.command("CONFIG", "GET", "min-replicas-max-lag")[1] == "10"
         assert node.command("CONFIG", "GET", "replica-priority")[1] == "100"
+        assert not node.command("CONFIG", "GET", "masteruser")[1]
         assert "000000" not in re.sub(r"(?m)^(dir|user) .*", "", node.config_path.read_text()), "no fence is saved"
 
 
 def save_as_advised(deployment: Deployment, refused: dict[str, Any]) -> None:
     """Send the commands by which a refusal says to save the nodes that would be overwritten."""
-    commands = re.findall(r"`redis-cli -h (\S+) -p (\d+) (\w+)`", refused["remedy"])
-    uncovered = [row["address"] for row in refused["nodes"] if row["covered"] is False]
-    assert [f"{host}:{port}" for host, port, _command in commands] == uncovered
+    commands = re.findall(r"redis-cli -h (\S+) -p (\d+) (\w+)", refused["remedy"])
+    uncovered = {row["address"] for row in refused["nodes"] if row["covered"] is False}
+    assert {f"{host}:{port}" for host, port, _command in commands} >= uncovered
     for host, port, command in commands:
         node = deployment.process(f"{host}:{port}")
         node.command(command)
@@ -92,17 +93,26 @@ def save_as_advised(deployment: Deployment, refused: dict[str, Any]) -> None:
 
 def break_and_recover(deployment: Deployment, name: str) -> Broken:
     state = STATES[name](deployment)
-    before = orders(deployment)
     if state.refusal:
         refused = recover(deployment)
-        assert (refused["error"], refused["outcome"], refused["changed"]) == (state.refusal, "refused", False), refused
+        assert (refused["error"], refused["outcome"], refused["changed"]) == (
+            state.refusal,
+            "refused",
+            bool(refused["held"]),
+        ), refused
         save_as_advised(deployment, refused)
+    before = orders(deployment)
     planned = recover(deployment, check_mode=True, **state.options)
     assert (planned["outcome"], planned["changed"], planned["lossless"]) == ("planned", True, None), planned
     assert planned["new_master"]["port"] == state.master.port
     assert orders(deployment) == before
 
     result = run_to_the_end(deployment, state)
+    if state.meanwhile and not broken.knows_histories(deployment):
+        # Nothing proves that the snapshot which the old master has loaded is old.
+        assert (result["outcome"], result["held"]) == ("incomplete", [deployment.nodes()[0].address]), result
+        state.options |= {"target": state.master.address, "accept_loss": True}
+        result = recover(deployment, **state.options)
     assert (result["outcome"], result["changed"], result["lossless"]) == ("switched", True, state.lossless), result
     assert (
         mismatches(
@@ -276,7 +286,7 @@ def test_the_documented_permissions_are_enough_and_are_tried_first() -> None:
                     process.command("ACL", "SETUSER", rules[0], "reset", *(it for it in rules[1:] if it != missing))
             return recover(deployment, **login, **state.options)
 
-        before = orders(deployment)
+        before = deployment.roles()
         for missing in (
             "+replicaof",
             "+config|set",
@@ -291,7 +301,7 @@ def test_the_documented_permissions_are_enough_and_are_tried_first() -> None:
             assert result["error"] == ("sentinel" if missing == "+publish" else "node") + "_not_permitted", result
             assert missing.rpartition("|")[2].strip("+") in result["msg"].lower()
         assert "+publish" in attempt("+publish")["remedy"]
-        assert orders(deployment) == before
+        assert deployment.roles() == before
         assert attempt("")["outcome"] == "switched"
         assert_recovered(deployment, state)
 

@@ -20,7 +20,7 @@ def node_with(masteruser: str) -> NodeView:
     [
         ("redis_ha.sentinel:hold:1::", Hold()),
         ("redis_ha.sentinel:hold:1:0:", Hold("", 0)),
-        ("redis_ha.sentinel:hold:1:100:a%3Ab%25", Hold("a:b%", 100)),
+        ("redis_ha.sentinel:hold:1:100:a:b%", Hold("a:b%", 100)),
     ],
 )
 def test_a_hold_is_read_as_it_was_stored(stored: str, hold: Hold) -> None:

@@ -18,6 +18,7 @@ from unit.recovery_model import NODES, NOWHERE, SENTINELS, USUAL, Model, Node, s
 from lab.mishaps import break_down, recover_and_judge
 
 A, B, C = map(str, NODES)
+HELD = {**USUAL, "masteruser": "redis_ha.sentinel:hold:1::", "masterauth": "redis_ha.sentinel:hold"}
 
 
 def broken(seed):
@@ -55,13 +56,6 @@ def empty_second_master():
     return model
 
 
-def has_loaded_unmarked(before, killed):
-    """Before Redis 7.0 a master that loads takes no mark. Once it has loaded, a later run cannot tell that it was given up."""
-    old = killed.node(0)
-    has_loaded = before.time_s < old.loads_until_s <= killed.time_s
-    return not killed.modern and has_loaded and old.master != NODES[2]
-
-
 def once(model, word, action):
     """Do something right before the first order with this word."""
 
@@ -82,7 +76,7 @@ def test_no_write_is_discarded_without_accept_loss_and_one_master_remains(seeds)
 
 @pytest.mark.parametrize("seeds", [range(4), pytest.param(range(4, 150), marks=pytest.mark.exhaustive)], ids=str)
 def test_a_killed_run_is_finished_with_the_same_master(seeds):
-    for model in (loading_master(), loading_master(modern=False), *map(broken, seeds)):
+    for model in (loading_master(), *map(broken, seeds)):
         options = {"nodes": NODES}
         if model.recover(check_mode=True, **options).get("failed"):
             options |= {"target": model.address((model.masters() or list(model.keys()))[0]), "accept_loss": True}
@@ -96,11 +90,8 @@ def test_a_killed_run_is_finished_with_the_same_master(seeds):
             assert len(killed.masters()) <= max(1, len(model.masters())) + (model.node(0).loads_until_s > model.time_s)
             if killed.node(0).settings["replica-priority"] != "100":
                 killed.sleep(10)
-            is_unmarked = has_loaded_unmarked(model, killed)
             result = killed.recover(**options)
-            if is_unmarked:
-                assert ending(result) == ("refused", "target_needed", False)
-                result = killed.recover(**options, target=C, accept_loss=True)
+            killed.sleep(1)
             assert not result.get("failed"), (whole.orders[: number + 1], result)
             assert (killed.masters(), killed.keys(), killed.reported()) == (
                 whole.masters(),
@@ -124,20 +115,18 @@ def test_the_order_of_the_steps():
         ("replica", True),
         ("replica", True),
     ]
-    assert result["notes"] == [f"{A} accepted no write after its restart"]
+    assert (result["notes"], result["held"]) == ([], [])
     assert [node.file for node in model.nodes.values()] == [(NODES[2], USUAL), (NODES[2], USUAL), (None, USUAL)]
     assert result["lossless"] is False
 
 
-def test_a_write_that_the_restarted_master_accepted_is_reported():
+def test_a_write_that_the_restarted_master_accepted_is_kept():
     model = loading_master(modern=False)
     model.events.append((model.time_s + 5, lambda: model.write(0, "late")))
     result = model.recover()
-    assert result["outcome"] == "switched"
-    assert "could not be made to refuse writes" in result["notes"][0]
-    assert result["notes"][1:] == [
-        f"warning: {A} accepted 1 write after its restart, which the new master does not have"
-    ]
+    assert (result["outcome"], result["kept"], result["held"]) == ("incomplete", [A], [A])
+    model.sleep(60)
+    assert (model.masters(), model.keys()[0]) == ([2], {"first", "late"})
 
 
 @pytest.mark.parametrize("accept_loss", [False, True])
@@ -150,7 +139,7 @@ def test_a_restarted_master_that_turns_out_to_have_more_keeps_it(accept_loss):
     model.node(1).alive = model.node(2).alive = True
     model.kill(0, replicas_wait=True)
     model.start(0, True, "snapshot", loading_s=5)
-    result = model.recover(accept_loss=accept_loss)
+    result = model.recover(target=B, accept_loss=accept_loss)
     assert (result["outcome"], result["discarded"]) == (("switched", [A]) if accept_loss else ("incomplete", []))
     assert ("saved, not replicated" in model.keys()[0]) is not accept_loss
     assert model.masters() == [1]
@@ -166,10 +155,11 @@ def test_after_a_power_cut_a_node_that_loads_is_not_given_up():
         model.kill(node)
         model.start(node, False, "snapshot")
         model.node(node).master = NODES[0]
-    result = model.recover()
-    assert ending(result) == ("refused", "target_needed", False)
-    assert f"{A} is still loading" in result["msg"]
-    assert model.recover(target=A)["error"] == "target_unfit"
+    result = model.recover(check_mode=True)
+    assert (*ending(result), result["endangered"], model.orders) == ("refused", "target_needed", False, [B, C], [])
+    assert model.recover(target=A, check_mode=True)["error"] == "target_unfit"
+    assert model.recover()["new_master"] == NODES[2].as_result()
+    assert list(model.keys().values()) == [{"first", "second"}] * 3
 
 
 def test_the_writes_of_a_master_without_a_backlog_count():
@@ -196,14 +186,15 @@ def test_an_empty_node_wins_only_with_accept_loss():
     assert ending(model.recover()) == ("refused", "loss_not_accepted", False)
     model.start(0, False, "snapshot")
     assert model.recover(target=B)["error"] == "loss_not_accepted"
-    assert model.recover()["new_master"] == NODES[0].as_result()
+    assert model.recover(accept_loss=True)["new_master"] == NODES[0].as_result()
 
 
 def test_priority_0_needs_a_target_and_no_accept_loss():
     model = dead_master()
     model.node(2).settings["replica-priority"] = "0"
     result = model.recover()
-    assert (result["error"], f"target={C}," in result["remedy"]) == ("target_needed", True)
+    assert (result["error"], f"target={C}" in result["remedy"]) == ("target_needed", True)
+    assert "accept_loss" not in result["remedy"]
     assert model.recover(target=NODES[2].host)["outcome"] == "switched"
     assert model.recover()["outcome"] == "unchanged"
     assert model.recover(target="10.0.0.77")["error"] == "target_unfit"
@@ -212,9 +203,9 @@ def test_priority_0_needs_a_target_and_no_accept_loss():
 def test_a_write_before_the_fence_is_not_discarded():
     model = empty_second_master()
     once(model, "CONFIG SET", lambda: model.write(1, "late"))
-    assert ending(model.recover()) == ("refused", "target_needed", False)
+    assert ending(model.recover()) == ("refused", "target_needed", True)
     assert (model.masters(), model.keys()[1]) == ([0, 1], {"late"})
-    assert all(node.settings == USUAL for node in model.nodes.values())
+    assert [node.settings for node in model.nodes.values()] == [USUAL, HELD, USUAL]
 
 
 def test_a_write_that_slips_through_the_fence_is_not_discarded():
@@ -222,7 +213,7 @@ def test_a_write_that_slips_through_the_fence_is_not_discarded():
     once(model, "REPLICAOF", lambda: model.write(1, "late"))
     assert ending(model.recover()) == ("aborted", "target_needed", True)
     assert (model.masters(), model.keys()[1]) == ([0, 1], {"late"})
-    assert all(node.settings == USUAL for node in model.nodes.values())
+    assert [node.settings for node in model.nodes.values()] == [USUAL, HELD, USUAL]
 
 
 def test_a_write_before_the_fence_may_change_the_choice():
@@ -273,7 +264,7 @@ def test_a_minority_of_the_sentinels_needs_both_options():
     model = dead_master()
     model.sentinels[SENTINELS[0]].alive = model.sentinels[SENTINELS[1]].alive = False
     for options in ({}, {"accept_loss": True}, {"min_sentinels": 1}, {"min_sentinels": 2, "accept_loss": True}):
-        assert ending(model.recover(**options)) == ("refused", "sentinels_missing", False)
+        assert ending(model.recover(**options)) == ("refused", "sentinels_missing", not options)
     result = model.recover(min_sentinels=1, accept_loss=True)
     assert (result["outcome"], result["lossless"]) == ("switched", False)
     assert {row["address"] for row in result["silent"]} == {A, str(NOWHERE)}
@@ -283,7 +274,7 @@ def test_a_failover_that_makes_progress_is_waited_for():
     model = dead_master()
     leader = model.sentinels[SENTINELS[0]]
     leader.failover_state = "wait_promotion"
-    assert ending(model.recover()) == ("refused", "failover_started", False)
+    assert ending(model.recover()) == ("refused", "failover_started", True)
     model.events.append((model.time_s + 3, lambda: setattr(leader, "failover_state", "")))
     assert model.recover()["outcome"] == "switched"
 
@@ -347,10 +338,10 @@ def test_a_node_of_somebody_else_is_never_touched(sign):
     assert not [order for order in model.orders if order.startswith(str(address))]
 
 
-def test_a_stranger_at_the_address_of_a_replica_is_left_alone_unless_it_is_named():
+def test_a_stranger_at_the_address_of_a_replica_is_only_held_unless_it_is_named():
     model = empty_second_master()
     model.write(1, "theirs")
-    assert ending(model.recover(accept_loss=True, target=A)) == ("refused", "foreign_node", False)
+    assert ending(model.recover(accept_loss=True, target=A)) == ("refused", "foreign_node", True)
     assert model.recover(nodes=(NODES[1],))["error"] == "target_needed"
 
 
@@ -358,11 +349,11 @@ def test_a_stranger_at_the_address_of_a_replica_is_left_alone_unless_it_is_named
     ("command", "error"),
     [("REPLICAOF", "node_not_permitted"), ("ROLE", "node_not_permitted"), ("PUBLISH", "sentinel_not_permitted")],
 )
-def test_a_missing_permission_is_found_before_the_first_change(command, error):
+def test_a_missing_permission_is_found_before_any_role_changes(command, error):
     model = dead_master()
     model.refused.add(command)
-    assert ending(model.recover()) == ("refused", error, False)
-    assert model.orders == []
+    assert ending(model.recover()) == ("refused", error, command != "ROLE")
+    assert not [order for order in model.orders if "REPLICAOF" in order]
 
 
 def test_no_file_is_rewritten_if_the_caller_forbids_it():
@@ -383,7 +374,9 @@ def test_a_role_that_cannot_be_saved_and_a_sentinel_that_cannot_be_told_are_left
 def test_a_master_that_loads_beyond_the_timeout_is_left_to_the_next_run():
     model = dead_master()
     model.start(0, True, "append-only", loading_s=30)
-    assert f"{A} is loading" in model.recover()["msg"]
+    result = model.recover()
+    assert (*ending(result), result["held"]) == ("refused", "target_needed", True, [B, C])
+    assert model.node(0).settings == USUAL
     model.sleep(30)
     assert model.recover()["outcome"] == "switched"
     assert list(model.keys().values()) == [{"first", "second"}] * 3

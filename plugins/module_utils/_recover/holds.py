@@ -1,0 +1,150 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Puts holds on nodes, and ends them. ``_model/hold.py`` says what a hold is.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+
+from .._checks.node_state import is_loading
+from .._client.lock import take_lock
+from .._membership.job import Job
+from .._model.address import CLOSED_PORT, Address
+from .._model.errors import ReplyError, ServerError, failure
+from .._model.hold import PLACEHOLDER_AUTH, hold_of, is_held
+from .._model.notes import warning
+from .._model.replies import parse_role
+from .._model.snapshot import NodeView
+from .evidence import Evidence
+from .settings import REWRITE, Order, holding, postponing_syncs, releasing
+
+
+def takes_settings(node: NodeView) -> bool:
+    """Whether a node takes ``CONFIG SET`` now. Before Redis 7.0 it does not while it loads."""
+    return not is_loading(node) or node.compatible_version >= (7, 0, 0)
+
+
+def lock(job: Job, nodes: Iterable[NodeView]) -> None:
+    """Keep other runs away. A switchover locks only its master; which node that is may be in doubt, so all are locked.
+
+    Raises:
+        RefusedError: Another run has a lock.
+    """
+    addresses = [node.address for node in nodes if not is_loading(node)]
+    for address in addresses:
+        # A node that takes no lock is no reason to leave the others unprotected. A recovery fails at its next command.
+        with suppress(ServerError):
+            if other := take_lock(job.pool.lock(address)):
+                text = (
+                    f"another run holds the lock on {address}: it comes from {other.address} and is {other.age_s} s old"
+                )
+                raise failure("another_run", text, connection=other.id)
+
+
+class Holds:
+    """The holds of one run.
+
+    Attributes:
+        held: The nodes that were held when they were last seen.
+        failed: The nodes that could not be held, each with the reason.
+    """
+
+    def __init__(self, job: Job) -> None:
+        self._job = job
+        self.held: set[Address] = set()
+        self.failed: dict[Address, str] = {}
+        self._done: set[tuple[str, bool]] = set()
+
+    def see(self, nodes: Iterable[NodeView]) -> None:
+        """Take note of what these nodes say now."""
+        for node in nodes:
+            (self.held.add if is_held(node) else self.held.discard)(node.address)
+
+    def hold(self, evidence: Evidence, nodes: Sequence[NodeView]) -> bool:
+        """Hold these nodes. For one that takes no setting yet, its master serves no full synchronization. Return whether anything was sent.
+
+        A hold that is there already is renewed once, because a killed run may have left half of it.
+        """
+        sources = {master.address: master for master in self.sources(evidence, nodes)}
+        wanted = {**{node.address: node for node in nodes}, **sources}
+        due = {address: node for address, node in wanted.items() if self._is_due(node, address in sources)}
+        for address, answer in self._job.pool.gather(due, lambda at: self._hold(due[at], at in sources)).items():
+            self.failed.pop(address, None)
+            if isinstance(answer, ServerError):
+                self.failed[address] = answer.message
+                self._job.note(warning(f"{address} could not be held: {answer.message}"))
+            elif address in sources:
+                self._job.say("hold", f"{address} serves no full synchronization while a replica loads its files")
+            elif not is_held(due[address]):
+                self._job.say("hold", f"{address} is held: it keeps its data, and copies no master")
+        return bool(due)
+
+    @staticmethod
+    def sources(evidence: Evidence, nodes: Iterable[NodeView]) -> list[NodeView]:
+        """The masters that are held in place of those of these nodes that take no setting."""
+        return [master for node in nodes if not takes_settings(node) and (master := evidence.master_of(node))]
+
+    def _is_due(self, node: NodeView, is_source: bool) -> bool:
+        is_settled = is_held(node) and (hold_of(node) is None or (node.run_id, is_source) in self._done)
+        return takes_settings(node) and not is_settled
+
+    def _hold(self, node: NodeView, is_source: bool) -> None:
+        address, client = node.address, self._job.pool.node(node.address)
+        if "masteruser" not in node.config or node.master_auth_set is None:
+            raise ReplyError(str(address), "ERR", "it does not answer CONFIG GET")
+        orders = [*holding(node), *(postponing_syncs(node) if is_source else [])]
+        role = parse_role(client.query_many([*orders, ("ROLE",)])[-1])
+        self.held.add(address)
+        if not is_held(node):
+            self._job.record(f"{address} hold", "none", "held")
+        if role.master is not None and role.link in ("handshake", "sync"):
+            # It may have logged in already. Only a change of its master ends that attempt.
+            away, back = ("REPLICAOF", address.host, CLOSED_PORT), ("REPLICAOF", role.master.host, role.master.port)
+            client.query_many([away, back])
+        self._done.add((node.run_id, is_source))
+        self.save(address, "its hold")
+
+    def releasing(self, node: NodeView) -> list[Order]:
+        """The commands that end the hold of a node, if it has one. Call :meth:`released` when they have run.
+
+        Raises:
+            ServerError: The node cannot be asked.
+        """
+        if hold_of(node) is None:
+            return []
+        return releasing(
+            node, PLACEHOLDER_AUTH in self._job.pool.node(node.address).query("CONFIG", "GET", "masterauth")
+        )
+
+    def released(self, address: Address) -> None:
+        if address in self.held:
+            self.held.discard(address)
+            self._job.record(f"{address} hold", "held", "none")
+            self._job.say("release", f"{address} is no longer held")
+
+    def release(self, node: NodeView) -> None:
+        """End the hold of a node, if it has one.
+
+        Raises:
+            ServerError: The node cannot be asked.
+        """
+        if orders := self.releasing(node):
+            self._job.pool.node(node.address).query_many(orders)
+            self.released(node.address)
+            self.save(node.address, "the end of its hold")
+
+    def save(self, address: Address, what: str) -> None:
+        """Let a node rewrite its configuration file, and note it if that is not done."""
+        why = "rewrite_config is false"
+        if self._job.rewrite_config:
+            try:
+                self._job.pool.node(address).query(*REWRITE)
+                return
+            except ServerError as error:
+                why = error.message
+        self._job.note(f"{address} may forget {what} if it restarts: {why}")

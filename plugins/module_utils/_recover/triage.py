@@ -1,0 +1,253 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What comes before the choice: look at the nodes, hold those in danger, wait for those that load, and compare their data.
+
+This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from .._checks.node_state import is_loading
+from .._checks.result import joined
+from .._client.polling import polling_loop
+from .._membership.job import Job
+from .._model.address import Address
+from .._model.errors import ServerError, failure
+from .._model.hold import is_held
+from .._model.identity import holds_data
+from .._model.notes import warning
+from .._model.snapshot import NodeView
+from .advice import Advice
+from .choice import Choice, RecoverRequest, choose, endangered, given_up, why_unfit
+from .compare import compare
+from .evidence import Compared, Evidence
+from .holds import Holds, lock, takes_settings
+from .members import groups_of, is_reported, members_of
+from .plan import require_judgeable, require_own_nodes, why_failing_over, why_stalled, why_still_alive
+from .settings import fencing, is_fenced, is_kept, postpones_syncs, unfencing
+from .survey import ask_again, has_one_loaded, survey
+
+POLL_S = 0.25
+LOADING_POLL_S = 0.02
+"""Before Redis 7.0 a node can be held or fenced only when it has loaded, and then there is no time to lose."""
+PROGRESS_S = 2.0
+HEARD_WAIT_S = 3.5
+"""How long to wait while others still hear a master that is silent here. Its host may have died a moment ago."""
+
+
+class Triage:
+    """The latest state of a deployment, and the protection of its data. In check mode it only looks.
+
+    Raises:
+        RefusedError: The options lead to no deployment that may be touched.
+    """
+
+    def __init__(self, job: Job, request: RecoverRequest) -> None:
+        self.job, self.request, self.holds = job, request, Holds(job)
+        self._fenced: set[Address] = set()
+        self._survey()
+
+    def _survey(self) -> None:
+        snapshot, named = survey(self.job.pool, self.request)
+        self.members = members_of(snapshot, named)
+        self.evidence = Evidence(snapshot, self.members.answering)
+        self.holds.see(self.evidence.nodes)
+        for address, why in self.members.strangers.items():
+            self.job.note(f"{address} is left alone, because {why}")
+
+    def refresh(self) -> None:
+        """Ask the servers again that have answered."""
+        snapshot, nodes = ask_again(self.job.pool, self.evidence.snapshot, self.evidence.nodes)
+        answering = tuple(node for node in nodes if node.reachable)
+        silent = (*self.members.silent, *(node for node in nodes if not node.reachable))
+        self.members = replace(self.members, answering=answering, silent=silent)
+        self.evidence = replace(self.evidence, snapshot=snapshot, nodes=answering)
+        self.holds.see(answering)
+
+    @property
+    def advice(self) -> Advice:
+        options = self.job.pool.options
+        return Advice(
+            self.evidence, self.members, self.request, options.sentinels, options.reachable, self.job.rewrite_config
+        )
+
+    def choice(self) -> Choice | None:
+        return choose(self.evidence, self.request, given_up(self.evidence))
+
+    def require_good_input(self) -> None:
+        """Refuse options that fit no node of this deployment, and find the node that ``target`` means. A host alone must have one node."""
+        snapshot, nodes, target = self.evidence.snapshot, self.evidence.nodes, self.request.target
+        require_own_nodes(snapshot, self.members)
+        if target is None:
+            return
+        there = [
+            node
+            for node in (*nodes, *self.members.silent)
+            if (snapshot.same(node.address, target) if target.port else snapshot.on_host(node.address, (target.host,)))
+        ]
+        # A node of the deployment that is silent is no mistake in the options, and may answer after a wait.
+        listed = [node for node in there if is_reported(snapshot, node) or snapshot.rows(node.address)]
+        there = [node for node in there if node.reachable] or listed
+        if len(there) != 1 and not target.port:
+            answering = joined(node.address for node in nodes) or "none"
+            text = f"the target {target.host} has no port, and {len(there)} of the nodes ({answering}) are there"
+            raise failure("target_unfit", text)
+        if why := why_unfit(self.evidence, there[0] if there else None):
+            raise failure("target_unfit", f"the target {target} cannot be made the master: {why}")
+        self.request = replace(self.request, target=there[0].address)
+
+    def unrelated(self) -> list[Address]:
+        """Without a Sentinel, the nodes of which nothing shows that they belong together: all, unless just one group has several."""
+        snapshot, nodes = self.evidence.snapshot, self.evidence.nodes
+        groups = [] if snapshot.monitoring_sentinels else groups_of(snapshot, nodes, by_replicaof=True)
+        linked = [group for group in groups if len(group) > 1 or len(groups) == 1]
+        return [node.address for group in groups if [group] != linked for node in group]
+
+    def endangered(self) -> list[NodeView]:
+        """The nodes that should be held now."""
+        unrelated = self.unrelated()
+        own = replace(self.evidence, nodes=[node for node in self.evidence.nodes if node.address not in unrelated])
+        return endangered(own)
+
+    def protect(self, nodes: Sequence[NodeView]) -> None:
+        """Hold these nodes, and end holds that only keep a replica from the reported master which has all its writes.
+
+        Raises:
+            RefusedError: Another run is at work.
+        """
+        evidence = self.evidence
+        needed = [*nodes, *self.holds.sources(evidence, nodes)]
+        needless = [node for node in evidence.loaded if node not in needed and self._is_needlessly_held(node)]
+        if self.job.check_mode or not (nodes or needless):
+            return
+        lock(self.job, evidence.nodes)
+        has_sent = self.holds.hold(evidence, nodes)
+        for node in () if self.holds.failed else needless:
+            with suppress(ServerError):
+                self.holds.release(node)
+        if has_sent or needless:
+            self.refresh()
+
+    def _is_needlessly_held(self, node: NodeView) -> bool:
+        evidence = self.evidence
+        reported = [master for master in evidence.loaded if master.is_master and is_reported(evidence.snapshot, master)]
+        if not is_held(node) or is_kept(node) or not reported:
+            return False
+        if node.is_master:
+            return postpones_syncs(node) and node in reported
+        return all(evidence.covers(master, node) for master in (*reported, evidence.master_of(node) or node))
+
+    def wait(self) -> None:
+        """Wait for a failover that makes progress, a master that may be alive, and nodes that load. Meanwhile nothing is overwritten.
+
+        Raises:
+            RefusedError: The failover goes on, or a node is alive and cannot be judged.
+        """
+        job, said, said_at_s = self.job, "", -PROGRESS_S
+        for attempt, waited_s in enumerate(polling_loop(job.clock, self._pause_s, deadline_s=job.deadline_s)):
+            if attempt:
+                self._survey()
+                require_own_nodes(self.evidence.snapshot, self.members)
+            stalled = why_stalled(self.evidence.snapshot, self.members)
+            why = self._wait_for_failover() or self._wait_for_master(stalled, waited_s) or self._wait_for_loading()
+            if not why:
+                break
+            if why != said and waited_s - said_at_s >= PROGRESS_S:
+                said, said_at_s = why, waited_s
+                job.say("wait", why)
+        if moving := why_failing_over(self.evidence.snapshot):
+            raise failure("failover_started", moving, remedy="Wait until it has finished, and rerun.")
+        if stalled:
+            raise failure("master_heard", stalled, remedy="Rerun when it answers or Sentinel sees it down, or stop it.")
+        require_judgeable(self.evidence.snapshot, self.members)
+
+    def _pause_s(self, _waited_s: float) -> float:
+        """Waiting for nodes that load has its own pause, which ends when one has loaded."""
+        loading = [node for node in self.evidence.nodes if is_loading(node)]
+        for _polled_s in polling_loop(self.job.clock, LOADING_POLL_S, POLL_S) if loading else ():
+            if has_one_loaded(self.job.pool, loading):
+                break
+        return 0.0 if loading else POLL_S
+
+    def _outstanding(self) -> list[NodeView]:
+        """The endangered nodes that have more than some other node. The rest lose nothing, whichever node Sentinel promotes."""
+        evidence = self.evidence
+        return [node for node in self.endangered() if not all(evidence.covers(other, node) for other in evidence.nodes)]
+
+    def _wait_for_failover(self) -> str:
+        if not any(view.master and view.master.failover_in_progress for view in self.evidence.snapshot.sentinels):
+            return ""
+        nodes = self._outstanding()
+        if self.job.check_mode and not all(map(is_held, nodes)):
+            # To wait would be to watch them being overwritten.
+            return ""
+        self.protect(nodes)
+        return why_failing_over(self.evidence.snapshot)
+
+    def _wait_for_master(self, stalled: str, waited_s: float) -> str:
+        why = stalled or why_still_alive(self.evidence.snapshot, self.members)
+        if not why or (waited_s >= HEARD_WAIT_S and (self.job.check_mode or not stalled)):
+            return ""
+        self.protect(self.endangered_beside_a_living_master())
+        return why
+
+    def endangered_beside_a_living_master(self) -> list[NodeView]:
+        """The endangered nodes, without the replicas that are linked to a master that is only silent."""
+        return [node for node in self.endangered() if not (node.replication and node.replication.link_up)]
+
+    def _wait_for_loading(self) -> str:
+        choice, target = self.choice(), self.request.target
+        undecided = self.evidence.nodes if choice is None else choice.contested
+        loading = [node for node in undecided if is_loading(node) and target in (None, node.address)]
+        if not loading or self.job.check_mode:
+            return ""
+        self.protect(self.endangered())
+        self._fence_restarted_masters()
+        return "; ".join(
+            f"{node.address} has loaded {node.info.get('loading_loaded_perc', '0')} % of its data" for node in loading
+        )
+
+    def _fence_restarted_masters(self) -> None:
+        """A master that loads, or came back empty, would take writes that the better node lacks. Then no node would have them all."""
+        for node in self.evidence.nodes:
+            has_restarted = node.is_master and (is_loading(node) or not holds_data(node))
+            if has_restarted and takes_settings(node) and not is_fenced(node) and node.address not in self.unrelated():
+                with suppress(ServerError):
+                    self.job.pool.node(node.address).query_many(fencing(node))
+                    self._fenced.add(node.address)
+                    self.job.say("fence", f"{node.address} refuses writes until the nodes have loaded")
+
+    def lift_fences(self) -> None:
+        """Let the masters that this run has fenced take writes again, and a sole master that a killed run has fenced.
+
+        Raises:
+            RefusedError: Another run is at work.
+        """
+        masters = [node for node in self.evidence.nodes if node.is_master]
+        is_sole = len(masters) == 1 and not why_still_alive(self.evidence.snapshot, self.members)
+        fenced = [node for node in self.evidence.nodes if node.address in self._fenced]
+        left_over = [node for node in masters if is_sole and is_fenced(node) and node not in fenced]
+        for node in () if self.job.check_mode else (*fenced, *left_over):
+            try:
+                if node in left_over:
+                    lock(self.job, self.evidence.nodes)
+                    self.job.record(f"{node.address} settings", "fenced", "as usual")
+                self.job.pool.node(node.address).query_many(unfencing(node))
+                self.holds.save(node.address, "the end of its fence")
+            except ServerError as error:
+                self.job.note(warning(f"{node.address} may still refuse writes ({error.message}): rerun to restore it"))
+        self._fenced.clear()
+
+    def compare(self) -> None:
+        """Read the data of the nodes, after those in danger are held."""
+        self.protect(self.endangered())
+        before = {node.address: node for node in self.evidence.loaded}
+        self.job.say("compare", f"the histories prove nothing, so the data of {joined(before)} are compared")
+        comparison = compare(self.job.pool, self.job.clock, list(before))
+        self.evidence = replace(self.evidence, compared=Compared(comparison, before))
+        self.refresh()

@@ -1,0 +1,579 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module recover beside Sentinels that act: neither a run, nor a refusal, nor its advice loses a write that some node had."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import subprocess
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+import pytest
+import redis
+
+from lab import Deployment, Process, broken
+from lab.broken import NAME, configure, cut_off, info, keys_of, reported, start_as, write
+from lab.certificates import make_certificates
+from lab.modules import RunningModule, run_module
+from lab.servers import find_server
+from lab.tripwire import Tripwire
+
+Result = dict[str, Any]
+VERSIONS = ("redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")
+APPEND_ONLY = ["appendonly yes"]
+SLOW_SYNC = ["repl-diskless-sync yes", "repl-diskless-sync-delay 600"]
+"""A master with these lines lets its replicas wait for their full synchronization, as one with much data does."""
+HOLD = "redis_ha.sentinel:hold"
+
+exhaustive = pytest.mark.exhaustive
+on_every_version = pytest.mark.parametrize(
+    "spec", [spec if spec == "redis-7.0" else pytest.param(spec, marks=exhaustive) for spec in VERSIONS]
+)
+
+
+@contextmanager
+def acting(spec: str | None = None, **more: Any) -> Iterator[Deployment]:
+    """A deployment whose Sentinels have their default timers."""
+    with Deployment(spec, **{"down_after_ms": 30_000, "failover_timeout_ms": 180_000, **more}) as deployment:
+        deployment.ask_every_second()
+        wait_for_files(deployment)
+        yield deployment
+
+
+def wait_for_files(deployment: Deployment) -> None:
+    busy = ("aof_rewrite_in_progress", "aof_rewrite_scheduled")
+    deployment.wait_for(
+        lambda: not any(info(node)[name] for node in deployment.nodes() for name in busy), 30, "the files"
+    )
+
+
+def arguments(deployment: Deployment, **options: Any) -> dict[str, Any]:
+    return {"sentinels": deployment.sentinel_addresses, "master_name": NAME, **options}
+
+
+def recover(deployment: Deployment, **options: Any) -> Result:
+    return run_module("recover", **arguments(deployment, **options))
+
+
+def printed(text: str) -> list[dict[str, Any]]:
+    """The options of each call of recover in a text."""
+    calls = re.findall(r"-m redis_ha\.sentinel\.recover -a '([^']*)'", text)
+    return [dict(word.split("=", 1) for word in call.split()) for call in calls]
+
+
+def follow(text: str, number: int = 0) -> Result:
+    return run_module("recover", **printed(text)[number])
+
+
+def addresses(*nodes: Process) -> list[str]:
+    return [node.address for node in sorted(nodes, key=lambda node: node.port)]
+
+
+def setting(node: Process, name: str) -> str:
+    return str(node.command("CONFIG", "GET", name)[1])
+
+
+def set_all(node: Process, lines: list[str]) -> None:
+    for line in lines:
+        node.command("CONFIG", "SET", *line.split())
+
+
+def stop(*processes: Process) -> None:
+    for process in processes:
+        process.stop()
+
+
+def load_slowly(deployment: Deployment, *nodes: Process) -> None:
+    """Start nodes whose append-only files take about ten seconds to load. A node answers after every thousand commands."""
+    for node in nodes:
+        files = sorted(broken.folder_of(node).rglob("*.aof"))
+        with files[-1].open("ab") as file:
+            file.write(b"*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n" * 100_000)
+        configure(node, add=["key-load-delay 50"])
+        node.launch()
+    deployment.wait_for(lambda: all(info(node)["loading"] for node in nodes), 30, "the nodes to load")
+
+
+def wait_until_turned_away(deployment: Deployment, node: Process) -> None:
+    """Wait until a held node has tried once more to copy a master."""
+    before = node.log_text().count("Unable to AUTH")
+    deployment.wait_for(lambda: node.log_text().count("Unable to AUTH") > before, 60, f"{node} to be turned away")
+
+
+def assert_serves(deployment: Deployment, master: Process, keys: set[str]) -> None:
+    assert deployment.master() is master
+    assert {reported(sentinel) for sentinel in deployment.sentinels if sentinel.alive} == {master.address}
+    assert (keys_of(master), master.command("DEL", "nothing")) == (keys, 0)
+
+
+def assert_whole(deployment: Deployment, master: Process, keys: set[str]) -> None:
+    """All nodes have these keys, and no trace of a run."""
+    assert_serves(deployment, master, keys)
+    for node in (node for node in deployment.nodes() if node.alive):
+        deployment.wait_for(lambda node=node: info(node).get("master_link_status", "up") == "up", 30, "the link")
+        assert keys_of(node) == keys
+        assert [setting(node, name) for name in ("masteruser", "masterauth", "replica-priority")] == ["", "", "100"]
+        assert not re.search(rf"{HOLD}| [12]000000\d\d\d\b", node.config_path.read_text())
+
+
+def split_brain(deployment: Deployment) -> tuple[set[str], set[str]]:
+    """The second node is promoted by hand, and both masters take writes. Return their keys."""
+    a, b, c = deployment.nodes()
+    common = write(deployment, a, "common", [b, c])
+    b.command("REPLICAOF", "NO", "ONE")
+    return common | write(deployment, a, "a", [c], count=2), common | write(deployment, b, "b", count=300)
+
+
+@on_every_version
+def test_a_master_promoted_by_hand_is_held_before_the_refusal(spec: str) -> None:
+    with acting(spec) as deployment:
+        a, b, c = deployment.nodes()
+        common = write(deployment, a, "common", [b, c])
+        a.command("SAVE")
+        a.kill()
+        b.command("REPLICAOF", "NO", "ONE")
+        c.command("REPLICAOF", b.host, b.port)
+        of_b = common | write(deployment, b, "b", [c], count=300)
+        a.start()
+        of_a = common | write(deployment, a, "a", count=2)
+
+        looked = recover(deployment, check_mode=True)
+        assert (looked["changed"], looked["endangered"], setting(b, "masteruser")) == (False, [b.address], ""), looked
+        refused = follow(looked["remedy"])
+        assert (refused["error"], refused["outcome"], refused["changed"]) == ("target_needed", "refused", True), refused
+        assert (refused["held"], refused["suggested_target"]) == ([b.address], b.address)
+        wait_until_turned_away(deployment, b)
+        assert keys_of(b) == of_b
+
+        result = follow(refused["remedy"])
+        assert (result["outcome"], result["discarded"], result["lossless"]) == ("switched", [], False), result
+        assert result["held"] == result["kept"] == [a.address]
+        assert_serves(deployment, b, of_b)
+        a.command("SAVE")
+        a.restart()
+        wait_until_turned_away(deployment, a)
+        assert (keys_of(a), setting(a, "replica-priority")) == (of_a, "0")
+        again = recover(deployment, accept_loss=True)
+        assert (again["outcome"], again["changed"], again["held"]) == ("unchanged", False, [a.address]), again
+        assert follow(again["msg"], -1)["discarded"] == [a.address]
+        assert_whole(deployment, b, of_b)
+
+
+@exhaustive
+@on_every_version
+def test_the_newer_replica_is_held_while_sentinel_leads_it_to_the_older(spec: str) -> None:
+    with acting(spec, node_config=APPEND_ONLY) as deployment:
+        a, b, c = deployment.nodes()
+        write(deployment, a, "first", [b, c])
+        b.stop()
+        write(deployment, a, "second", [c], count=200)
+        keys = keys_of(c)
+        stop(c, a)
+        configure(b, add=[*SLOW_SYNC, "replica-priority 10"])
+        b.start()
+        c.start()
+        for sentinel in deployment.sentinels:
+            sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 5000, "failover-timeout", 30_000)
+        deployment.wait_for(lambda: info(b)["connected_slaves"] == 1, 120, "Sentinel to promote the older replica")
+
+        refused = recover(deployment)
+        assert (refused["held"], refused["suggested_target"]) == ([c.address], c.address), refused
+        set_all(b, ["repl-diskless-sync-delay 0"])
+        wait_until_turned_away(deployment, c)
+        result = follow(refused["remedy"])
+        assert result["outcome"] == "switched", result
+        assert_serves(deployment, c, keys)
+
+
+@exhaustive
+@on_every_version
+def test_replicas_that_load_their_files_do_not_copy_an_empty_master(spec: str) -> None:
+    with acting(spec, node_config=APPEND_ONLY) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c], count=500)
+        stop(b, c, a)
+        broken.delete_snapshot(a)
+        configure(a, ["appendonly"])
+        a.start()
+        before = [setting(a, name) for name in ("repl-diskless-sync", "repl-diskless-sync-delay")]
+        load_slowly(deployment, b, c)
+        result = recover(deployment)
+        assert (result["outcome"], result["certainty"], result["held"]) == ("switched", "proved", []), result
+        assert_whole(deployment, deployment.master(), keys)
+        assert [setting(a, name) for name in ("repl-diskless-sync", "repl-diskless-sync-delay")] == before
+
+
+@exhaustive
+@on_every_version
+def test_a_master_that_loads_its_append_only_file_is_waited_for(spec: str) -> None:
+    with acting(spec, node_config=APPEND_ONLY) as deployment:
+        a, b, c = deployment.nodes()
+        old = write(deployment, a, "first", [b, c])
+        for replica in (b, c):
+            cut_off(replica)
+        keys = old | write(deployment, a, "second", count=500)
+        a.stop()
+        for replica in (b, c):
+            replica.command("REPLICAOF", a.host, a.port)
+        load_slowly(deployment, a)
+        refused = recover(deployment)
+        assert (refused["suggested_target"], refused["held"]) == (a.address, addresses(b, c)), refused
+        assert_serves(deployment, a, keys)
+        assert recover(deployment, target=a.address, accept_loss=True)["outcome"] == "switched"
+        assert_whole(deployment, a, keys)
+
+
+@exhaustive
+@on_every_version
+@pytest.mark.parametrize("password", [None, "secret"])
+def test_a_master_that_stalls_is_not_replaced(spec: str, password: str | None) -> None:
+    with acting(spec, **(with_password(password) if password else {})) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c])
+        a.pause()
+        stall = threading.Timer(10, a.resume)
+        stall.start()
+        result = recover(deployment, redis_password=password)
+        stall.join()
+        assert (result["outcome"], result["changed"]) == ("unchanged", False), result
+        assert_serves(deployment, a, keys)
+
+
+def with_password(password: str) -> dict[str, Any]:
+    return {
+        "node_config": [f"requirepass {password}", f"masterauth {password}", "masteruser default"],
+        "sentinel_master_config": [f"sentinel auth-pass {{name}} {password}"],
+        "node_auth": (None, password),
+    }
+
+
+@on_every_version
+def test_a_replica_that_returns_first_is_not_promoted_and_the_others_start_safely(spec: str) -> None:
+    with acting(spec, node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "first", [b, c])
+        c.stop()
+        keys |= write(deployment, a, "second", [b], count=900)
+        stop(b, a)
+        c.start()
+        refused = recover(deployment, target=c.address, keep_diverged=True)
+        assert (refused["error"], info(c)["role"]) == ("loss_not_accepted", "slave"), refused
+        for node in (a, b):
+            assert node.address in refused["remedy"]
+            configure(node, add=re.findall(r"`(master\w+ \S+)`", refused["remedy"]))
+            node.start()
+        wait_until_turned_away(deployment, b)
+        result = follow(recover(deployment)["remedy"])
+        assert (result["outcome"], result["held"]) == ("switched", [c.address]), result
+        assert_serves(deployment, a, keys)
+
+
+@exhaustive
+@on_every_version
+@pytest.mark.parametrize("prefix", ["new", "key"], ids=["new keys", "changed keys"])
+def test_the_working_master_is_suggested_when_its_replicas_follow_its_old_address(spec: str, prefix: str) -> None:
+    with acting(spec, node_config=APPEND_ONLY) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c], count=200)
+        for replica in (b, c):
+            cut_off(replica)
+        a.restart()
+        keys |= write(deployment, a, prefix, count=200, size=2)
+        refused = recover(deployment)
+        assert (refused["error"], refused["suggested_target"]) == ("target_needed", a.address), refused
+        assert follow(refused["remedy"])["outcome"] == "switched"
+        assert_serves(deployment, a, keys)
+
+
+@exhaustive
+@on_every_version
+def test_a_rebuilt_master_is_not_preferred_for_its_follower(spec: str) -> None:
+    with acting(spec) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c], count=500)
+        a.kill()
+        b.command("REPLICAOF", "NO", "ONE")
+        broken.delete_snapshot(a)
+        a.start()
+        few = write(deployment, a, "rebuilt", [c], count=3)
+        refused = recover(deployment)
+        assert (refused["suggested_target"], refused["held"]) == (b.address, [b.address]), refused
+        assert {3, 500} in [{pair["only_here"], pair["only_there"]} for pair in refused["comparison"]["pairs"]]
+        assert follow(refused["remedy"])["kept"] == addresses(a, c)
+        assert_serves(deployment, b, keys)
+        wait_until_turned_away(deployment, a)
+        assert keys_of(a) == few
+
+
+@on_every_version
+@pytest.mark.parametrize("is_equal", [True, pytest.param(False, marks=exhaustive)])
+def test_after_a_power_cut_only_the_data_decide(spec: str, is_equal: bool) -> None:
+    with acting(spec, node_config=APPEND_ONLY) as deployment:
+        a, b, c = nodes = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c], count=10)
+        b.stop()
+        for size in () if is_equal else range(2, 22):
+            write(deployment, a, "key", count=10, size=size)
+        stop(a, c)
+        for node in (b, c, a):
+            start_as(node, None)
+        result = recover(deployment)
+        if is_equal:
+            assert (result["outcome"], result["certainty"], result["discarded"]) == ("switched", "proved", []), result
+            assert_whole(deployment, a, keys)
+        else:
+            assert (result["error"], result["certainty"], result["suggested_target"]) == (
+                "target_needed",
+                "unknown",
+                None,
+            )
+            assert sorted(pair["different"] for pair in result["comparison"]["pairs"]) == [0, 10, 10]
+            assert [options["target"] for options in printed(result["remedy"])] == addresses(*nodes)
+
+
+@exhaustive
+def test_serving_a_full_synchronization_is_no_write() -> None:
+    with acting() as deployment:
+        a, b, c = deployment.nodes()
+        old = write(deployment, a, "first", [b, c])
+        b.command("SAVE")
+        keys = old | write(deployment, a, "second", [b, c])
+        b.kill()
+        configure(b, add=["repl-diskless-sync yes"])
+        start_as(b, None)
+        c.command("REPLICAOF", b.host, b.port)
+        deployment.wait_for(lambda: keys_of(c) == old and info(b)["rdb_last_bgsave_time_sec"] >= 0, 30, "the copy")
+        b.command("PUBLISH", "lab", "no write")
+        result = recover(deployment)
+        assert (result["outcome"], result["comparison"]) == ("switched", None), result
+        assert_whole(deployment, a, keys)
+
+
+@on_every_version
+@pytest.mark.parametrize("files", [APPEND_ONLY, pytest.param([], marks=exhaustive)], ids=["append-only", "snapshot"])
+def test_a_replica_in_a_full_synchronization_is_left_alone_even_if_the_master_is_empty(
+    spec: str, files: list[str]
+) -> None:
+    with acting(spec, node_config=[*files, "repl-backlog-size 16kb"]) as deployment:
+        a, b, c = deployment.nodes()
+
+        def assert_unchanged() -> None:
+            result = recover(deployment)
+            assert (result["outcome"], result["changed"], result["held"]) == ("unchanged", False, []), result
+            assert (result["comparison"], setting(c, "masteruser")) == (None, "")
+
+        keys = write(deployment, a, "key", [b, c], count=500)
+        assert_unchanged()
+        c.command("SAVE")
+        c.stop()
+        keys |= write(deployment, a, "beyond the backlog", [b], count=3000)
+        set_all(a, SLOW_SYNC)
+        c.start()
+        deployment.wait_for(lambda: "wait_bgsave" in str(info(a)), 30, "the replica to wait")
+        assert_unchanged()
+        a.command("DEL", *keys)
+        assert_unchanged()
+
+
+@exhaustive
+def test_the_first_refusal_names_all_that_accept_loss_would_waive() -> None:
+    with acting() as deployment:
+        a, b, c = deployment.nodes()
+        write(deployment, a, "key", [b, c])
+        for process in (a, b, *deployment.sentinels[1:]):
+            process.kill()
+        c.come_back_empty()
+        refused = recover(deployment)
+        assert refused["error"] == "sentinels_missing"
+        assert all(node.address in refused["msg"].removesuffix(refused["remedy"]) for node in (a, b, c))
+        assert follow(refused["remedy"])["outcome"] == "switched"
+
+
+@exhaustive
+@pytest.mark.parametrize("has_snapshot", [False, True])
+def test_a_repair_by_hand_is_not_called_lossless(has_snapshot: bool) -> None:
+    with acting() as deployment:
+        a, b, c = deployment.nodes()
+        write(deployment, a, "first", [b, c])
+        a.command("SAVE")
+        write(deployment, a, "second", [b, c])
+        for replica in (c, b):
+            cut_off(replica)
+        write(deployment, a, "lost", count=100)
+        a.kill()
+        if not has_snapshot:
+            broken.delete_snapshot(a)
+        b.command("REPLICAOF", "NO", "ONE")
+        c.command("REPLICAOF", b.host, b.port)
+        start_as(a, b)
+        write(deployment, b, "third", [a, c])
+        result = recover(deployment)
+        assert (result["outcome"], result["lossless"]) == ("switched", False), result
+
+
+def paste(line: str, **environment: str) -> subprocess.CompletedProcess[bytes]:
+    """Run a line in a shell that finds the lab's redis-cli."""
+    script = f'redis-cli() {{ {shlex.join(find_server().cli_argv or ())} "$@"; }}; {line}'
+    return subprocess.run(["bash", "-c", script], env={**os.environ, **environment}, capture_output=True, check=False)
+
+
+@exhaustive
+@pytest.mark.parametrize("cause", ["dead nodes", "holds"])
+def test_a_master_without_enough_replicas_is_no_success(cause: str) -> None:
+    with acting() as deployment:
+        a, b, c = deployment.nodes()
+        split_brain(deployment)
+        for node in (a, b, c):
+            set_all(node, ["min-replicas-to-write 1"])
+        master, dead, error = (a, [c], "target_needed") if cause == "holds" else (c, [a, b], "recovery_unfinished")
+        stop(*dead)
+        for _run in range(2):
+            result = recover(deployment)
+            assert result["error"] == error, result
+            assert "min-replicas-to-write" in result["msg"].split(". ")[0]
+        with pytest.raises(redis.ResponseError, match="NOREPLICAS"):
+            master.command("SET", "key", 1)
+        paste(re.findall(r"redis-cli .*? min-replicas-to-write \d+", result["remedy"])[0])
+        assert master.command("SET", "key", 1)
+
+
+@exhaustive
+def test_a_named_master_that_no_sentinel_lists_is_judged() -> None:
+    with acting() as deployment, Deployment(replicas=0, sentinels=0) as other:
+        write(deployment, deployment.master(), "key")
+        write(other, other.master(), "other")
+        result = recover(deployment, nodes=other.addresses)
+        assert (result["error"], result["held"]) == ("target_needed", other.addresses), result
+
+
+@exhaustive
+def test_table_and_hold_need_no_sentinel() -> None:
+    with acting() as deployment, Deployment(replicas=1, sentinels=0) as other:
+        a, b, c = deployment.nodes()
+        stop(*deployment.sentinels)
+        write(deployment, a, "common", [b, c])
+        assert recover(deployment, nodes=addresses(a, b, c))["changed"] is False
+        _of_a, of_b = split_brain(deployment)
+        write(other, other.master(), "other")
+        mixed = recover(deployment, nodes=[*addresses(a, b, c), *other.addresses])
+        assert (mixed["error"], mixed["changed"]) == ("foreign_node", False), mixed
+        refused = recover(deployment, nodes=addresses(a, b, c))
+        assert (refused["error"], refused["held"], len(refused["nodes"])) == (
+            "sentinel_unreachable",
+            addresses(a, b),
+            3,
+        )
+        for sentinel in deployment.sentinels:
+            sentinel.start()
+        wait_until_turned_away(deployment, b)
+        assert follow(follow(refused["remedy"])["remedy"])["outcome"] == "switched"
+        assert_serves(deployment, b, of_b)
+
+
+@exhaustive
+def test_the_printed_save_and_the_hold_work_with_a_password_and_tls(tmp_path: Path) -> None:
+    certificates = make_certificates(tmp_path)
+    with acting(tls=certificates, **with_password("secret")) as deployment:
+        a, b, _c = deployment.nodes()
+        split_brain(deployment)
+        files = certificates.client_options()
+        login = {"redis_password": "secret", "tls": True, "ca_certs": files["ssl_ca_certs"]}
+        login |= {"client_cert_file": files["ssl_certfile"], "client_key_file": files["ssl_keyfile"]}
+        refused = recover(deployment, **login)
+        assert (refused["held"], setting(b, "masterauth"), len(refused["nodes"])) == ([b.address], "secret", 3), refused
+        for row in refused["nodes"]:
+            node = deployment.process(row["address"])
+            assert row["save_command"] in refused["remedy"]
+            assert paste(row["save_command"], REDIS_PASSWORD="").returncode != 0
+            paste(row["save_command"], REDIS_PASSWORD="secret")
+            deployment.wait_for(lambda node=node: info(node)["rdb_changes_since_last_save"] == 0, 30, "the save")
+        assert recover(deployment, **login, target=a.address, accept_loss=True)["outcome"] == "switched"
+        assert (setting(b, "masteruser"), setting(b, "masterauth")) == ("default", "secret")
+
+
+@exhaustive
+@on_every_version
+def test_sentinel_can_still_promote_a_held_replica_and_lead_the_other_to_it(spec: str) -> None:
+    with acting(spec, node_config=["min-replicas-to-write 1"], failover_timeout_ms=20_000) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c])
+        a.kill()
+        planned = recover(deployment, _plan_only=True)
+        assert (planned["outcome"], planned["changed"], len(planned["held"])) == ("planned", True, 1), planned
+        for sentinel in deployment.sentinels:
+            sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 5000)
+        held = deployment.process(planned["held"][0])
+        deployment.wait_for(lambda: info(held).get("min_slaves_good_slaves") == 1, 120, "Sentinel's failover")
+        keys |= write(deployment, held, "later", [b, c])
+        assert recover(deployment)["held"] == []
+        assert_whole(deployment, held, keys)
+
+
+@exhaustive
+def test_a_running_transfer_is_ended() -> None:
+    with acting() as deployment:
+        a, b, _c = deployment.nodes()
+        _of_a, of_b = split_brain(deployment)
+        set_all(a, ["repl-diskless-sync yes", "rdb-key-save-delay 500000"])
+        b.command("REPLICAOF", a.host, a.port)
+        deployment.wait_for(lambda: info(b)["master_sync_in_progress"], 30, "the transfer")
+        assert recover(deployment)["held"] == [b.address]
+        wait_until_turned_away(deployment, b)
+        assert keys_of(b) == of_b
+
+
+@exhaustive
+@pytest.mark.timeout(1800)
+@pytest.mark.parametrize("ends_the_hold", [False, True])
+def test_a_run_that_is_killed_at_any_order_leaves_no_hold_unreported(ends_the_hold: bool) -> None:
+    for number in range(1, 50):
+        with acting() as deployment:
+            a, b, c = deployment.nodes()
+            of_a, of_b = split_brain(deployment)
+            options = {"target": b.address, "keep_diverged": True}
+            if ends_the_hold:
+                recover(deployment, **options)
+                options = {"target": b.address, "accept_loss": True}
+            with (
+                Tripwire(deployment.addresses, number) as wire,
+                RunningModule("recover", **arguments(deployment, address_map=wire.address_map, **options)) as running,
+            ):
+                running.process.communicate(timeout=120)
+            result = recover(deployment, **options)
+            assert result["outcome"] in ("switched", "unchanged"), (number, result)
+            assert result["held"] == addresses(*(node for node in (a, b, c) if setting(node, "masteruser")))
+            assert_serves(deployment, b, of_b)
+            if ends_the_hold:
+                assert_whole(deployment, b, of_b)
+            else:
+                wait_until_turned_away(deployment, a)
+                assert (keys_of(a), setting(a, "replica-priority"), result["held"]) == (of_a, "0", addresses(a, c))
+        if not wire.struck:
+            break
+    assert 2 < number < 49
+
+
+def test_the_marks_of_a_killed_run_of_an_earlier_release_are_read() -> None:
+    """That run had judged and marked the first node, and promoted the second one, which then forgot their common history."""
+    with acting() as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "first", [b, c])
+        stop(c)
+        for _promotion in range(2):
+            for node in (a, b):
+                node.command("REPLICAOF", node.host, node.port)
+            b.command("REPLICAOF", "NO", "ONE")
+        set_all(
+            a, ["min-replicas-max-lag 1000000010", "min-replicas-to-write 2000000000", "replica-priority 1000000100"]
+        )
+        keys |= write(deployment, b, "second")
+        result = recover(deployment)
+        assert result["outcome"] == "switched", result
+        assert_whole(deployment, b, keys)
