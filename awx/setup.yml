@@ -47,6 +47,7 @@
       - {name: Sentinel move back, playbook: move_back.yml, survey: move_back, check: true}
       - {name: Sentinel replace host, playbook: replace_host.yml, survey: replace_host, check: true}
       - {name: Sentinel recover, playbook: recover.yml, survey: recover, check: true}
+      - {name: Sentinel hold and plan, playbook: recover.yml, survey: recover, check: false, variables: {recover_plan_only: true}}
       - {name: Sentinel cordon, playbook: cordon.yml, survey: cordon, check: true}
       - {name: Sentinel forget, playbook: forget.yml, survey: forget, check: true}
     awx_setup_hosts_job_templates:
@@ -118,6 +119,9 @@
         inventory: "{{ awx_setup_hosts_inventory if item.on_hosts | default(false) else awx_setup_name }}"
         playbook: "{{ item.playbook }}"
         job_type: run
+        extra_vars: "{{ item.variables | default(omit) }}"
+        # The limit selects the deployment. The history is a file, and has none.
+        ask_limit_on_launch: "{{ item.playbook != 'history.yml' }}"
         execution_environment: "{{ __awx_setup_environment }}"
         survey_enabled: true
         survey_spec: "{{ lookup('ansible.builtin.file', 'surveys/' ~ item.survey ~ '.json') | from_json }}"
@@ -138,6 +142,7 @@
         inventory: "{{ awx_setup_deployments_inventory }}"
         playbook: "{{ item.playbook }}"
         job_type: run
+        ask_limit_on_launch: "{{ item.playbook == 'fleet.yml' }}"
         job_slice_count: "{{ item.slices }}"
         execution_environment: "{{ __awx_setup_environment }}"
         survey_enabled: true
@@ -184,6 +189,8 @@
         survey_enabled: true
         survey_spec: "{{ lookup('ansible.builtin.file', 'surveys/' ~ item.survey ~ '.json') | from_json }}"
         allow_simultaneous: false
+        # The report on many deployments expects all of them.
+        ask_limit_on_launch: "{{ item.survey != 'fleet' }}"
         workflow_nodes: "{{ item.nodes }}"
       loop: "{{ __awx_setup_workflows }}"
       loop_control:

@@ -33,6 +33,7 @@
     redis_ha_renamed_commands: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_renamed_commands') }}" # -e renamed_commands
     recover_nodes: "{{ lookup('redis_ha.sentinel.variable', 'recover_nodes') }}" # -e nodes
     recover_target: "{{ lookup('redis_ha.sentinel.variable', 'recover_target') }}" # -e target
+    recover_keep_diverged: "{{ lookup('redis_ha.sentinel.variable', 'recover_keep_diverged') }}" # -e keep_diverged
     recover_accept_loss: "{{ lookup('redis_ha.sentinel.variable', 'recover_accept_loss') }}" # -e accept_loss
     recover_confirm: "{{ lookup('redis_ha.sentinel.variable', 'recover_confirm') }}" # -e confirm
     recover_history_file: "{{ lookup('redis_ha.sentinel.variable', 'recover_history_file') }}" # -e history_file

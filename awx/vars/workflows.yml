@@ -5,7 +5,7 @@
 __awx_setup_organization: &organization
   name: "{{ awx_setup_organization }}"
 
-# Each workflow runs a job in check mode, waits for approval, and runs the same job. A workflow without an inventory is not created.
+# Each workflow plans a job, waits for approval, and runs that job. A workflow without an inventory is not created.
 # The nodes are given to awx.awx.workflow_job_template. "after" names a node's parent, and "link" the kind of link if it is not success_nodes.
 # Never rename an identifier: a rerun of setup.yml finds the nodes by it.
 awx_setup_workflows:
@@ -26,6 +26,24 @@ awx_setup_workflows:
       - identifier: failover
         after: approval
         unified_job_template: {name: Sentinel failover, type: job_template, organization: *organization}
+
+  # Check mode would hold no node, and Sentinel could overwrite the newest data while the approval waits.
+  - name: Sentinel recovery
+    inventory: "{{ awx_setup_name }}"
+    survey: recover
+    nodes:
+      - identifier: plan
+        unified_job_template: {name: Sentinel hold and plan, type: job_template, organization: *organization}
+      - identifier: approval
+        after: plan
+        unified_job_template:
+          name: Recover the master
+          description: The previous job shows the new master and the loss. Approve to make exactly that recovery. If you deny, held nodes stay held.
+          timeout: "{{ awx_setup_approval_timeout_s }}"
+          type: workflow_approval
+      - identifier: recover
+        after: approval
+        unified_job_template: {name: Sentinel recover, type: job_template, organization: *organization}
 
   - name: Sentinel rolling maintenance window
     inventory: "{{ awx_setup_hosts_inventory }}"

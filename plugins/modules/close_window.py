@@ -27,6 +27,7 @@ options:
       - C(title) is the title of the report, C(run_once) the variable of the role, and C(task_files) are its hooks.
       - C(results) are results of M(redis_ha.sentinel.drain), or results in the form of M(redis_ha.sentinel.failover).
       - C(plan) is the plan of the role. A dry run exports its changes, which bind the next job of a workflow.
+      - With C(only_plans), a run outside check mode counts as a dry run. C(planned_loss) begins the headline.
       - C(failure) is a message, or the result of the task that has failed.
       - C(summary) and C(postscript) stand before and after the count of moves, and C(notes) at the end. C(steps) are listed in the report.
       - C(changed), C(has_plan) and C(is_unfinished) decide the outcome where the moves do not. With C(is_one_way) no failback is offered.

@@ -60,9 +60,14 @@ def test_a_workflow_plans_the_job_that_it_runs_after_the_approval(name: str) -> 
     assert (plan.get("after"), approval["after"], job["after"]) == (None, plan["identifier"], approval["identifier"])
     assert not {"link"} & {*approval, *job}, "neither may follow a failure"
     assert approval["unified_job_template"]["type"] == "workflow_approval"
-    assert plan["unified_job_template"] == job["unified_job_template"]
-    assert (plan["job_type"], job.get("job_type")) == ("check", None)
-    assert TEMPLATES[plan["unified_job_template"]["name"]]["check"], "otherwise AWX ignores the node's job type"
+    planning, running = (TEMPLATES[node["unified_job_template"]["name"]] for node in (plan, job))
+    assert (planning["playbook"], planning["survey"]) == (running["playbook"], running["survey"])
+    assert (job.get("job_type"), running.get("variables")) == (None, None)
+    if planning["playbook"] == "recover.yml":
+        assert (plan.get("job_type"), planning["variables"]) == (None, {"recover_plan_only": True}), "it must hold"
+    else:
+        assert (plan["job_type"], planning) == ("check", running)
+        assert planning["check"], "otherwise AWX ignores the node's job type"
 
 
 def test_a_launch_needs_no_answer_that_has_a_default_and_drops_what_is_not_asked() -> None:

@@ -125,7 +125,7 @@ OWN = {
     "replace_host": {"old", "new", "stop_sentinel_tasks", "set_stats", *WINDOW},
     "cordon": {"set_stats", "not_after", *WINDOW},
     "forget": {"set_stats", "not_after", *WINDOW},
-    "recover": {"set_stats", *WINDOW},
+    "recover": {"plan_only", "set_stats", *WINDOW},
     "move_back": {"state_file", "set_stats", *WINDOW},
 }
 OTHERS = "redis_ha_other_variables"
@@ -500,7 +500,7 @@ def variable_of(name: str) -> dict[str, Any]:
     """The rules of a variable that a survey asks for."""
     if name == "fail_on":
         return status_info.OPTIONS[name]
-    if name == "nodes":
+    if name in ("nodes", "keep_diverged"):
         return RECOVER[name]
     names = playbook_names()
     if name in names:

@@ -76,7 +76,12 @@ class Workflow:
         """Run the job of a node, once for each slice of the inventory. The workflow's answers beat the artifacts of earlier nodes."""
         node = self._nodes[identifier]
         template = TEMPLATES[node["unified_job_template"]["name"]]
-        given = {**survey_answers(template["survey"]), **self.artifacts, **self._answers}
+        given = {
+            **template.get("variables", {}),
+            **survey_answers(template["survey"]),
+            **self.artifacts,
+            **self._answers,
+        }
         runs = [
             self._workspace.run(
                 template["playbook"],

@@ -44,6 +44,11 @@ class LiveAction(ModuleAction):
         """How the run ended, in a few words."""
         raise NotImplementedError
 
+    def steps(self, result: dict[str, Any]) -> list[str]:
+        """The lines that a run on another host could not show while it worked."""
+        del result
+        return []
+
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run the module, and show what it does."""
         result: dict[str, Any] = super().run(tmp, task_vars)
@@ -69,7 +74,7 @@ class LiveAction(ModuleAction):
         self._terminal.show(f"The run is on {where}. Its steps are shown when it has finished.")
         with ProgressPrinter(self._terminal.show, where, None, self.formatter()):
             result = self.run_module(self.module_name, task_vars)
-        self._terminal.show(f"The run on {where} has ended, {self.ended(result)}")
+        self._terminal.show("\n".join([*self.steps(result), f"The run on {where} has ended, {self.ended(result)}"]))
         return result
 
     @contextmanager

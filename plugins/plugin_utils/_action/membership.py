@@ -32,6 +32,10 @@ class MembershipAction(LiveAction):
         """The object that turns the entries of the module into lines."""
         return LineFormatter()
 
+    def steps(self, result: dict[str, Any]) -> list[str]:
+        """The progress of the module. A brief result of recover has only its table of nodes."""
+        return list(result.get("progress") or result.get("table") or ())
+
     def ended(self, result: dict[str, Any]) -> str:
         """The message of the result."""
         return str(result.get("msg") or "with an unknown outcome")

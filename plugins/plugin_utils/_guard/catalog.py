@@ -89,7 +89,7 @@ ROLES = {
     "rolling": Role(("move_back", "report"), _MOVE, move=_move_names(("prefer", "not_after"), "move_")),
     "move_back": Role(("report",), _MOVE, move=_move_names(("prefer",))),
     "replace_host": Role(("report",), _MOVE, move=_move_names(("prefer",), "move_")),
-    "recover": Role(("report",), ("nodes", "target", "accept_loss", "confirm", "history_file")),
+    "recover": Role(("report",), ("nodes", "target", "keep_diverged", "accept_loss", "confirm", "history_file")),
     "cordon": Role(("report",), _WINDOW),
     "forget": Role(("report",), _WINDOW),
     "fleet": Role(("report",)),

@@ -102,6 +102,8 @@ def moves_report(
     masters = [for_a_page(move) for move in verdict.moves]
     lost = any(master.may_have_lost for master in masters)
     tone, word, symbol = (BAD, "Writes may be lost", "incomplete") if lost else _WORDS[verdict.outcome]
+    if verdict.outcome == "planned" and verdict.window.planned_loss:
+        tone, word = BAD, "Planned, may lose writes"
     summary = FleetSummary(tone, word, symbol, clean(verdict.headline, LONGEST_HEADLINE))
     failure = clean(verdict.window.failure, LONGEST_MESSAGE)
     about = (("Deployment", clean(host, 120)), ("Run by", clean(operator, 120)), ("Job", clean(job, 200)))

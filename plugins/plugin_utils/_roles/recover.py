@@ -8,10 +8,12 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from .._common.results import Result
-from .window import failure_of
+from .._common.text import address
+from .window import failure_of, labelled
 
 _ANSIBLES_OWN = ("item", "ansible_loop_var", "invocation", "diff")
 
@@ -21,40 +23,104 @@ def course(seen: Result) -> dict[str, Any]:
 
     Args:
         seen: The role's ``options``; the ``status`` of all masters, unless one is named; the results of the loops ``plans`` and ``runs``;
-            the ``failure`` of a task.
+            the ``failure`` of a task; ``check_mode``.
     """
     options, masters = seen["options"], (seen.get("status") or {}).get("masters") or {}
     # The module looks closer. A warning is enough for that, because replicas that an interrupted run has left behind cause no more.
-    names = (
-        [options["master_name"]] if options["master_name"] else [it for it in masters if masters[it]["status"] != "ok"]
-    )
+    unhealthy = [name for name, master in masters.items() if master["status"] != "ok"]
+    # Nothing says to which of several healthy masters a named node belongs, so it is examined, but not held or recovered.
+    only_examines = bool(options["nodes"]) and len(masters) > 1 and not unhealthy
     plans = _by_name(seen.get("plans"))
     rows = list({**plans, **_by_name(seen.get("runs"))}.values())
-    failures = [f"{row['name']}: {row.get('msg')}" for row in rows if row.get("error") or "outcome" not in row]
-    is_ambiguous = options["target"] and not options["master_name"] and len(masters) != 1
+    planned = [row for row in plans.values() if row.get("outcome") == "planned"]
+    is_dry_run = seen.get("check_mode") or only_examines
+    notes = _unexamined(options, [name for name in masters if name not in unhealthy], unhealthy)
+    losses = [_planned_loss(row) for row in rows if row.get("outcome") == "planned" and row.get("lossless_reason")]
+    refusal = _refusal(options, masters, rows if only_examines else [])
     return {
-        "refusal": "target needs master_name, because the Sentinels monitor several masters." if is_ambiguous else "",
-        "names": list(masters) if options["target"] and masters else names,
-        "lines": [str(row.get("msg")) for row in plans.values()] or ["No master needs a recovery."],
-        "planned": [row for row in plans.values() if row.get("outcome") == "planned"],
+        "refusal": refusal,
+        "names": _names(options, list(masters), unhealthy),
+        "only_examines": only_examines,
+        "lines": [line for row in plans.values() for line in _plan_lines(row)] or ["No master needs a recovery."],
+        "planned": planned,
+        "approved": {row["name"]: [address(row["new_master"]), *row["discarded"]] for row in planned},
+        "holds": _holds(rows),
         "result": {row["name"]: row for row in rows},
         "window": {
             "results": [{**row, "notes": _notes(row)} for row in rows],
-            "failure": " ".join(failures) or failure_of(seen.get("failure")),
+            "failure": refusal or _failure(seen, rows),
+            "planned_loss": " ".join(losses),
+            "postscript": _holds(rows),
+            "notes": notes,
+            "changed": not is_dry_run and any(row.get("changed") for row in (*plans.values(), *rows)),
             "steps": [f"{row['name']}: {line}" for row in rows for line in row.get("progress") or ()],
             "is_one_way": True,
         },
     }
 
 
+def _names(options: Result, masters: list[str], unhealthy: list[str]) -> list[str]:
+    """The masters to plan for. A master looks healthy to the Sentinels although a node that they do not list is a second master."""
+    if options["master_name"]:
+        return [options["master_name"]]
+    return unhealthy or (masters if options["target"] or options["nodes"] else [])
+
+
+def _refusal(options: Result, masters: Result, examined: Sequence[Result]) -> str:
+    """Why the run needs ``master_name``; empty if it does not."""
+    if options["target"] and len(masters) > 1:
+        return "target needs master_name, because the Sentinels monitor several masters."
+    if names := ", ".join(row["name"] for row in examined if row.get("outcome") != "unchanged"):
+        return (
+            f"nodes needs master_name: the Sentinels see no fault, but a named node may belong to {names}. "
+            "Nothing was changed, and no node was held."
+        )
+    return ""
+
+
+def _unexamined(options: Result, healthy: list[str], unhealthy: list[str]) -> list[str]:
+    if not (options["nodes"] and healthy and unhealthy):
+        return []
+    return [f"the named nodes were examined only for {', '.join(unhealthy)}. For another master, set master_name"]
+
+
+def _plan_lines(row: Result) -> list[str]:
+    """The message of a plan. The verdict has no notes of a master that stays unchanged, such as why a named node is ignored."""
+    notes = row.get("notes") or () if row.get("outcome") == "unchanged" else ()
+    return [str(row.get("msg")), *(labelled("note", note) for note in notes)]
+
+
+def _planned_loss(row: Result) -> str:
+    return f"The plan for {row['name']} may lose writes: with {address(row['new_master'])} as the master, {row['lossless_reason']}."
+
+
+def _holds(rows: Sequence[Result]) -> str:
+    held = ", ".join(node for row in rows for node in row.get("held") or ())
+    return f"These nodes keep their data and do not replicate, until recover ends their hold: {held}." if held else ""
+
+
+def _failure(seen: Result, rows: Sequence[Result]) -> str:
+    """Why the run has failed. A failed loop repeats the messages of its masters."""
+    failures = [f"{row['name']}: {row.get('msg')}" for row in rows if row.get("error") or "outcome" not in row]
+    cause = seen.get("failure") or {}
+    if not (failures and "results" in cause):
+        failures.append(failure_of(cause))
+    if seen["options"]["nodes"] and (seen.get("status") or {}).get("error") == "sentinel_unreachable":
+        failures.insert(0, "To hold and compare the nodes before any Sentinel runs, set master_name.")
+    return " ".join(filter(None, failures))
+
+
 def _by_name(loop: Result | None) -> dict[str, dict[str, Any]]:
-    results = (it for it in (loop or {}).get("results") or () if not it.get("skipped"))
+    results = (result for result in (loop or {}).get("results") or () if not result.get("skipped"))
     return {
-        it["item"]: {"name": it["item"], **{key: value for key, value in it.items() if key not in _ANSIBLES_OWN}}
-        for it in results
+        result["item"]: {
+            "name": result["item"],
+            **{key: value for key, value in result.items() if key not in _ANSIBLES_OWN},
+        }
+        for result in results
     }
 
 
 def _notes(row: Result) -> list[str]:
     silent = row.get("silent") or ()
-    return [*(row.get("notes") or ()), *(f"{it['address']} does not answer. {it['advice']}" for it in silent)]
+    return [*(row.get("notes") or ()), *(f"{node['address']} does not answer. {node['advice']}" for node in silent)]

@@ -37,6 +37,7 @@ class Window:
     moves: tuple[Move, ...] = ()
     recorded: tuple[Move, ...] = ()
     failure: str = ""
+    planned_loss: str = ""
     summary: str = ""
     postscript: str = ""
     notes: tuple[str, ...] = ()
@@ -94,6 +95,7 @@ def read_window(said: Result, master_name: str = "", check_mode: bool = False) -
     results = [result for result in map(unless_skipped, said.get("results") or ()) if result]
     moves = read_moves(results, master_name)
     state = said.get("state") or {}
+    check_mode = check_mode or bool(said.get("only_plans"))
     return Window(
         role=str(said["role"]),
         title=str(said.get("title") or ""),
@@ -101,6 +103,7 @@ def read_window(said: Result, master_name: str = "", check_mode: bool = False) -
         moves=tuple(_not_begun(move) if move.outcome == "planned" and not check_mode else move for move in moves),
         recorded=tuple(map(read_move, state.get("moves") or ())),
         failure=failure_of(said.get("failure")),
+        planned_loss=str(said.get("planned_loss") or ""),
         summary=str(said.get("summary") or ""),
         postscript=str(said.get("postscript") or ""),
         notes=tuple(map(str, said.get("notes") or ())),
@@ -146,6 +149,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
     moves = (*earlier, *own)
     sentences = (
         loss_warning(move.name for move in moves if move.may_have_lost),
+        window.planned_loss,
         window.summary or _hosts(window),
         _count(moves, window),
         *cost(moves, window.is_open_ended),

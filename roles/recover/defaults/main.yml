@@ -6,6 +6,8 @@
 recover_master_name: "{{ redis_ha_master_name | default('') }}"
 recover_nodes: []
 recover_target: ""
+recover_keep_diverged: false
+recover_plan_only: false
 recover_accept_loss: false
 recover_min_sentinels: "{{ redis_ha_min_sentinels | default(0) }}"
 recover_timeout: 120.0

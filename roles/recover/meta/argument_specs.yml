@@ -26,6 +26,16 @@ argument_specs:
         description:
           - The node to make the master. By default it is the node with the newest data.
         type: str
+      recover_keep_diverged:
+        description:
+          - Whether nodes that may have other writes stay held beside the new master; see O(redis_ha.sentinel.recover#module:keep_diverged).
+        type: bool
+        default: false
+      recover_plan_only:
+        description:
+          - Whether to stop after the plan. Unlike check mode, this holds the nodes in danger. In a workflow of AWX, the plan binds the next job.
+        type: bool
+        default: false
       recover_accept_loss:
         description:
           - Whether data may be discarded; see O(redis_ha.sentinel.recover#module:accept_loss).
@@ -49,7 +59,7 @@ argument_specs:
         default: true
       recover_confirm:
         description:
-          - Whether to show the plan and ask for confirmation before any change. Fails under AWX and ansible-runner, where nobody can answer.
+          - Whether to show the plan and ask for confirmation. Nodes in danger are held first. Fails under AWX and ansible-runner, where nobody can answer.
         type: bool
         default: false
       recover_history_file:

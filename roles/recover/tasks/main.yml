@@ -36,19 +36,23 @@
         msg: "{{ __recover_course.refusal }}"
       when: __recover_course.refusal | length > 0
 
-    - name: Plan the recovery
+    # Sentinel does not wait for an approval, so the holds come first.
+    - name: "{{ __recover_guard.check_mode | ternary('Plan the recovery', 'Hold the nodes in danger, and plan the recovery') }}"
       redis_ha.sentinel.recover:
         master_name: "{{ item }}"
         nodes: "{{ __recover_options.nodes }}"
         target: "{{ __recover_options.target | default(omit, true) }}"
+        keep_diverged: "{{ __recover_options.keep_diverged }}"
         accept_loss: "{{ __recover_options.accept_loss }}"
         min_sentinels: "{{ __recover_options.min_sentinels | default(omit, true) }}"
         rewrite_config: "{{ __recover_options.rewrite_config }}"
         timeout: "{{ __recover_options.timeout }}"
+        _plan_only: true
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
-      check_mode: true
-      changed_when: __recover_guard.check_mode and __recover_plans.changed
+      # This replaces what the task would inherit.
+      check_mode: "{{ __recover_guard.check_mode or __recover_course.only_examines }}"
+      changed_when: __recover_plans.changed | default(false) and not __recover_course.only_examines
       # One master that is refused does not hold up the others. The window fails at its end.
       failed_when: false
       register: __recover_plans
@@ -57,17 +61,23 @@
     - name: Show the plan
       redis_ha.sentinel.say:
         lines: "{{ __recover_course.lines }}"
+        failure: "{{ __recover_course.refusal }}"
 
     - name: Carry out the plan
       when:
-        - not __recover_guard.check_mode
+        - not __recover_guard.approval.is_dry_run
         - __recover_course.planned | length > 0
       block:
-        - name: Ask for confirmation
+        - name: Get the plan approved
           ansible.builtin.include_role:
             name: redis_ha.sentinel.window
-            tasks_from: confirm
-          when: __recover_options.confirm
+            tasks_from: approve
+          vars:
+            __window: "{{ __recover_run }}"
+            __window_has_work: true
+            __window_plans_again: false
+            __window_changes_so_far: "{{ __recover_course.holds }}"
+          when: __recover_guard.approval.is_needed
 
         - name: Record the planned moves
           redis_ha.sentinel.record_moves:
@@ -80,10 +90,12 @@
             master_name: "{{ item }}"
             nodes: "{{ __recover_options.nodes }}"
             target: "{{ __recover_options.target | default(omit, true) }}"
+            keep_diverged: "{{ __recover_options.keep_diverged }}"
             accept_loss: "{{ __recover_options.accept_loss }}"
             min_sentinels: "{{ __recover_options.min_sentinels | default(omit, true) }}"
             rewrite_config: "{{ __recover_options.rewrite_config }}"
             timeout: "{{ __recover_options.timeout }}"
+            _approved: "{{ __recover_course.approved[item] if __recover_guard.approval.is_needed else [] }}"
           delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
           become: false
           register: __recover_runs

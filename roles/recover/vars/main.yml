@@ -6,6 +6,7 @@
 __recover_options: "{{ __recover_guard.options }}"
 __recover_seen:
   options: "{{ __recover_options }}"
+  check_mode: "{{ __recover_guard.check_mode }}"
   status: "{{ __recover_status }}"
   plans: "{{ __recover_plans }}"
   runs: "{{ __recover_runs }}"
@@ -15,6 +16,9 @@ __recover_course: "{{ __recover_seen | redis_ha.sentinel.decide('recover') }}"
 # The option "window" of the actions record_moves and close_window.
 __recover_run:
   role: recover
+  plan:
+    planned: "{{ __recover_course.planned }}"
+  only_plans: "{{ __recover_options.plan_only }}"
   title: Recovery
   guard: "{{ __recover_guard }}"
   run_once: "{{ recover_run_once }}"

@@ -78,6 +78,9 @@ def test_the_command_of_the_page_makes_what_one_deployment_needs(awx: Awx, works
         "Move the master",
         "Sentinel failover",
     ]
+    assert run_by(awx, "Sentinel recovery") == ["Sentinel hold and plan", "Recover the master", "Sentinel recover"]
+    assert json.loads(templates["Sentinel hold and plan"]["extra_vars"]) == {"recover_plan_only": True}
+    assert [name for name, template in templates.items() if not template["ask_limit_on_launch"]] == ["Sentinel history"]
     assert awx.belonging[status["url"], "credentials"] == by_hand, "setup.yml was given no credentials"
 
 

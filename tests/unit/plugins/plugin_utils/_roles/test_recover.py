@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.recover import course
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 
+PLANNED = {"outcome": "planned", "new_master": {"host": "b", "port": 1}, "discarded": []}
 STATUS = {"masters": {"cart": {"status": "critical"}, "jobs": {"status": "ok"}, "shop": {"status": "warning"}}}
 
 
-def of(master_name="", target="", **seen):
-    return course({"options": {"master_name": master_name, "target": target}, **seen})
+def of(master_name="", target="", nodes=(), **seen):
+    return course({"options": {"master_name": master_name, "target": target, "nodes": nodes}, **seen})
 
 
 def loop(**results):
@@ -30,7 +32,7 @@ def test_a_target_is_for_one_master():
 
 
 def test_a_refused_master_fails_the_window_and_the_others_are_recovered():
-    plans = loop(cart={"outcome": "refused", "error": "target_needed", "msg": "Choose."}, shop={"outcome": "planned"})
+    plans = loop(cart={"outcome": "refused", "error": "target_needed", "msg": "Choose."}, shop=PLANNED)
     assert [row["name"] for row in of(plans=plans)["planned"]] == ["shop"]
     silent = [{"address": "a:1", "advice": "Edit its file."}]
     window = of(plans=plans, runs=loop(shop={"outcome": "switched", "silent": silent}))["window"]
@@ -43,5 +45,38 @@ def test_a_refused_master_fails_the_window_and_the_others_are_recovered():
 
 def test_a_module_without_a_result_and_a_missing_confirmation_fail_the_window():
     assert of(plans=loop(cart={"msg": "MODULE FAILURE"}))["window"]["failure"] == "cart: MODULE FAILURE"
-    unconfirmed = of(plans=loop(cart={"outcome": "planned"}), failure={"msg": "Not confirmed."})
+    unconfirmed = of(plans=loop(cart=PLANNED), failure={"msg": "Not confirmed."})
     assert unconfirmed["window"]["failure"] == "Not confirmed."
+
+
+def healthy(*names):
+    return {"masters": {name: {"status": "ok"} for name in names}}
+
+
+def test_a_named_node_is_never_ignored_silently():
+    alone = of(nodes=["b:1"], status=healthy("jobs"))
+    assert (alone["names"], alone["only_examines"]) == (["jobs"], False)
+    assert "cart, shop" in of(nodes=["b:1"], status=STATUS)["window"]["notes"][0]
+    quiet = {"outcome": "unchanged", "notes": ["b:1 is ignored"]}
+    several = of(nodes=["b:1"], status=healthy("jobs", "mail"), plans=loop(jobs=quiet, mail=quiet))
+    assert (several["names"], several["only_examines"], several["refusal"]) == (["jobs", "mail"], True, "")
+    assert "b:1 is ignored" in several["lines"][1]
+    assert "mail" in of(nodes=["b:1"], status=healthy("jobs", "mail"), plans=loop(jobs=quiet, mail=PLANNED))["refusal"]
+
+
+def test_a_plan_shows_its_loss_and_its_holds_and_binds_the_module():
+    plans = loop(
+        cart={**PLANNED, "changed": True, "held": ["b:1"], "discarded": ["c:1"], "lossless_reason": "c:1 goes"}
+    )
+    found = of(plans=plans)
+    assert found["approved"] == {"cart": ["b:1", "c:1"]}
+    verdict = judge(read_window({**found["window"], "role": "recover", "only_plans": True}))
+    assert (verdict.outcome, "c:1 goes" in verdict.headline, "b:1" in found["holds"]) == ("planned", True, True)
+    assert (found["window"]["changed"], of(plans=plans, check_mode=True)["window"]["changed"]) == (True, False)
+    done = of(plans=plans, runs=loop(cart={"outcome": "switched"}))
+    assert (done["window"]["planned_loss"], done["holds"]) == ("", "")
+
+
+def test_without_a_sentinel_and_a_name_the_failure_asks_for_the_name():
+    status = {"error": "sentinel_unreachable", "msg": "Silence."}
+    assert "master_name" in of(nodes=["b:1"], status=status, failure=status)["window"]["failure"]

@@ -1,0 +1,175 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The playbook `recover` holds before it asks or refuses, shows the comparison, and makes only the approved recovery."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from lab import Deployment, Process
+from lab.broken import NAME, cut_off, info, keys_of, patient_deployment, reported, unleash, write
+from lab.jobs import Workflow
+from lab.modules import run_module
+from lab.playbooks import PlaybookRun, Workspace
+from lab.prompt import at_the_prompt
+from lab.releases import HOSTS
+
+PLAYBOOK = "redis_ha.sentinel.recover"
+
+
+@pytest.fixture
+def deployment() -> Iterator[Deployment]:
+    """The Sentinels wait until `unleash`, because on a busy machine they would act before Ansible has started."""
+    with patient_deployment(host=HOSTS) as running:
+        master, *replicas = running.nodes()
+        write(running, master, "shared", replicas)
+        yield running
+
+
+def asked(deployment: Deployment, **options: Any) -> dict[str, Any]:
+    return {"sentinels": ",".join(deployment.sentinel_addresses), "master_name": NAME, **options}
+
+
+def diverge(deployment: Deployment, node: Process) -> set[str]:
+    """Make a replica a second master with writes of its own. Return all its keys."""
+    node.command("REPLICAOF", "NO", "ONE")
+    write(deployment, node, "own", count=37)
+    return keys_of(node)
+
+
+def is_held(node: Process) -> bool:
+    with node.client() as client:
+        return bool(client.config_get("masteruser")["masteruser"])
+
+
+def result_of(run: PlaybookRun) -> dict[str, Any]:
+    assert NAME in run.artifacts["redis_ha_recover"]["masters"], run.stdout
+    result: dict[str, Any] = run.artifacts["redis_ha_recover"]["masters"][NAME]
+    return result
+
+
+def test_the_workflow_holds_shows_the_loss_and_recovers_after_the_approval(
+    deployment: Deployment, workspace: Workspace
+) -> None:
+    master, second, replica = deployment.nodes()
+    keys = diverge(deployment, second)
+    write(deployment, master, "later", [replica])
+    workflow = Workflow(
+        "Sentinel recovery", workspace, {}, **asked(deployment, target=second.address, accept_loss="true")
+    )
+    (planned,) = workflow.run("plan")
+    assert planned.succeeded, planned.stdout
+    assert (result_of(planned)["outcome"], result_of(planned)["held"]) == ("planned", [second.address])
+    assert master.address in planned.artifacts["redis_ha_report"]["headline"], "the node that loses its data"
+    assert {reported(sentinel) for sentinel in deployment.sentinels} == {master.address}
+    unleash(deployment)
+    deployment.wait_for(lambda: info(second)["role"] == "slave", 90, "Sentinel to demote the second master")
+    (run,) = workflow.run("recover")
+    assert run.succeeded, run.stdout
+    assert (deployment.master(), keys_of(second), is_held(second)) == (second, keys, False)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("approver", ["workflow", "prompt"])
+@pytest.mark.parametrize("change", ["node", "loss"])
+def test_another_node_or_another_loss_is_refused(
+    approver: str, change: str, deployment: Deployment, workspace: Workspace
+) -> None:
+    master, newest, stale = deployment.nodes()
+    cut_off(stale)
+    write(deployment, master, "later", [newest])
+    master.kill()
+    options = asked(deployment, accept_loss="true", target=newest.address if change == "loss" else "")
+    meanwhile = newest.kill if change == "node" else lambda: diverge(deployment, stale)
+    if approver == "workflow":
+        workflow = Workflow("Sentinel recovery", workspace, {}, **options)
+        (planned,) = workflow.run("plan")
+        assert (result_of(planned)["outcome"], result_of(planned)["discarded"]) == ("planned", []), planned.stdout
+        meanwhile()
+        (run,) = workflow.run("recover")
+        assert (run.status, run.result("Fail if the plan is not")["error"]) == ("failed", "plan_changed")
+    else:
+        with at_the_prompt(workspace, PLAYBOOK, options) as prompted:
+            meanwhile()
+        assert (prompted.status, "plan_changed" in prompted.after) == (2, True), prompted.after
+    assert {reported(sentinel) for sentinel in deployment.sentinels} == {master.address}
+    assert (info(stale)["role"], len(keys_of(stale))) == (("slave", 20) if change == "node" else ("master", 57))
+
+
+@pytest.mark.exhaustive
+def test_a_node_is_held_before_the_prompt_and_stays_beside_the_master(
+    deployment: Deployment, workspace: Workspace
+) -> None:
+    master, second, _replica = deployment.nodes()
+    keys = diverge(deployment, second)
+    options = asked(deployment, target=master.address, keep_diverged=True)
+    assert result_of(workspace.run("recover.yml", options, check=True))["endangered"] == [second.address]
+    assert not is_held(second)
+    with at_the_prompt(workspace, PLAYBOOK, options, answer="no") as declined:
+        assert is_held(second)
+    assert (declined.status, is_held(second), "Nothing was changed" in declined.after) == (2, True, False)
+    assert result_of(workspace.run("recover.yml", options))["kept"] == [second.address]
+    assert (info(second)["role"], keys_of(second)) == ("slave", keys)
+
+
+@pytest.mark.exhaustive
+def test_a_named_master_that_no_sentinel_lists_is_not_ignored(deployment: Deployment, workspace: Workspace) -> None:
+    master, second, replica = deployment.nodes()
+    diverge(deployment, second)
+    write(deployment, master, "later", [replica])
+    for sentinel in deployment.sentinels:
+        sentinel.command("SENTINEL", "RESET", NAME)
+    deployment.wait_for(
+        lambda: run_module("status_info", **asked(deployment))["masters"][NAME]["status"] == "ok",
+        90,
+        "a healthy status",
+    )
+    run = workspace.run("recover.yml", asked(deployment, master_name="", nodes=second.address))
+    assert (run.status, result_of(run)["error"], is_held(second)) == ("failed", "target_needed", True)
+
+
+@pytest.mark.exhaustive
+def test_table_and_hold_need_no_sentinel(deployment: Deployment, workspace: Workspace) -> None:
+    master, second, replica = nodes = deployment.nodes()
+    diverge(deployment, second)
+    write(deployment, master, "later", [replica])
+    options = asked(deployment, nodes=[node.address for node in nodes])
+    for sentinel in deployment.sentinels:
+        sentinel.kill()
+    assert "master_name" in workspace.run("recover.yml", {**options, "master_name": ""}).message
+    run = workspace.run("recover.yml", options)
+    assert (run.status, is_held(second)) == ("failed", True)
+    assert shows_the_comparison(run.stdout), run.stdout
+
+
+def shows_the_comparison(output: str) -> bool:
+    """Whether a line that is not JSON has the number of keys that only the second master has."""
+    return any(re.search(r"\b37 .*only", line) and '"' not in line for line in output.splitlines())
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("way", ["localhost", "away", "delegate"])
+def test_the_comparison_is_on_the_terminal(
+    way: str, deployment: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
+    master, second, replica = deployment.nodes()
+    diverge(deployment, second)
+    write(deployment, master, "later", [replica])
+    ssh = tmp_path / "ssh"
+    ssh.write_text('#!/bin/sh\nfor command; do :; done\nexec sh -c "$command"\n')
+    ssh.chmod(0o755)
+    (tmp_path / "hosts").write_text(
+        f"away ansible_ssh_executable={ssh} ansible_python_interpreter={workspace.python}\n"
+    )
+    line = f"ansible {way} -m {PLAYBOOK} -a '{json.dumps(asked(deployment, brief=True))}'"
+    if way == "delegate":
+        line = f"ansible-playbook {PLAYBOOK} -e '{json.dumps(asked(deployment, redis_ha_delegate_to='away'))}'"
+    status, output = workspace.type(f"{line} -i {tmp_path}/hosts")
+    assert (status, is_held(second), shows_the_comparison(output)) == (2, True, True), output
