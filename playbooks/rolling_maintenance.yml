@@ -64,7 +64,7 @@
   gather_facts: false
   strategy: ansible.builtin.linear
   order: inventory
-  serial: "{{ hostvars[groups.redis_ha_rolling_now[0]].__rolling_start.serial | default([1]) }}"
+  serial: "{{ hostvars[groups.redis_ha_rolling_now[0]].__rolling_start.serial if groups.redis_ha_rolling_now | default([]) else [1] }}"
   max_fail_percentage: 0
   vars: *variables
   tasks:
