@@ -12,7 +12,8 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ..plugin_utils._action.installed import ModuleAction
 from ..plugin_utils._action.terminal import Terminal
 from ..plugin_utils._common.display import quiet
-from ..plugin_utils._guard.selection import SELECTION, some
+from ..plugin_utils._common.text import abridged
+from ..plugin_utils._guard.selection import SELECTION
 from ..plugin_utils._terminal.status import status_lines
 
 
@@ -28,7 +29,7 @@ class ActionModule(ModuleAction):
         result.update(self.run_module("redis_ha.sentinel.status_info", task_vars))
         if "masters" in result and not self._is_brief():
             selection = (task_vars or {}).get(SELECTION) or {}
-            title = [f"The deployment of {some(selection['hosts'])}:"] if selection.get("rivals") else []
+            title = [f"The deployment of {abridged(selection['hosts'])}:"] if selection.get("rivals") else []
             Terminal(self._display, self._task, self._templar, task_vars or {}).show(
                 "\n".join([*title, *status_lines(result["masters"])])
             )

@@ -16,6 +16,12 @@ author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
   - redis_ha.sentinel.internal
+options:
+  _terms:
+    description:
+      - With V(python), the host's Python interpreter is returned. Only the modules of other collections need to be told.
+    type: list
+    elements: str
 """
 
 EXAMPLES = r"""
@@ -26,7 +32,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _raw:
-  description: The name of one host.
+  description: The name of one host, or its Python.
   type: list
   elements: str
 """
@@ -36,7 +42,7 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils._action.delegation import delegates_of
+from ..plugin_utils._action.delegation import delegates_of, interpreter_of
 from ..plugin_utils._guard.resolver import OptionError
 
 
@@ -45,8 +51,9 @@ class LookupModule(LookupBase):
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
         """The host."""
-        del terms, options
+        del options
         try:
-            return delegates_of(self._templar, variables)[:1]
+            host = delegates_of(self._templar, variables)[0]
+            return [(interpreter_of(host, self._templar, variables) or "auto") if "python" in terms else host]
         except OptionError as error:
             raise AnsibleLookupError(str(error)) from None

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Any, Callable
 
 from ...module_utils._ansible.connection_options import OPTIONS
-from .._guard.selection import some
+from .._common.text import abridged
 
 _NEEDED = {"sentinel_unreachable": "sentinels", "sentinel_auth": "sentinel_password", "node_auth": "redis_password"}
 """Error code -> the option whose absence causes it."""
@@ -63,13 +63,21 @@ def with_hints(result: dict[str, Any], sentences: Sequence[str]) -> dict[str, An
 
 
 def _failures(result: Mapping[str, Any]) -> set[str]:
-    """The code of a result, and those of its checks. One silent Sentinel among others that answer is no fault of the set-up."""
+    """The code of a result, and those of its servers. One silent Sentinel among others that answer is no fault of the set-up."""
     masters = result.get("masters")
     parts = [result, *(masters.values() if isinstance(masters, Mapping) else ())]
-    checks = [check for part in parts for key in ("checks", "findings") for check in part.get(key) or ()]
-    codes = {str(result.get("error")), *(check["name"] for check in checks if check.get("status") != "ok")}
-    has_answer = any((part.get("snapshot") or part).get("master") or part.get("old_master") for part in parts)
+    views = [part.get("snapshot") or (part.get("details") or {}).get("topology") or part for part in parts]
+    servers = [
+        (kind, server) for view in views for kind in ("node", "sentinel") for server in _rows(view.get(f"{kind}s"))
+    ]
+    codes = {str(result.get("error")), *(f"{kind}_{server.get('error_code')}" for kind, server in servers)}
+    has_answer = any(view.get("master") or view.get("old_master") for view in views)
     return codes - {"sentinel_unreachable"} if has_answer else codes
+
+
+def _rows(value: Any) -> list[Mapping[str, Any]]:
+    """Some modules return a count or addresses under the same key."""
+    return [row for row in value if isinstance(row, Mapping)] if isinstance(value, list) else []
 
 
 def _why_missing(option: str, place: Place) -> str:
@@ -90,7 +98,7 @@ def _why_missing(option: str, place: Place) -> str:
         )
     groups = [group for group in place.owners((variable, option)) if group != "all"]
     return (
-        f"{variable} is set for the hosts of {some(groups)}, but not for this run. Select them, as with --limit {groups[0]}."
+        f"{variable} is set for the hosts of {abridged(groups)}, but not for this run. Select them, as with --limit {groups[0]}."
         if groups
         else ""
     )

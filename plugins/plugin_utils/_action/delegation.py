@@ -179,15 +179,7 @@ class DelegatingAction(ActionBase):
             self._connection = connect(self._task, self._templar, task_vars, self._play_context)
 
     def _set_interpreter(self, host: str, host_vars: dict[str, Any], task_vars: dict[str, Any]) -> None:
-        """The variables of a play are meant for its hosts, and a localhost of the inventory would use the system's Python."""
-        variables = Variables(self._templar, task_vars)
-        if _INTERPRETER in variables.extra:
-            return
-        given = setting(resolver_of(variables), _role(task_vars), "python_interpreter").value
-        if host == CONTROLLER:
-            given = given or task_vars["ansible_playbook_python"]
-        elif not given and host in task_vars["hostvars"]:
-            given = task_vars["hostvars"][host].get(_INTERPRETER)
+        given = interpreter_of(host, self._templar, task_vars)
         host_vars.pop(_INTERPRETER, None)
         host_vars.update({_INTERPRETER: given} if given else {})
 
@@ -216,6 +208,21 @@ def delegates_of(templar: Any, task_vars: Mapping[str, Any]) -> list[str]:
     """
     addresses = functools.partial(Inventory(task_vars).addresses, templar=templar)
     return in_order(resolver_of(Variables(templar, task_vars)), _role(task_vars), addresses)
+
+
+def interpreter_of(host: str, templar: Any, task_vars: Mapping[str, Any]) -> Any:
+    """The Python for the modules on a delegate; ``None`` if Ansible is to find it.
+
+    That of the play is meant for its own hosts, and a localhost of the inventory would use the system's, which may lack redis-py.
+    """
+    variables = Variables(templar, task_vars)
+    if _INTERPRETER in variables.extra:
+        return variables.value(_INTERPRETER)
+    if given := setting(resolver_of(variables), _role(task_vars), "python_interpreter").value:
+        return given
+    if host == CONTROLLER:
+        return task_vars["ansible_playbook_python"]
+    return task_vars["hostvars"][host].get(_INTERPRETER) if host in task_vars["hostvars"] else None
 
 
 def _role(task_vars: Mapping[str, Any]) -> str:

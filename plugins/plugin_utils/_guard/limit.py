@@ -149,7 +149,16 @@ class Limit:
                 option_count=count,
             )
         is_sentinel = bool(places & {host, *self._inventory.addresses(host, self._templar)})
-        return SelectedHost(host, sentinels, master_name, is_sentinel, self._defines(host, servers), count)
+        agrees = bool(self._spellings(self._defined(host)) & self._spellings(servers))
+        return SelectedHost(
+            host,
+            sentinels,
+            master_name,
+            is_sentinel,
+            agrees and self._defines(host),
+            count,
+            bool(self._defined(host)) and not agrees,
+        )
 
     def _master_name(self, resolver: Resolver) -> str:
         if self._playbook not in ABOUT_ONE_MASTER:
@@ -173,11 +182,9 @@ class Limit:
         except AnsibleError:
             return frozenset()
 
-    def _defines(self, host: str, servers: frozenset[tuple[str, int]]) -> bool:
-        """Whether the Sentinels of the run are the host's own, and not those of a group that reaches beyond the limit."""
+    def _defines(self, host: str) -> bool:
+        """Whether the Sentinels that the inventory gives to a host are its own, and not those of a group that reaches beyond the limit."""
         defined = self._defined(host)
-        if not self._spellings(defined) & self._spellings(servers):
-            return False
         variables = self._inventory.variables(host, without_extra=SENTINELS)
         name = next(name for name in SENTINELS if variables.get(name))
         if name in self._inventory.set_on_host(host) and name not in variables[BORROWED]:

@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from .._common.text import abridged
+
 READING_FILES = ("history", "fleet_report")
 """The playbooks that ask no deployment."""
 SELECTION = "__redis_ha_selection"
@@ -26,6 +28,7 @@ class SelectedHost:
         is_sentinel: Whether the host is among these Sentinels.
         defines: Whether it has these Sentinels from its own variables, or from a group that is selected as a whole.
         option_count: How many of the collection's variables it has.
+        is_overridden: Whether the inventory gives it other Sentinels than ``-e`` does. Its passwords are then for those.
     """
 
     name: str
@@ -34,6 +37,7 @@ class SelectedHost:
     is_sentinel: bool = False
     defines: bool = False
     option_count: int = 0
+    is_overridden: bool = False
 
 
 @dataclass(frozen=True)
@@ -75,20 +79,15 @@ def select(hosts: Sequence[SelectedHost]) -> list[Selection]:
     ]
 
 
-def _fitness(host: SelectedHost) -> tuple[bool, bool, int, bool]:
+def _fitness(host: SelectedHost) -> tuple[bool, bool, bool, int, bool]:
     """Passwords often stand in the group of the nodes only, so the host with the most variables goes before a Sentinel."""
-    return bool(host.master_name), host.defines, host.option_count, host.is_sentinel
-
-
-def some(names: Sequence[str], most: int = 5) -> str:
-    """The first names of a list, for a message."""
-    return ", ".join(names[:most]) + (f" and {len(names) - most} more" if len(names) > most else "")
+    return not host.is_overridden, bool(host.master_name), host.defines, host.option_count, host.is_sentinel
 
 
 def several_deployments(selection: Selection) -> str:
     """The refusal of a limit that spans deployments."""
     return (
-        f"No server was contacted: --limit selects several deployments. {some([selection.hosts[0], *selection.rivals])} differ in "
+        f"No server was contacted: --limit selects several deployments. {abridged([selection.hosts[0], *selection.rivals])} differ in "
         "their Sentinels or in master_name. Limit the run to the hosts of one, or use the playbook redis_ha.sentinel.fleet."
     )
 
@@ -96,7 +95,7 @@ def several_deployments(selection: Selection) -> str:
 def foreign_deployment(selection: Selection, servers: Sequence[str]) -> str:
     """The refusal of a limit whose hosts have only inherited the Sentinels of others."""
     return (
-        f"Nothing was changed: no host of --limit ({some(selection.hosts)}) is a node or Sentinel of the deployment on {some(servers)}. "
+        f"Nothing was changed: no host of --limit ({abridged(selection.hosts)}) is a node or Sentinel of the deployment on {abridged(servers)}. "
         "Set redis_ha_sentinels in the group_vars of the selected hosts. If they do belong to it, set redis_ha_address on each to "
         "the address that Sentinel shows."
     )
@@ -105,6 +104,6 @@ def foreign_deployment(selection: Selection, servers: Sequence[str]) -> str:
 def unverified(selection: Selection, cause: str) -> str:
     """The refusal if the Sentinels cannot be asked whether a selected host is theirs."""
     return (
-        f"Nothing was changed: the Sentinels could not confirm that a host of --limit ({some(selection.hosts)}) belongs to their "
+        f"Nothing was changed: the Sentinels could not confirm that a host of --limit ({abridged(selection.hosts)}) belongs to their "
         f"deployment. {cause} No confirmation is needed if --limit names the whole group whose group_vars set redis_ha_sentinels."
     )

@@ -14,6 +14,8 @@
     prefix: redis_ha_drill_
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
+  vars:
+    ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
   register: __drill_folder
 
 - name: Stop the master, and watch the failover
@@ -43,6 +45,8 @@
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       ignore_unreachable: true
       become: false
+      vars:
+        ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
       register: __drill_ready
 
     - name: Stop {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
@@ -65,6 +69,8 @@
       # If this host is lost, the master must be started again all the same.
       ignore_unreachable: true
       become: false
+      vars:
+        ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
   always:
     # The role runs once for all hosts. So Ansible ends the block if the host cannot be reached, although the task has ignore_unreachable.
     - name: Start the master again
@@ -91,6 +97,7 @@
           delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
           become: false
           vars:
+            ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
             ansible_async_dir: "{{ __drill_folder.path }}"
           register: __drill_watch
           until: __drill_watch is finished
@@ -104,6 +111,8 @@
             state: absent
           delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
           become: false
+          vars:
+            ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
 
 - name: Wait for the replicas
   ansible.builtin.import_role:

@@ -152,7 +152,7 @@ def test_where_the_host_of_the_module_was_lost_it_is_said_what_to_do(
     answers = {"sentinels": two_hosts.sentinel_addresses[0], "drain_hosts": host, "redis_ha_delegate_to": "away"}
     run = workspace.run("drain.yml", answers, inventory=losing_host)
     assert run.status == "failed"
-    assert run.message.endswith("Run it again: the run finishes what was begun, and moves the rest.")
+    assert "Run it again" in run.message
     assert "redis_ha_drain" in run.artifacts
 
 

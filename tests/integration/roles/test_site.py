@@ -8,9 +8,11 @@ The hosts are loopback addresses behind a stand-in for ssh, which can fail at a 
 
 from __future__ import annotations
 
+import importlib.util
 import json
 import re
 from dataclasses import dataclass
+from pathlib import Path
 
 import pytest
 import yaml
@@ -165,7 +167,7 @@ def test_of_several_deployments_status_shows_all_and_the_others_refuse(site):
 
 @exhaustive
 def test_status_with_a_limit_fails_if_there_is_no_master(site):
-    with Deployment("redis-7.0", host=["127.0.0.11", "127.0.0.12", "127.0.0.13"], quorum=4) as broken:
+    with Deployment("redis-7.0", host=["127.0.0.11", "127.0.0.12", "127.0.0.13"], down_after_ms=600_000) as broken:
         site.write("group_vars/all", {"redis_ha_sentinels": broken.sentinel_addresses[0]})
         master = broken.master()
         master.kill()
@@ -296,3 +298,13 @@ def test_the_own_play_of_the_manual_works_on_hosts_with_two_networks(site):
     status, output = site.workspace.type("ansible-playbook -i hosts own.yml")
     assert status == 0, output
     assert site.master_host != old
+
+
+@exhaustive
+def test_under_mitogen_the_next_delegate_takes_over(site):
+    plugins = Path(importlib.util.find_spec("ansible_mitogen").origin).parent / "plugins/strategy"
+    site.write("host_vars/stg1", {"ansible_ssh_executable": "/bin/false"})
+    site.write("host_vars/stg2", {"ansible_connection": "local"})
+    mitogen = {"ANSIBLE_STRATEGY": "mitogen_linear", "ANSIBLE_STRATEGY_PLUGINS": str(plugins)}
+    status, output = site.run("precheck --limit staging -e redis_ha_delegate_to=stg1,stg2", **mitogen)
+    assert (status, "-> stg2]" in output) == (0, True)

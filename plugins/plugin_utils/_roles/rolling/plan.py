@@ -15,6 +15,7 @@ from typing import Any
 from ....module_utils._input import addresses
 from ....module_utils._input.times import time_s
 from ..._common.results import Result
+from ..._common.text import abridged
 from ..._records.health import Health, MasterView
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
@@ -150,7 +151,7 @@ def _has_cordoned_replica_in_sync(group: MasterGroup, hosts: Sequence[str]) -> b
 def _refuse_outside_limit(hosts: Sequence[str], selected: Sequence[str]) -> None:
     if outside := [host for host in hosts if host not in selected]:
         raise RefusalError(
-            f"--limit leaves out {_abridged(outside)}, which this run would maintain. Widen the limit, or name only its hosts in rolling_hosts."
+            f"--limit leaves out {abridged(outside)}, which this run would maintain. Widen the limit, or name only its hosts in rolling_hosts."
         )
 
 
@@ -215,7 +216,7 @@ def _refuse_unhealthy(health: Sequence[Health], waivers: Sequence[str], own_cord
         for text in failed_checks(result, waived):
             causes.setdefault(text, []).append(result.item)
     if causes:
-        failed = "; ".join(f"{_abridged(names)}: {text}" for text, names in causes.items())
+        failed = "; ".join(f"{abridged(names)}: {text}" for text, names in causes.items())
         raise RefusalError(f"The pre-check failed: {failed}.")
 
 
@@ -233,11 +234,6 @@ def _plan_lines(groups: Sequence[MasterGroup], order: Sequence[Sequence[str]], r
     for number, batch in enumerate(order, 1):
         for host in batch:
             masters = sorted(group.name for group in groups if group.master_on([host]))
-            carried = f"leaves {_abridged(masters)}" if masters else "has no master now"
+            carried = f"leaves {abridged(masters)}" if masters else "has no master now"
             lines.append(f"{number:>3}. {host}: {carried}")
     return lines or ["every host is done"]
-
-
-def _abridged(names: Sequence[str], most: int = 8) -> str:
-    more = f" and {len(names) - most} more" if len(names) > most else ""
-    return ", ".join(names[:most]) + more

@@ -294,3 +294,23 @@ def test_a_pasted_command_asks_for_the_variables_that_it_has_withheld():
     refused = refusal(inventory={"env": "production"}, **given)
     assert (refused.split()[0], "-e env=" in refused, "-e ticket=" in refused) == ("option_invalid", True, False)
     assert options(env="staging", master_name="m", **given)
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "vault_sentinel_password",
+        "prod_sentinel_password",
+        "sentinel_password_vault",
+        "recovery_target",
+        "cordon_hosts",
+        "drain_host",
+    ],
+)
+def test_a_name_of_the_site_does_not_stop_a_failover(name):
+    assert options(inventory={name: "x"}) == options(**{name: "x"}) == options()
+
+
+def test_a_near_miss_counts_for_the_role_that_runs():
+    assert refusal("recover", {"recovery_target": "x"}).startswith("name_unknown")
+    assert refusal("failover", {"precheck_waiver": "x"}).startswith("name_unknown")

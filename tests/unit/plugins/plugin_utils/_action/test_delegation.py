@@ -1,0 +1,124 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Where the modules of a role run. The connections are Ansible's own, and are never opened."""
+
+from __future__ import annotations
+
+import pytest
+from ansible import constants
+from ansible.errors import AnsibleConnectionFailure
+from ansible.playbook.play_context import PlayContext
+from ansible_collections.redis_ha.sentinel.plugins.action.health_check import ActionModule
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.delegation import delegates_of
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import COLLECTION
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.inventory import Inventory
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.resolver import OptionError
+from unit.actions import Started
+from unit.inventory import NoTemplates, site
+
+DEAD, DYING = "dead", "dying"
+BARE = {"failed": True, "error": "library_missing"}
+
+
+@pytest.fixture
+def task_vars(monkeypatch, tmp_path):
+    monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
+
+    def make(delegate_to="staging", inventory=None, **more):
+        play = site(monkeypatch, **(inventory or {}))
+        return {**Inventory(play).variables("localhost"), "redis_ha_delegate_to": delegate_to, **more}
+
+    return make
+
+
+class RoleTask(Started):
+    """A task of a role, under the name of any action. `hosts` has the result of each host, or how it fails."""
+
+    def __init__(self, action, folder="roles", **hosts):
+        super().__init__(ActionModule, {}, action=action, connection="ssh", become_method="sudo")
+        self.hosts, self.ran_on, self.warnings = hosts, [], []
+        self.task.get_path = lambda: f"{COLLECTION}/{folder}/main.yml:1"
+        self.task.get_play = lambda: None
+        self.terminal.warning = self.warnings.append
+        self.plugin._templar, self.plugin._play_context = NoTemplates(), PlayContext()
+        self.plugin._low_level_execute_command, self.plugin._execute_module = self._reach, self._run_module
+
+    def _reach(self, *_arguments, **_options):
+        if self.hosts.get(self.task.delegate_to) == DEAD:
+            raise AnsibleConnectionFailure("no route")
+
+    def _run_module(self, *_arguments, **_options):
+        self._reach()
+        self.ran_on.append(self.task.delegate_to)
+        result = self.hosts.get(self.task.delegate_to or "here", {"checks": []})
+        if result == DYING:
+            raise AnsibleConnectionFailure("closed")
+        return result
+
+
+@pytest.mark.parametrize(
+    ("variables", "order"),
+    [
+        ({"delegate_to": ""}, "localhost"),
+        ({"delegate_to": ["bastion", "production", "prod1"]}, "bastion prod1 prod2"),
+        ({"role_name": "drain", "drain_delegate_to": "stg3,stg1"}, "stg3 stg1"),
+        ({"ansible_play_batch": ["stg1"]}, "stg2 stg3 stg1"),
+        ({"drain_hosts": "192.0.2.2", "inventory": {"stg2": {"redis_ha_address": "192.0.2.2"}}}, "stg1 stg3 stg2"),
+    ],
+)
+def test_the_order(task_vars, variables, order):
+    assert delegates_of(NoTemplates(), task_vars(**variables)) == order.split()
+
+
+@pytest.mark.parametrize("value", ["empty", [], {"a": 1}, True])
+def test_a_value_without_a_host_is_refused(task_vars, value):
+    with pytest.raises(OptionError, match="redis_ha_delegate_to="):
+        delegates_of(NoTemplates(), task_vars(value))
+
+
+def test_the_next_host_is_reached_with_its_own_settings_and_later_tasks_begin_there(task_vars):
+    own = {"ansible_host": "192.0.2.3", "ansible_port": 2222, "ansible_become": True, "ansible_ssh_retries": 3}
+    variables, task = task_vars(inventory={"stg3": own}), RoleTask("failover", stg1=DEAD, stg2=BARE)
+    assert "failed" not in task.run(**variables)
+    connection = task.plugin._connection
+    assert [connection.get_option(name) for name in ("host", "port", "reconnection_retries")] == ["192.0.2.3", 2222, 0]
+    assert connection.become.name == "sudo"
+    assert delegates_of(NoTemplates(), variables) == ["stg3", "stg1", "stg2"]
+
+
+@pytest.mark.parametrize(
+    ("action", "ran_on", "error"), [("failover", ["stg1"], "delegate_lost"), ("health_check", ["stg1", "stg2"], None)]
+)
+def test_only_a_module_that_changes_nothing_is_repeated(task_vars, action, ran_on, error):
+    task = RoleTask(action, stg1=DYING)
+    assert (task.run(**task_vars()).get("error"), task.ran_on) == (error, ran_on)
+
+
+@pytest.mark.parametrize(
+    ("second", "error"),
+    [(DEAD, "delegate_unavailable"), ({"rc": 127}, "delegate_unavailable"), (BARE, "library_missing")],
+)
+def test_if_no_host_serves_the_task_fails_and_names_each(task_vars, second, error):
+    result = RoleTask("failover", prod1=DEAD, prod2=second).run(**task_vars("production"))
+    assert (result["error"], "prod1" in result["msg"], "prod2" in result["msg"]) == (error, True, True)
+    assert "unreachable" not in result, "Ansible would skip the report"
+
+
+@pytest.mark.parametrize(("hosts", "warnings"), [({}, 0), ({"stg2": DEAD}, 0), ({"stg2": DEAD, "stg3": BARE}, 1)])
+def test_the_precheck_warns_without_a_spare(task_vars, hosts, warnings):
+    task = RoleTask("health_check", **hosts)
+    task.run(**task_vars(role_name="precheck"))
+    assert (len(task.warnings), task.task.delegate_to) == (warnings, "stg1")
+
+
+def test_a_missing_password_is_explained(task_vars, monkeypatch):
+    refused = {"failed": True, "error": "node_auth", "msg": "NOAUTH"}
+    monkeypatch.delenv("REDIS_PASSWORD", raising=False)
+    in_group = task_vars(inventory={"staging": {"redis_ha_redis_password": "x"}})
+    assert "--limit staging" in RoleTask("failover", stg1=refused).run(**in_group)["msg"]
+    ad_hoc = RoleTask("failover", "elsewhere", here=refused)
+    assert "redis_ha_redis_password" in ad_hoc.run(**task_vars(redis_ha_redis_password="x"))["msg"]
+    monkeypatch.setenv("REDIS_PASSWORD", "x")
+    assert "REDIS_PASSWORD" in RoleTask("failover", stg1=refused).run(**task_vars())["msg"]
+    assert RoleTask("failover", localhost=refused).run(**task_vars(""))["msg"] == "NOAUTH", "it arrived, and is wrong"

@@ -1,0 +1,123 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which deployment a limit selects. tests/integration/roles/test_site.py runs the playbooks."""
+
+from __future__ import annotations
+
+import pytest
+from ansible.errors import AnsibleError
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.inventory import Inventory
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.limit import play_hosts
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.main import Asked, GuardError, admit
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.selection import SELECTION
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.variables import Variables
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.status import artifact
+from unit.inventory import UNDEFINED, NoTemplates, site
+
+PRODUCTION = {"redis_ha_sentinels": "production:26379"}
+BY_DNS = {"redis_ha_sentinels": "sentinel.example"}
+
+
+@pytest.fixture
+def chosen(monkeypatch):
+    """Returns the variables of each host of the play."""
+
+    def choose(limit, playbook="failover", **variables):
+        play = site(monkeypatch, limit, **variables)
+        hosts = play_hosts(NoTemplates(), play, playbook)
+        assert play_hosts(NoTemplates(), play, playbook) == hosts, (
+            "the last play of a playbook runs where the first did"
+        )
+        return {host: Inventory(play).variables(host) for host in hosts}
+
+    return choose
+
+
+@pytest.mark.parametrize(
+    ("limit", "variables", "is_proven"),
+    [
+        ("production", {"all": PRODUCTION}, True),
+        ("staging", {"all": PRODUCTION, "staging": BY_DNS}, True),
+        ("stg2", {"stg1": BY_DNS, "stg2": BY_DNS}, True),
+        ("stg2", {"all": {"sentinels": "192.0.2.2"}, "stg2": {"redis_ha_address": "192.0.2.2"}}, True),
+        (
+            "web",
+            {"web": PRODUCTION, "prod1": {"ansible_host": "192.0.2.1"}, "extra": {"sentinels": "192.0.2.1:26379"}},
+            True,
+        ),
+        ("staging", {"staging": {"redis_ha_delegate_to": "staging"}}, True),
+        ("staging", {"all": PRODUCTION}, False),
+        ("staging", {"redis": PRODUCTION}, False),
+        ("staging", {"localhost": PRODUCTION}, False),
+        ("stg2", {"staging": BY_DNS}, False),
+        ("staging", {"staging": BY_DNS, "extra": PRODUCTION}, False),
+        ("staging", {"staging": BY_DNS, "all": {"sentinels": "prod1"}}, False),
+        ("staging", {"staging": {"redis_ha_sentinels": "127.0.0.1"}, "all": {"redis_ha_delegate_to": "redis"}}, False),
+        ("staging", {"staging": {"redis_ha_sentinels": UNDEFINED}}, False),
+    ],
+)
+def test_only_a_sentinel_or_a_host_that_defines_the_deployment_needs_no_confirmation(
+    chosen, limit, variables, is_proven
+):
+    (found,) = chosen(limit, **variables).values()
+    assert found[SELECTION]["is_proven"] is is_proven
+
+
+@pytest.mark.parametrize(
+    ("limit", "playbook", "variables", "hosts"),
+    [
+        (None, "failover", {"staging": BY_DNS}, ["localhost"]),
+        ("localhost", "failover", {"staging": BY_DNS}, ["localhost"]),
+        ("production,localhost", "failover", {"all": {**PRODUCTION, "report_name": UNDEFINED}}, ["localhost"]),
+        ("staging,localhost", "failover", {"all": PRODUCTION, "staging": BY_DNS}, ["stg1"]),
+        ("all", "status", {"staging": BY_DNS}, ["stg1"]),
+        ("all", "status", {"all": PRODUCTION, "staging": BY_DNS}, ["prod1", "stg1"]),
+        ("staging", "status", {"staging": BY_DNS, "stg3": {"redis_ha_redis_password": "x"}}, ["stg3"]),
+        (
+            "staging",
+            "status",
+            {"staging": BY_DNS, "stg1": {"master_name": "a"}, "stg2": {"master_name": "b"}},
+            ["stg1", "stg2"],
+        ),
+        ("staging,localhost", "history", {"staging": BY_DNS}, ["localhost"]),
+        (
+            "redis",
+            "failover",
+            {"all": PRODUCTION, "staging": {**BY_DNS, "redis_ha_tls": True}, "extra": PRODUCTION},
+            ["prod1"],
+        ),
+        ("empty", "status", {}, []),
+    ],
+)
+def test_the_hosts_of_the_play(chosen, limit, playbook, variables, hosts):
+    assert list(chosen(limit, playbook, **variables)) == hosts
+
+
+def test_localhost_lends_what_the_host_lacks_but_not_its_connection(chosen):
+    found = chosen("staging", staging=BY_DNS, localhost={**PRODUCTION, "ticket": 1, "redis_ha_address": "192.0.2.9"})[
+        "stg1"
+    ]
+    assert (found["ticket"], found["redis_ha_sentinels"]) == (1, "sentinel.example")
+    assert not {"ansible_connection", "redis_ha_address"} & found.keys()
+    assert "ticket" not in Inventory(found).variables("stg2")
+
+
+@pytest.mark.parametrize(("playbook", "code"), [("failover", "limit_ambiguous"), ("history", "option_unsupported")])
+def test_refusals(chosen, playbook, code):
+    (found,) = chosen("redis", playbook, all=PRODUCTION, staging=BY_DNS).values()
+    with pytest.raises(GuardError) as refused:
+        admit(Variables(NoTemplates(), {**found, "__redis_ha_on_the_controller": True}), Asked(playbook=playbook))
+    assert refused.value.code == code
+
+
+def test_without_access_to_the_inventory_no_host_is_guessed():
+    with pytest.raises(AnsibleError):
+        play_hosts(NoTemplates(), {"ansible_limit": "staging"}, "failover")
+
+
+def test_status_tells_deployments_apart_whose_masters_have_one_name():
+    well, ill = ({"masters": {"m": {"master": "a:1", "status": status}}} for status in ("warning", "critical"))
+    assert artifact({"localhost": well}) == {"masters": {"m": "a:1"}, "healthy": ["m"], "unhealthy": []}
+    several = artifact({"stg1": well, "prod1": ill, "dev1": {}})
+    assert (several["healthy"], several["unhealthy"]) == (["stg1/m"], ["prod1/m", "dev1"])
