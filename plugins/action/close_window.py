@@ -34,7 +34,7 @@ from ..plugin_utils._roles.changes import planned_changes
 from ..plugin_utils._roles.checks import precheck_artifacts
 from ..plugin_utils._roles.commands import origins, resume
 from ..plugin_utils._roles.window import Verdict, concerned, history_of, judge, labelled, read_window, verdict_lines
-from ..plugin_utils._terminal.failover import failover_lines
+from ..plugin_utils._terminal.moves import failover_lines
 
 REPORT_OPTIONS = ("title", "operator", "job", "directory", "name", "formats")
 Found = list[tuple[list[Move], pending.Pending]]

@@ -26,7 +26,8 @@ class ActionModule(ActionBase):
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         lines = [printable(str(line)) for line in self._task.args.get("lines") or ()]
-        Terminal(self._display, self._task, self._templar, task_vars or {}).show_lines(lines)
+        if lines:
+            Terminal(self._display, self._task, self._templar, task_vars or {}).show_lines(lines)
         if warning := printable(str(self._task.args.get("warning") or "")):
             self._display.warning(warning)
         if failure := printable(str(self._task.args.get("failure") or "")):

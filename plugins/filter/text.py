@@ -16,8 +16,7 @@ from ..plugin_utils._report.main import report as make_report
 from ..plugin_utils._roles.history import table
 from ..plugin_utils._roles.history_file import read_text
 from ..plugin_utils._terminal.checks import check_lines
-from ..plugin_utils._terminal.drain import drain_lines
-from ..plugin_utils._terminal.failover import failover_lines
+from ..plugin_utils._terminal.moves import drain_lines, failover_lines
 from ..plugin_utils._terminal.topology import topology_lines
 
 

@@ -15,7 +15,7 @@ from ...module_utils._model.entry_kinds import ENTRY_KINDS, WHO_MODULE, EntryKin
 from ...module_utils._model.steps import STEPS
 from .._common.text import escaped
 from .._records.move import read_move
-from .._terminal.drain import master_lines
+from .._terminal.moves import master_lines
 
 PURPOSES = {step.name: step.purpose for step in STEPS}
 

@@ -20,7 +20,7 @@ from .._records.move import read_move
 from .._records.parser import Names, parse
 from .._records.switchover import Switchover
 from .._records.task import TaskResult
-from .._terminal.drill import drill_lines
+from .._terminal.moves import drill_lines
 from .checks import waived_for_a_move
 from .history import read_history
 

@@ -15,7 +15,7 @@ from typing import Any
 
 from .._common.results import Result, unless_skipped
 from .._records.move import Move, cost, loss_warning, read_move, read_moves, shared_notes
-from .._terminal.drain import master_lines
+from .._terminal.moves import master_lines
 
 TOUCHED = ("done", "stopped")
 NO_MESSAGE = "The task failed without a message."

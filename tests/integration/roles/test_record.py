@@ -60,6 +60,7 @@ exit $status
 def kill(workspace, command, task, count=1):
     """Run a command until a task begins, or until `before MODULE` or `after MODULE` of a rolling maintenance, and kill Ansible there."""
     killer = {"ANSIBLE_CALLBACK_PLUGINS": str(CHECKOUT / "tests/lab/callbacks"), "LAB_KILL_COUNT": str(count)}
+    killer["ANSIBLE_PIPELINING"] = "false"  # KILLER knows a module by the name of its file.
     status, output = workspace.type(f"LAB_PID=$$ exec {command} >killed.log 2>&1", LAB_KILL_AT=task, **killer)
     assert status == -signal.SIGKILL, output + (workspace.folder / "killed.log").read_text()
 

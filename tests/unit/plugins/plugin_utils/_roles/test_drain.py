@@ -12,7 +12,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.progress
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.switchover import Drain
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.drain import flow
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.drain import drain_lines
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.moves import drain_lines
 
 A, B = "192.0.2.21", "192.0.2.22"
 

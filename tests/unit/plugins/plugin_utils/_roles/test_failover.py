@@ -16,7 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.switcho
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.flow import flow
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.results import EMPTY_RESULT
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import summary
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.failover import failover_lines
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.moves import failover_lines
 
 OLD, NEW = {"host": "192.0.2.21", "port": 6379}, {"host": "192.0.2.22", "port": 6379}
 OLD_TEXT, NEW_TEXT = "192.0.2.21:6379", "192.0.2.22:6379"

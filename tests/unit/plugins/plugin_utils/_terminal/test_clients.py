@@ -17,7 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.client
     client_lines,
     client_table,
 )
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.failover import failover_lines
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.moves import failover_lines
 
 
 def group(host: str = "10.7.0.1", **fields: Any) -> dict[str, Any]:

@@ -6,7 +6,7 @@
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.command_line import module_command
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import read_move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.checks import WIDTH, check_lines
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.drain import master_lines
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.moves import master_lines
 
 COMMAND = module_command("recover", {"sentinels": "192.0.2.11:26379,192.0.2.12:26379", "master_name": "it's mine"})
 REMEDY = f"Run: {COMMAND} Then wait."

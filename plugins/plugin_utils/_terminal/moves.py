@@ -1,0 +1,172 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The result of a switchover, a drain or a drill, as lines for a person.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from ...module_utils._model.command_line import steps_of
+from .._common.host_match import host_part
+from .._common.results import Result
+from .._records.drill import PARTS, Drill
+from .._records.move import Move
+from .._records.switchover import Drain, Switchover
+from .clients import arrival_line, client_lines
+
+# ---- one switchover --------------------------------------------------------------------------------------------------
+
+
+def failover_lines(result: Switchover, master_name: str, headline: str = "") -> list[str]:
+    """What a person reads at the end, the headline first."""
+    facts = [
+        ("loss", _failover_loss(result)),
+        ("writes", _writes(result)),
+        ("when", _when(result)),
+        *(("plan", line) for line in _plan_lines(result)),
+        *(("clients", line) for line in _client_lines(result)),
+        *(("note", note) for note in result.notes),
+        *(("restored", text) for text in result.repaired),
+    ]
+    return [
+        headline or _failover_headline(result, master_name),
+        *(f"{label:<9} {text}" for label, text in facts if text),
+    ]
+
+
+def _failover_headline(result: Switchover, master_name: str) -> str:
+    old, new = result.old_master, result.new_master
+    way = f": {old} to {new}" if old and new else ""
+    return f"{master_name}: {result.outcome}{way}"
+
+
+def _failover_loss(result: Switchover) -> str:
+    if result.lossless is None or not result.lossless_reason:
+        return ""
+    if result.lossless:
+        return f"none, verified: {result.lossless_reason}"
+    return f"NOT RULED OUT: {result.lossless_reason}"
+
+
+def _writes(result: Switchover) -> str:
+    gap_ms = result.write_gap_ms
+    return "" if gap_ms is None else f"paused for {gap_ms:g} ms"
+
+
+def _when(result: Switchover) -> str:
+    steps = (("started", result.started_at), ("writes paused", result.fenced_at), ("ended", result.ended_at))
+    return ", ".join(f"{label} {moment}" for label, moment in steps if moment)
+
+
+def _client_lines(result: Switchover) -> list[str]:
+    return client_lines(result.clients) if result.outcome == "planned" else [arrival_line(result.clients)]
+
+
+def _plan_lines(result: Switchover) -> Sequence[str]:
+    if result.outcome != "planned":
+        return ()
+    longest_ms = result.plan.worst_case_write_stop_ms
+    return [*result.plan.steps, *([f"writes pause for {longest_ms:g} ms at most"] if longest_ms else [])]
+
+
+# ---- a drain ---------------------------------------------------------------------------------------------------------
+
+
+def drain_lines(result: Drain) -> list[str]:
+    """The lines for a drain: the headline, each master that is not unchanged, what was restored, and the number of masters on each host."""
+    masters = result.masters
+    actions = {row["name"]: row["action"] for row in result.plan}
+    lines = [_drain_headline(result)]
+    for master in masters:
+        if master.outcome != "unchanged":
+            lines += master_lines(master, actions.get(master.name, ""))
+    lines += [f"{master.name}: restored: {setting}" for master in masters for setting in master.repaired]
+    lines += [_host_line(host, masters) for host in result.hosts]
+    lines += client_lines(row for master in result.of_outcome("planned") for row in master.clients)
+    unknown = result.unknown_hosts
+    return lines + ([f"No server is on {', '.join(unknown)}."] if unknown else [])
+
+
+def _drain_headline(result: Drain) -> str:
+    return result.msg if not result.masters else result.msg.partition(". ")[0].rstrip(".") + "."
+
+
+def master_lines(master: Move, action: str = "") -> list[str]:
+    """What became of one master, and what to do about it.
+
+    Args:
+        master: Its row in the result.
+        action: What the plan says is to be done with it.
+    """
+    way = f"{master.name}  {master.old_master} -> {master.new_master}"
+    if master.outcome == "planned":
+        other = "wait for the failover in progress" if action == "join" else "restore leftover settings"
+        return [f"{master.name}  {master.old_master} -> {master.planned_master or other}"]
+    if master.outcome == "switched":
+        return [f"{way}  {_write_stop_and_loss(master)}"]
+    lines = [f"{master.name}  {master.outcome.upper()}  {master.msg.removesuffix(master.remedy).strip()}"]
+    parts = steps_of(f"What to do: {master.remedy}", master.remedy_commands) if master.remedy else []
+    return lines + [f"{'    ' if is_command else '  '}{part}" for part, is_command in parts]
+
+
+def _write_stop_and_loss(master: Move) -> str:
+    kept = "nothing lost" if master.lossless else f"LOSS POSSIBLE: {master.lossless_reason}"
+    gap_ms = master.write_gap_ms
+    return kept if gap_ms is None else f"write pause {gap_ms:g} ms, {kept}"
+
+
+def _host_line(host: Result, masters: Iterable[Move]) -> str:
+    now = host["masters"] + sum(_masters_gained(master, str(host["host"]).lower()) for master in masters)
+    if now == host["masters_planned"] or not any(master.outcome in ("switched", "incomplete") for master in masters):
+        return f"{host['host']}: {host['masters']} -> {host['masters_planned']} masters"
+    return f"{host['host']}: {host['masters']} -> {now} masters, {host['masters_planned']} were planned"
+
+
+def _masters_gained(master: Move, host: str) -> int:
+    """By how much the move of this master changes the number of masters on a host: 1, 0 or -1."""
+    return int(host_part(master.new_master) == host) - int(host_part(master.old_master) == host)
+
+
+# ---- a drill ---------------------------------------------------------------------------------------------------------
+
+
+def drill_lines(drill: Drill) -> list[str]:
+    """What a person reads at the end, the headline first."""
+    moved = f"Sentinel moved the master by itself from {drill.old_master} to {drill.new_master}"
+    headline = f"{drill.master_name}: {moved if drill.new_master else 'not proven'}"
+    rows = [(text, _ms(at_ms)) for part, text in PARTS if (at_ms := drill.figures_ms.get(part)) is not None]
+    rows += [("write pause", _ms(drill.write_gap_ms))] if drill.write_gap_ms else []
+    if drill.planned.write_gap_ms is not None:
+        loss = "nothing lost" if drill.planned.lossless else "no proof that nothing was lost"
+        rows.append((f"beside it, {drill.planned.what}: write pause", f"{_ms(drill.planned.write_gap_ms)}, {loss}"))
+    width = max((len(text) for text, _figure in rows), default=0)
+    return [
+        headline,
+        *(f"  {text.ljust(width)}  {figure}" for text, figure in rows),
+        *_drill_loss(drill),
+        *_failback(drill),
+    ]
+
+
+def _drill_loss(drill: Drill) -> Sequence[str]:
+    missing = drill.missing_bytes
+    if missing is None:
+        return ()
+    if not missing:
+        return ("  loss: none was seen; an automatic failover cannot prove more than that",)
+    return (f"  lost: at least {missing} bytes of the replication stream had not reached the new master",)
+
+
+def _failback(drill: Drill) -> Sequence[str]:
+    if drill.given_back is None:
+        return ()
+    old = drill.old_master
+    return (f"  the master is on {old} again" if drill.given_back else f"  the master is NOT on {old} again",)
+
+
+def _ms(value: float) -> str:
+    return f"{value:,.0f} ms"
