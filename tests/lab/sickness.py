@@ -76,8 +76,14 @@ def cut_off(node: Process) -> Iterator[dict[str, str]]:
         yield {node.address: f"127.0.0.1:{closed.getsockname()[1]}"}
 
 
+def all_printed(remedy: str) -> list[tuple[str, dict[str, str]]]:
+    """The module and the options of each command in a remedy."""
+    found = re.findall(r"ansible localhost -m redis_ha\.sentinel\.(\w+) -a ('[^']*')", remedy)
+    return [(module, dict(word.split("=", 1) for word in shlex.split(text)[0].split())) for module, text in found]
+
+
 def printed(remedy: str) -> tuple[str, dict[str, str]]:
-    """The module and the options of the command in a remedy."""
-    found = re.search(r"ansible localhost -m redis_ha\.sentinel\.(\w+) -a ('[^']*')", remedy)
+    """The first command in a remedy."""
+    found = all_printed(remedy)
     assert found, remedy
-    return found[1], dict(word.split("=", 1) for word in shlex.split(found[2])[0].split())
+    return found[0]

@@ -7,26 +7,21 @@ from __future__ import annotations
 
 import argparse
 import json
-import multiprocessing
-import re
 import signal
 import sys
-import tempfile
-import time
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import asdict
+from functools import partial
 from pathlib import Path
 
+from bench.campaign import add_options, in_parallel
 from bench.chaos.oracle import KINDS, NEVER_EXCUSED
 from bench.chaos.plans import FAULTS, SERVERS, Plan, kills, plan_of
 from bench.chaos.trial import Verdict, try_plan
 from bench.measure import collections_folder
 from bench.tables import markdown
 from lab import LabError, find_server
-
-_STAGGER_S = 0.7
-_worker: tuple[Path, Path]
 
 
 def main(words: Sequence[str]) -> int:
@@ -58,36 +53,16 @@ def main(words: Sequence[str]) -> int:
 def _try_all(plans: Sequence[Plan], collections: Path, out: Path, jobs: int) -> list[Verdict]:
     out.mkdir(parents=True, exist_ok=True)
     verdicts = []
-    with (
-        tempfile.TemporaryDirectory(prefix="redis-ha-chaos-", ignore_cleanup_errors=True) as temporary,
-        multiprocessing.get_context("fork").Pool(min(jobs, len(plans)), _begin, (collections, out, temporary)) as pool,
-        (out / "trials.jsonl").open("w") as file,
-    ):
-        for verdict in pool.imap_unordered(_try, _staggered(plans, jobs)):
+    with (out / "trials.jsonl").open("w") as file:
+        for verdict in in_parallel(partial(_try, collections, out), plans, jobs):
             verdicts.append(verdict)
             print(json.dumps(asdict(verdict)), file=file, flush=True)
             print(f"[{len(verdicts)}/{len(plans)}] {said(verdict)}", file=sys.stderr, flush=True)
     return verdicts
 
 
-def _staggered(plans: Sequence[Plan], jobs: int) -> Iterator[Plan]:
-    """Let the first trials begin one after the other. Together they would be so slow that Sentinel promotes in all of them."""
-    for number, plan in enumerate(plans):
-        time.sleep(_STAGGER_S * (0 < number < jobs))
-        yield plan
-
-
-def _begin(collections: Path, out: Path, temporary: str) -> None:
-    """Set a worker up. When it is ended, its servers die with it, and the parent removes their files."""
-    global _worker
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
-    signal.signal(signal.SIGTERM, signal.SIG_DFL)
-    tempfile.tempdir = temporary
-    _worker = collections, out
-
-
-def _try(plan: Plan) -> Verdict:
-    return try_plan(plan, *_worker)
+def _try(collections: Path, out: Path, plan: Plan) -> Verdict:
+    return try_plan(plan, collections, out)
 
 
 def said(verdict: Verdict) -> str:
@@ -117,31 +92,16 @@ def summary(verdicts: Sequence[Verdict]) -> list[str]:
     ]
 
 
-def _seeds(text: str) -> list[int]:
-    rows = [re.fullmatch(r"(\d+)(?:-(\d+))?", part) for part in text.split(",")]
-    seeds = [seed for row in rows if row for seed in range(int(row[1]), int(row[2] or row[1]) + 1)]
-    if not all(rows) or not seeds:
-        raise argparse.ArgumentTypeError("give numbers and rising ranges, such as 7,20-40")
-    return list(dict.fromkeys(seeds))
-
-
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="bench.chaos",
-        description="Fires faults into real switchovers, and holds the outcome against the promise.",
+        description="Fires faults into real switchovers, and holds the outcome against the promise. Every third seed goes beyond one fault.",
         epilog="Faults: " + "; ".join(f"{name}: {what}" for name, what in FAULTS.items()),
     )
-    parser.add_argument("--seeds", type=_seeds, default="1-300", help="every third goes beyond one fault (%(default)s)")
+    add_options(parser, seeds="1-300", servers=SERVERS, jobs=12, out=Path(".cache/chaos"))
     parser.add_argument("--kills", action="store_true", help="no seeds: kill the module before and after each order")
     parser.add_argument("--fault", choices=FAULTS, metavar="NAME", help="only the trials that have this fault")
-    parser.add_argument("--servers", type=lambda text: text.split(","), default=",".join(SERVERS), help="(%(default)s)")
-    parser.add_argument(
-        "--jobs", type=int, choices=range(1, 65), metavar="1..64", default=12, help="trials in parallel (%(default)s)"
-    )
     parser.add_argument("--commit", help="try the plugins of this commit (default: the working tree)")
-    parser.add_argument(
-        "--out", type=Path, default=Path(".cache/chaos"), help="for verdicts and evidence (%(default)s)"
-    )
     return parser
 
 

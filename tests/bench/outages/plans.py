@@ -1,0 +1,144 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""From a seed to an outage of three hosts. Each host has one node and one Sentinel; host 0 has the master. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
+from random import Random
+from typing import NamedTuple
+
+SERVERS = ("redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")
+PERSISTENCE = ("append-only", "snapshots", "append-only", "snapshots on replicas", "none")
+HOSTS = (0, 1, 2)
+
+
+class Step(NamedTuple):
+    """The name of a method of `Stage`, and its argument: a host, a count or seconds."""
+
+    action: str
+    value: float
+
+    def __str__(self) -> str:
+        return f"{self.action} {self.value:g}"
+
+
+@dataclass(frozen=True)
+class Plan:
+    """One outage.
+
+    Attributes:
+        steps: What happens before the operator arrives.
+        same_keys: Whether all writes change ten keys. Otherwise each makes a key.
+        loads_slowly: Whether a node needs seconds for its files. Only from Redis 7.0 on does it answer meanwhile.
+        watch_s: How long after the operator's last command the writes are counted.
+    """
+
+    seed: int
+    kind: str
+    server: str
+    persistence: str
+    steps: tuple[Step, ...]
+    same_keys: bool = False
+    loads_slowly: bool = False
+    down_after_ms: int = 5000
+    watch_s: float = 40.0
+
+    def __str__(self) -> str:
+        traits = [
+            self.kind,
+            self.server,
+            self.persistence,
+            *["same keys"] * self.same_keys,
+            *["slow"] * self.loads_slowly,
+        ]
+        return f"seed {self.seed} ({', '.join(traits)})"
+
+
+def _pause(random: Random, most_s: float) -> Step:
+    return Step("wait", round(random.uniform(0, most_s), 1))
+
+
+def _each(action: str, hosts: Iterable[int]) -> list[Step]:
+    return [Step(action, host) for host in hosts]
+
+
+def _staggered(random: Random, action: str, most_s: float, count: int = 3) -> list[Step]:
+    return [step for host in random.sample(HOSTS, count) for step in (_pause(random, most_s), Step(action, host))]
+
+
+def _lag(random: Random) -> list[Step]:
+    """None, one or both replicas miss the last writes."""
+    return [*_each("cut_link", random.sample((1, 2), random.randrange(3))), Step("write", random.randint(5, 80))]
+
+
+def master_is_killed(random: Random) -> list[Step]:
+    restart = [Step("boot", 0)] * (random.random() < 0.8)
+    return [*_lag(random), Step("kill_node", 0), _pause(random, 4), *restart]
+
+
+def two_hosts_die(random: Random) -> list[Step]:
+    hosts = (0, random.choice((1, 2)))
+    return [
+        *_lag(random),
+        *_each("cut_power", hosts),
+        _pause(random, 8),
+        *_each("boot", random.sample(hosts, random.randrange(3))),
+    ]
+
+
+def staggered_reboot(random: Random) -> list[Step]:
+    return [*_staggered(random, "shut_down", 4), *_staggered(random, "boot", 4, random.choice((2, 3, 3)))]
+
+
+def power_cut(random: Random) -> list[Step]:
+    return [*_lag(random), *_each("cut_power", HOSTS), *_staggered(random, "boot", 1.5, random.choice((2, 3, 3)))]
+
+
+def files_are_reset(random: Random) -> list[Step]:
+    """After a failover, a configuration run restores the first day's files, and restarts the Sentinels and some nodes."""
+    failover = [Step("kill_node", 0), Step("write", 20), Step("boot_as_replica", 0), Step("write", 20)]
+    nodes = random.sample(HOSTS, random.randrange(4))
+    return [*failover, *_each("reset_sentinel", HOSTS), *_each("reset_node", nodes), *_each("boot", HOSTS)]
+
+
+def promotion_by_hand(random: Random) -> list[Step]:
+    promoted = random.choice((1, 2))
+    without_quorum = [*_lag(random), Step("kill_sentinel", promoted), Step("cut_power", 0)]
+    returning = [Step("boot", 0)] * (random.random() < 0.7)
+    return [
+        *without_quorum,
+        Step("promote", promoted),
+        Step("write", random.randint(20, 150)),
+        Step("boot", promoted),
+        *returning,
+    ]
+
+
+def master_stalls(random: Random) -> list[Step]:
+    return [Step("stall", random.randint(6, 14))]
+
+
+KINDS: tuple[Callable[[Random], list[Step]], ...] = (
+    *(master_is_killed, two_hosts_die, staggered_reboot, power_cut, files_are_reset, promotion_by_hand) * 2,
+    master_stalls,
+)
+
+
+def plan_of(seed: int, servers: Sequence[str] = SERVERS) -> Plan:
+    random, kind = Random(seed), KINDS[seed % len(KINDS)]
+    history = [step for host in random.sample(HOSTS, 3) for step in (Step("write", 40), Step("save", host))]
+    return Plan(
+        seed,
+        kind.__name__,
+        servers[seed % len(servers)],
+        PERSISTENCE[seed % len(PERSISTENCE)],
+        (*history, *kind(random), _pause(random, 3)),
+        same_keys=random.random() < 0.3,
+        loads_slowly=random.random() < 0.4,
+        down_after_ms=30_000
+        if kind is master_stalls or (random.random() < 0.25 and kind is not files_are_reset)
+        else 5000,
+    )

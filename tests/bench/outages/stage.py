@@ -1,0 +1,237 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The servers and the application of one outage, and what can befall them."""
+
+from __future__ import annotations
+
+import itertools
+import os
+import re
+import shutil
+import threading
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from datetime import UTC, datetime
+from pathlib import Path
+
+import redis
+
+from bench.outages.plans import Plan
+from lab import Deployment, Process, find_server
+from lab.broken import NAME, configure, reported
+from lab.deployment import Place
+
+WRITE_INTERVAL_S = 0.2
+BALLAST_KEYS = 5000
+_READ_ALL = """
+local numbers = {}
+for _, key in ipairs(redis.call('KEYS', 'writes:*')) do numbers[#numbers + 1] = table.concat(redis.call('SMEMBERS', key), ' ') end
+return table.concat(numbers, ' ')
+"""
+_DROPS_DATA = re.compile(
+    r"^\d+:S (\d+ \w+ \d+ [\d:.]+) . .*sync: (?:Flushing old data|Loading DB in memory)", re.MULTILINE
+)
+
+
+def writes_of(node: Process) -> frozenset[int] | None:
+    """The writes that a node has now; `None` if it is down, stalled or loading."""
+    # A change of its role closes the connection.
+    for _attempt in range(3 if node.alive and not node.paused else 0):
+        with suppress(redis.ConnectionError, redis.TimeoutError):
+            return frozenset(map(int, node.command("EVAL", _READ_ALL, 0).split()))
+    return None
+
+
+def overwrites_s(node: Process) -> list[float]:
+    """When a node has dropped its data for a full sync, by its own log, in seconds since 1970."""
+    stamps = _DROPS_DATA.findall(node.log_text())
+    zone = None if "TZ" in os.environ else UTC
+    return [datetime.strptime(stamp, "%d %b %Y %H:%M:%S.%f").replace(tzinfo=zone).timestamp() for stamp in stamps]
+
+
+class Application:
+    """Writes each number once. Like most clients, it asks the Sentinels again only after an error."""
+
+    def __init__(self, deployment: Deployment, same_keys: bool) -> None:
+        self._deployment, self._same_keys = deployment, same_keys
+        self._numbers, self._lock = itertools.count(), threading.Lock()
+        self._client: redis.Redis | None = None
+        self.acknowledged_s: dict[int, float] = {}
+
+    def connect(self, node: Process | None) -> None:
+        with self._lock:
+            self._connect(node)
+
+    def _connect(self, node: Process | None) -> None:
+        if self._client:
+            self._client.close()
+        self._client = node.client(timeout_s=20) if node else None
+
+    def write(self) -> bool:
+        with self._lock:
+            number = next(self._numbers)
+            with suppress(redis.RedisError):
+                if self._client is None:
+                    self._connect(self.master())
+                if self._client:
+                    self._client.sadd(f"writes:{number % 10 if self._same_keys else number}", number)
+                    self.acknowledged_s[number] = time.time()
+                    return True
+            self._connect(None)
+            return False
+
+    def master(self) -> Process | None:
+        running = [sentinel for sentinel in self._deployment.sentinels if sentinel.alive]
+        return self._deployment.process(reported(running[0])) if running else None
+
+    @contextmanager
+    def writing(self) -> Iterator[None]:
+        ended = threading.Event()
+
+        def keep_writing() -> None:
+            while not ended.wait(WRITE_INTERVAL_S):
+                self.write()
+
+        thread = threading.Thread(target=keep_writing, daemon=True)
+        thread.start()
+        try:
+            yield
+        finally:
+            ended.set()
+            thread.join()
+            self.connect(None)
+
+
+def deployment_of(plan: Plan) -> Deployment:
+    """A deployment with the plan's persistence. A full sync begins as late as it does by default."""
+    is_since_7 = find_server(plan.server).version >= (7, 0, 0)
+
+    def lines(place: Place) -> list[str]:
+        found = ["repl-backlog-size 1mb", *["repl-diskless-sync yes", "repl-diskless-sync-delay 5"] * is_since_7]
+        if plan.persistence == "append-only":
+            return [*found, "appendonly yes"]
+        return [*found, "save 3600 1"] if _saves(plan, place.index) else found
+
+    return Deployment(plan.server, down_after_ms=plan.down_after_ms, node_config=lines)
+
+
+def _saves(plan: Plan, host: int) -> bool:
+    return plan.persistence == "snapshots" or (plan.persistence == "snapshots on replicas" and host > 0)
+
+
+class Stage:
+    """Carries out the steps of a plan."""
+
+    def __init__(self, deployment: Deployment, plan: Plan) -> None:
+        self.deployment, self._plan = deployment, plan
+        self.nodes, self._sentinels = deployment.nodes(), deployment.sentinels
+        self.application = Application(deployment, plan.same_keys)
+        self.booted_s: dict[Process, float] = {}
+        self._cut: list[Process] = []
+
+    def play(self) -> None:
+        if self._plan.loads_slowly:
+            # One command each, since a node that loads answers only between commands.
+            with self.nodes[0].client(60) as client, client.pipeline(transaction=False) as pipeline:
+                for number in range(BALLAST_KEYS):
+                    pipeline.set(f"ballast:{number}", number)
+                pipeline.execute()
+        for step in self._plan.steps:
+            getattr(self, step.action)(step.value)
+
+    def writes_at_boot(self, node: Process) -> frozenset[int]:
+        """What was in the files of a node when it last started. Another server loads a copy of them."""
+        lines = [f"dir {self._folder(node)}.boot", *["appendonly yes"] * (self._plan.persistence == "append-only")]
+        with Deployment(self._plan.server, replicas=0, sentinels=0, node_config=lines) as reader:
+            return writes_of(reader.master()) or frozenset()
+
+    def _folder(self, node: Process) -> Path:
+        return self.deployment.folder / f"{node.name}.data"
+
+    def wait(self, seconds: float) -> None:
+        time.sleep(seconds)
+
+    def write(self, count: int) -> None:
+        for _number in range(count):
+            self.deployment.wait_for(self.application.write, 150, "a master that takes writes")
+
+    def save(self, host: int) -> None:
+        if _saves(self._plan, host):
+            self.nodes[host].command("SAVE")
+
+    def cut_link(self, host: int) -> None:
+        """Keep a replica from its master until that dies."""
+        self.nodes[host].command("CONFIG", "SET", "masterauth", "cut")
+        self.nodes[host].command("CLIENT", "KILL", "TYPE", "master")
+        self._cut.append(self.nodes[host])
+
+    def kill_node(self, host: int) -> None:
+        self.nodes[host].kill()
+        while self._cut:
+            self._cut.pop().command("CONFIG", "SET", "masterauth", "")
+
+    def kill_sentinel(self, host: int) -> None:
+        self._sentinels[host].kill()
+
+    def cut_power(self, host: int) -> None:
+        self.kill_sentinel(host)
+        self.kill_node(host)
+
+    def shut_down(self, host: int) -> None:
+        self._sentinels[host].stop()
+        self._stop_node(host)
+
+    def _stop_node(self, host: int) -> None:
+        """A node that writes its first append-only file refuses to stop. A service manager then kills it."""
+        with suppress(redis.RedisError):
+            self.nodes[host].command("SHUTDOWN", timeout_s=15)
+        self.nodes[host].kill()
+
+    def stall(self, seconds: float) -> None:
+        self.nodes[0].pause()
+        threading.Timer(seconds, self.nodes[0].resume).start()
+
+    def promote(self, host: int) -> None:
+        self.nodes[host].command("REPLICAOF", "NO", "ONE")
+        self.application.connect(self.nodes[host])
+
+    def reset_sentinel(self, host: int) -> None:
+        first, sentinel = self.nodes[0], self._sentinels[host]
+        sentinel.kill()
+        own = [
+            f"sentinel monitor {NAME} {first.host} {first.port} 2",
+            f"sentinel down-after-milliseconds {NAME} {self._plan.down_after_ms}",
+        ]
+        configure(sentinel, ["sentinel "], own)
+
+    def reset_node(self, host: int) -> None:
+        self._stop_node(host)
+        self._configure_master(host, self.nodes[0] if host else None)
+
+    def _configure_master(self, host: int, master: Process | None) -> None:
+        configure(self.nodes[host], ["replicaof"], [f"replicaof {master.host} {master.port}"] if master else [])
+
+    def boot_as_replica(self, host: int) -> None:
+        self._configure_master(host, self.application.master())
+        self.boot(host)
+        self.deployment.wait_for(lambda: self.nodes[host].command("ROLE")[3] == "connected", 60, "the link")
+
+    def boot(self, host: int) -> None:
+        """Start what does not run on a host. The node may still be loading afterwards."""
+        node, sentinel = self.nodes[host], self._sentinels[host]
+        if not node.alive:
+            folder = self._folder(node)
+            if self._plan.persistence != "append-only" and not _saves(self._plan, host):
+                # A full sync leaves a snapshot also where none is wanted.
+                (folder / "dump.rdb").unlink(missing_ok=True)
+            shutil.rmtree(f"{folder}.boot", ignore_errors=True)
+            shutil.copytree(folder, f"{folder}.boot")
+            if self._plan.loads_slowly and node.server.version >= (7, 0, 0):
+                configure(node, add=["key-load-delay 700", "loading-process-events-interval-bytes 1024"])
+            self.booted_s[node] = time.time()
+            node.launch()
+            self.deployment.wait_for(lambda: node.command("INFO", "server", timeout_s=60), 30, "the node to answer")
+        if not sentinel.alive:
+            sentinel.start()
