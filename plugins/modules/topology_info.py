@@ -232,12 +232,18 @@ masters:
             - Whether M(redis_ha.sentinel.cordon) has cordoned it. Its C(replica-priority) is then 2000000000 higher.
             - If it cannot be queried, what the Sentinels read last.
           type: bool
+        held:
+          description: Whether M(redis_ha.sentinel.recover) holds it, so that it copies no master.
+          type: bool
+        hold_remedy:
+          description: How its hold ends, with the command. Null if it is not held.
+          type: str
         state:
           description:
             - The state by which every module judges the node.
             - V(master) and V(in_sync) are healthy. V(behind) means a lag of more than 10 MiB.
             - The others are V(cannot_save), V(waiting_for_snapshot), V(syncing), V(loading), V(connecting), V(link_down), V(cannot_log_in),
-              V(cannot_read_format), V(follows_another), V(second_master), V(demoted), V(no_access), V(unreachable), V(dead) and V(foreign).
+              V(cannot_read_format), V(held), V(follows_another), V(second_master), V(demoted), V(no_access), V(unreachable), V(dead) and V(foreign).
           type: str
         in_sync:
           description: Whether it is a replica that follows the master directly, with its link up and a lag of at most 10 MiB.

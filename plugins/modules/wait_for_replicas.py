@@ -82,7 +82,8 @@ replicas:
     state:
       description:
         - V(in_sync), V(catching_up), V(waiting_for_snapshot) (the master saves its data for it), V(full_sync), V(loading), V(connecting),
-          V(link_down), V(follows_another), V(is_master) or V(unreachable).
+          V(link_down), V(held), V(follows_another), V(is_master) or V(unreachable).
+        - A node that M(redis_ha.sentinel.recover) keeps beside the master is V(held), and not waited for.
       type: str
     detail:
       description: The state in human-readable form.

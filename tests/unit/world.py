@@ -182,6 +182,7 @@ class World:
                 "save": "3600 1",
                 "stop-writes-on-bgsave-error": "yes",
                 "masteruser": "",
+                "appendonly": "no",
                 "masterauth": "",
                 "requirepass": "",
             }

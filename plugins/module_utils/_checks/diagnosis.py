@@ -16,16 +16,18 @@ from typing import NamedTuple
 from .._model.command_line import Remedy
 from .._model.condition import Condition
 from .._model.errors import FailoverError, RefusedError
+from .._model.hold import is_held, is_kept
 from .._model.identity import holds_data, own_nodes
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .deployment_state import DeploymentState, Situation, deployment_state
 from .eligibility import assess_replicas
+from .lost_master import is_stalled, why_replicas_may_be_older
 from .master import has_restarted_as_replica
 from .next_commands import failover_command, recover_command
-from .node_remedies import FIX_THE_DISK, has_own_writes, node_remedy, save_before_demotion
-from .node_state import NodeState, node_state, why_cannot_save
-from .result import CRITICAL, OK, Check
+from .node_remedies import FIX_THE_DISK, has_own_writes, hold_before_demotion, hold_remedy, node_remedy
+from .node_state import NodeState, is_loading, node_state, why_cannot_save
+from .result import CRITICAL, OK, Check, joined
 from .stuck_leader import stuck_leader_in
 
 _OF_SENTINELS = {
@@ -84,6 +86,8 @@ def diagnose(snapshot: Snapshot, request: Request | None = None) -> Diagnosis | 
     if state.situation in (Situation.WORKING, Situation.FAILING_OVER, Situation.UNKNOWN):
         return None
     request = request or Request(snapshot.master_name)
+    if held := [node.address for node in snapshot.nodes if is_held(node) and not is_kept(node)]:
+        return Diagnosis(f"{state.headline}. Held by recover: {joined(held)}", hold_remedy(snapshot))
     if state.situation == Situation.REFUSING_WRITES:
         return Diagnosis(state.headline, _if_refusing(snapshot, request), frozenset({"master_seen", "master_writable"}))
     if state.situation == Situation.TWO_MASTERS:
@@ -142,7 +146,7 @@ def _if_two_masters(snapshot: Snapshot, state: DeploymentState) -> str:
         is_split = len(state.reported) > 1 and len(epochs) == 1
         return Remedy("Sentinels that disagree within one epoch never converge.", choose) if is_split else choose
     if written := [it.address for it in others if it is not None and has_own_writes(snapshot, it)]:
-        return Remedy(save_before_demotion(written), choose)
+        return hold_before_demotion(snapshot, written)
     second = next(it for it in others if it is not None)
     return node_remedy(snapshot, NodeState(second.address, Condition.SECOND_MASTER, ""))
 
@@ -151,12 +155,7 @@ def _without_master(snapshot: Snapshot, state: DeploymentState, request: Request
     if state.situation == Situation.MASTER_DEAD:
         return _if_dead(snapshot, request)
     if state.situation == Situation.MASTER_LOADING:
-        if not any(holds_data(it) and not it.is_master for it in own_nodes(snapshot)):
-            return "Wait until it has loaded its data."
-        return Remedy(
-            "This is urgent: once it has loaded its files, the replicas copy them and lose every newer write. Run at once:",
-            recover_command(snapshot),
-        )
+        return _if_loading(snapshot)
     if stuck := stuck_leader_in(snapshot):
         return stuck.remedy
     if _is_half_moved(snapshot):
@@ -167,6 +166,15 @@ def _without_master(snapshot: Snapshot, state: DeploymentState, request: Request
             recover_command(snapshot),
         )
     return _if_sentinels_are_wrong(snapshot, state)
+
+
+def _if_loading(snapshot: Snapshot) -> str:
+    if not any((holds_data(node) or is_loading(node)) and not node.is_master for node in own_nodes(snapshot)):
+        return "Wait until it has loaded its data."
+    return Remedy(
+        "This is urgent: once it has loaded its files, the replicas copy them, even if theirs are newer. Promote none by hand. Run at once:",
+        recover_command(snapshot),
+    )
 
 
 def _if_sentinels_are_wrong(snapshot: Snapshot, state: DeploymentState) -> str:
@@ -190,6 +198,17 @@ def _is_half_moved(snapshot: Snapshot) -> bool:
 
 
 def _if_dead(snapshot: Snapshot, request: Request) -> str:
+    if is_stalled(snapshot, snapshot.master_address):
+        return Remedy(
+            "Wait: it accepts connections, so it may only be stalled, and would take writes beside a new master."
+            f" After {snapshot.down_after_ms // 1000} s of silence Sentinel sees it down. If no replica is promoted then, run:",
+            recover_command(snapshot),
+        )
+    if why := why_replicas_may_be_older(snapshot, request):
+        return Remedy(
+            f"Promote no replica yet: {why}. This holds the nodes that run, and says how to start the others without overwriting any:",
+            recover_command(snapshot),
+        )
     can_fail_over = _has_majority(snapshot) and all(view.quorum_ok for view in snapshot.monitoring_sentinels)
     if snapshot.master_address is None or not can_fail_over or not _has_eligible_replica(snapshot, request):
         return Remedy(

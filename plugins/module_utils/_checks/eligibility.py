@@ -39,6 +39,7 @@ SENTINEL_PING_MAX_AGE_MS = 5_000
 """Sentinel promotes no replica whose last valid PONG is older than this: five periods of 1 s (``sentinelSelectSlave``)."""
 
 _CODES = {
+    Condition.HELD: "node_held",
     Condition.SECOND_MASTER: "target_is_master",
     Condition.FOLLOWS_ANOTHER: "target_chained",
     Condition.LOADING: "target_loading",
@@ -88,6 +89,9 @@ class Eligibility:
 
     @property
     def reasons(self) -> tuple[tuple[str, str], ...]:
+        if held := tuple(reason for reason in self.own_reasons if reason[0] == "node_held"):
+            # Its link and its priority are symptoms, and their remedies would undo the hold.
+            return held
         # A replica that cannot save answers PING with an error. That Sentinel sees it down is only a symptom.
         refuses = any(code == REFUSES_WRITES for code, _text in self.own_reasons)
         return tuple(it for it in self.sentinel_reasons if not (refuses and it[0] == "target_down")) + self.own_reasons

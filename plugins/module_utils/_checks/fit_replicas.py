@@ -144,7 +144,7 @@ def _texts(reasons: Iterable[tuple[str, str]]) -> str:
 
 
 def _replica_remedy(context: CheckContext, address: Address, code: str) -> str:
-    if code.startswith("node_"):
+    if code.startswith("node_") and code != "node_held":
         return node_check(context.snapshot, context.snapshot.node(address) or NodeView(address)).remedy
     return _HEALTH_REMEDIES.get(code) or reason_remedy(
         context.snapshot, address, code, context.thresholds.max_lag_bytes

@@ -9,6 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.address import Address
+from .._model.hold import is_held
 from .._model.identity import own_nodes
 from .._model.snapshot import NodeView, Snapshot
 
@@ -61,7 +62,7 @@ def is_cordoned(snapshot: Snapshot, address: Address) -> bool | None:
 
 def overridden_nodes(snapshot: Snapshot) -> dict[Address, int]:
     """Nodes on which an interrupted run left a raised ``replica-priority``, with the value to restore."""
-    priorities = ((node.address, own_priority(node)) for node in own_nodes(snapshot))
+    priorities = ((node.address, own_priority(node)) for node in own_nodes(snapshot) if not is_held(node))
     return {address: without_override(it) for address, it in priorities if it and it != without_override(it)}
 
 
@@ -70,6 +71,6 @@ def fenced_nodes(snapshot: Snapshot) -> dict[Address, tuple[int, int]]:
     found = {}
     for node in own_nodes(snapshot):
         count, lag = node.number("min-replicas-to-write"), node.number("min-replicas-max-lag")
-        if count is not None and lag is not None and count >= FENCE_MIN_REPLICAS:
+        if count is not None and lag is not None and count >= FENCE_MIN_REPLICAS and not is_held(node):
             found[node.address] = (count - FENCE_MIN_REPLICAS, lag - FENCE_MAX_LAG if lag >= FENCE_MAX_LAG else lag)
     return found

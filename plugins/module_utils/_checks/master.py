@@ -12,6 +12,7 @@ from dataclasses import replace
 
 from .._model.address import Address
 from .._model.condition import Condition
+from .._model.hold import is_held
 from .._model.identity import NO_REPLID, holds_data, own_nodes
 from .._model.snapshot import NodeView, Snapshot
 from .access import CONNECTIONS_TO_A_NODE, access_check, node_check
@@ -149,6 +150,7 @@ def last_copies(snapshot: Snapshot) -> list[Address]:
         node.address
         for node in snapshot.nodes
         if node.replication is not None
+        and not is_held(node)
         and snapshot.same(node.replication.master, node.address)
         and not master.replication.holds(node.replication.position)
     ]

@@ -33,18 +33,19 @@ def failover_command(snapshot: Snapshot, request: Request, strategy: str = "") -
     )
 
 
-def recover_command(snapshot: Snapshot, answering: Sequence[Address] = ()) -> str:
-    """The command that recovers a deployment. ``answering`` has the Sentinels that answer, if that is known from a later poll."""
+def recover_command(snapshot: Snapshot, answering: Sequence[Address] = (), **options: object) -> str:
+    """The command that recovers a deployment. By itself it waives nothing: ``recover`` first holds the nodes, and shows what a waiver would lose.
+
+    ``answering`` has the Sentinels that answer, if that is known from a later poll.
+    """
     sentinels = answering or [view.address for view in snapshot.monitoring_sentinels]
-    minority = 2 * len(sentinels) <= len(snapshot.sentinels)
-    options = {"min_sentinels": len(sentinels), "accept_loss": "true"} if minority else {}
     words = [_command(snapshot, "recover", sentinels, **options)]
     listed = any(view.replicas for view in snapshot.monitoring_sentinels)
     if not listed and not any(node.reachable for node in snapshot.nodes):
         words.append("The Sentinels list no replica, so add nodes=HOST:PORT,... with every data node.")
-    if minority:
+    if 2 * len(sentinels) <= len(snapshot.sentinels):
         words.append(
-            "Before that, make sure that the other Sentinels are down: if they have a master, its writes are lost."
+            "Most Sentinels do not answer, so it only protects the data, and prints the command that goes on without them."
         )
     return Remedy(*words)
 

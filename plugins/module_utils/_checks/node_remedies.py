@@ -11,10 +11,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from .._model.address import Address
+from .._model.command_line import Remedy
 from .._model.condition import Condition
+from .._model.hold import is_held, is_kept
 from .._model.identity import holds_data, written_apart
 from .._model.snapshot import NodeView, Snapshot
 from .access import node_check
+from .next_commands import recover_command
 from .node_state import SILENT, NodeState
 from .result import joined
 
@@ -43,6 +46,8 @@ def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
     node = snapshot.node(state.address) or NodeView(state.address, error_code="unreachable")
     if state.condition in SILENT:
         return "" if state.in_sync else node_check(snapshot, node).remedy
+    if is_held(node):
+        return hold_remedy(snapshot)
     if state.condition == Condition.SECOND_MASTER:
         named = snapshot.node(snapshot.master_address)
         if named is None or not named.is_master:
@@ -50,7 +55,7 @@ def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
                 "Leave it running: it may be the only master. The playbook status says what to do about the Sentinels."
             )
         if has_own_writes(snapshot, node):
-            return save_before_demotion([node.address])
+            return hold_before_demotion(snapshot, [node.address])
         return (
             f"Wait: Sentinel demotes {node.address} within about 20 s. It has no writes of its own, so nothing is lost."
         )
@@ -58,12 +63,24 @@ def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
     return _REMEDIES.get(state.condition, "").format(master=f"{master.host} {master.port}" if master else "HOST PORT")
 
 
-def save_before_demotion(masters: Sequence[Address]) -> str:
+def hold_remedy(snapshot: Snapshot) -> str:
+    """How the holds of a deployment end. Overwriting is offered only beside a master that was chosen, and that still works."""
+    held, master = [node for node in snapshot.nodes if is_held(node)], snapshot.node(snapshot.master_address)
+    if master is None or not master.is_master or master in held or not all(map(is_kept, held)):
+        return Remedy("Only recover ends a hold. To finish the recovery, run:", recover_command(snapshot))
+    return Remedy(
+        f"Copy what you need from {joined(node.address for node in held)}. Then this overwrites those data, and ends the hold:",
+        recover_command(snapshot, target=master.address, accept_loss="true"),
+    )
+
+
+def hold_before_demotion(snapshot: Snapshot, masters: Sequence[Address]) -> str:
     """What to do about further masters that have writes of their own."""
     which = f"each of {joined(masters)}" if masters[1:] else masters[0]
-    return (
-        f"Sentinel makes {which} a replica within about 20 s, and then the writes that only it has are lost. If they may matter, stop"
-        " it now and save its data."
+    return Remedy(
+        f"Sentinel makes {which} a replica within about 20 s, and then the writes that only it has are lost. To hold them, and to see what"
+        " each node has, run at once:",
+        recover_command(snapshot),
     )
 
 

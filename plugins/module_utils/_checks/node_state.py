@@ -13,6 +13,7 @@ from dataclasses import dataclass, replace
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ErrorKind
+from .._model.hold import is_held, is_kept
 from .._model.identity import is_foreign, written_apart
 from .._model.replies import AttachedReplica, Replication
 from .._model.snapshot import NodeView, Snapshot, lag_bytes, once_per_snapshot
@@ -82,7 +83,7 @@ def node_state(
         return NodeState(node.address, Condition.FOREIGN, f"{restarted}belongs to another deployment")
     if node.replication is None:
         return _silent(snapshot, node, max_lag_bytes)
-    if state := _unreadable(snapshot, node, node.replication) or _loading(node):
+    if state := _held(snapshot, node) or _unreadable(snapshot, node, node.replication) or _loading(node):
         return state
     if snapshot.same(address, snapshot.master_address):
         return _reported(node, node.replication)
@@ -185,6 +186,18 @@ def _silent(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState
 
 
 # ---- a node that answers -----------------------------------------------------------------------------------------------
+
+
+def hold_cause(node: NodeView) -> str:
+    """Why a node is held, in words that follow its address."""
+    why = "with its own data beside the master" if is_kept(node) else "until a recovery has finished"
+    return f"is held {why}, and copies no master"
+
+
+def _held(snapshot: Snapshot, node: NodeView) -> NodeState | None:
+    if not is_held(node) or snapshot.same(node.address, snapshot.master_address):
+        return None
+    return NodeState(node.address, Condition.HELD, hold_cause(node))
 
 
 def _unreadable(snapshot: Snapshot, node: NodeView, replication: Replication) -> NodeState | None:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from .._model.address import Address
 from .._model.condition import Condition
+from .._model.hold import is_held
 from .context import CheckContext
 from .node_remedies import node_remedy, when_repointed
 from .node_state import NodeState, node_state
@@ -31,7 +32,7 @@ def check_replica_follows(context: CheckContext) -> list[Check]:
     states = [
         node_state(snapshot, node.address, context.thresholds.max_lag_bytes, context.probes.later.get(node.address))
         for node in context.nodes
-        if not snapshot.same(node.address, snapshot.master_address)
+        if not snapshot.same(node.address, snapshot.master_address) and not is_held(node)
     ]
     return [
         ok(f"{it.address} {it.cause}")

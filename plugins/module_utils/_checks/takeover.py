@@ -13,6 +13,7 @@ from functools import partial
 from typing import Callable, NamedTuple
 
 from .._model.address import Address
+from .._model.hold import is_held
 from .._model.snapshot import Snapshot
 from .clocks import compare_clocks, early_expiry
 from .context import CheckContext, once_per_context
@@ -158,7 +159,11 @@ def _unread(pair: Pair) -> Iterable[tuple[str, str]]:
 @once_per_context
 def _compare_all(context: CheckContext) -> tuple[list[Comparison], list[Check]]:
     """The comparisons that could be made, and their findings. These are critical only if no replica will do, and only for the one that lacks the least."""
-    replicas = [it for it in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes) if it.priority != 0]
+    replicas = [
+        it
+        for it in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes)
+        if it.priority != 0 and not is_held(context.snapshot.node(it.address))
+    ]
     compared = {it.address: compare(context.snapshot, it.address) for it in replicas}
     best = min((compared[it.address] for it in replicas if it.eligible), key=lambda it: it.harm, default=None)
     found = [check for it in compared.values() for check in _checks(it, it is best)]

@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from .._model.hold import is_held
 from .._model.snapshot import NodeView
 from .difference import Difference, Pair, Weight, counter, shown
 from .eligibility import NEARLY_FULL, NO_EVICTION
@@ -36,6 +37,8 @@ NEEDED_TO_FOLLOW = ("masterauth", "masteruser", "tls-replication")
 def compare_settings(pair: Pair) -> Iterator[Difference]:
     """The settings that both nodes have, and that differ."""
     ours, theirs = pair.of_master.settings or {}, pair.of_replica.settings or {}
+    if is_held(pair.master):
+        ours = {name: value for name, value in ours.items() if name not in NEEDED_TO_FOLLOW}
     for name in sorted(name for name, value in ours.items() if theirs.get(name, value) != value):
         master, replica = (_compared(name, it) for it in (ours[name], theirs[name]))
         weight, consequence = _weighed(pair, name, master, replica) if master != replica else (None, "")

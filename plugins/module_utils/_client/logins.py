@@ -15,6 +15,7 @@ from typing import Any
 from .._checks.commands import is_asked
 from .._model.address import Address
 from .._model.errors import AuthError, LinkError, ReplyError
+from .._model.hold import is_held
 from .._model.identity import own_nodes
 from .._model.snapshot import Snapshot
 from .options import Access
@@ -41,7 +42,7 @@ def possible_links(snapshot: Snapshot, promoted: Address | None) -> tuple[list[A
         snapshot: What everybody said.
         promoted: The replica that a move would promote. It counts as a possible master, even if it cannot be asked.
     """
-    reachable = [node for node in own_nodes(snapshot) if node.reachable]
+    reachable = [node for node in own_nodes(snapshot) if node.reachable and not is_held(node)]
     leaders = [
         node.address
         for node in reachable

@@ -3,7 +3,7 @@
 
 """Asks every Sentinel and every node, and returns a snapshot for each master. Each server is asked once, however many masters it serves.
 
-The Sentinels may list a node of another deployment. Such a node is only asked what it is. This module is private to the collection
+The Sentinels may list a node of another deployment. Such a node is only asked what it is, and whether it is held. This module is private to the collection
 redis_ha.sentinel.
 """
 
@@ -25,7 +25,7 @@ from .._model.snapshot import Host, NodeView, SentinelView, Snapshot
 from .connection import Client
 from .error_translation import ClosedError
 from .pool import ConnectionPool
-from .views import ask_node, ask_sentinel, ask_settings, master_count, not_a_sentinel, text_and_code
+from .views import ask_node_and_hold, ask_sentinel, ask_settings, master_count, not_a_sentinel, text_and_code
 
 HELLO_WAIT_S = 2.5
 """Every Sentinel publishes a hello on each node every 2 s, one for each master name (``sentinel_publish_period``, plus its ticks)."""
@@ -243,10 +243,15 @@ def _with_nodes(
     resolved = {host: pool.resolve(pool.options.reachable_host(host)) for host in hosts}
     members = {name: _named_addresses(of_master) for name, of_master in views.items()}
     asked: dict[Address, NodeView] = {}
-    _ask_those_not_asked(pool, asked, members, keep_open)
+    reported = {view.current for of_master in views.values() for view in of_master}
+
+    def ask(client: Client) -> NodeView:
+        return ask_node_and_hold(client, client.address in reported)
+
+    _ask_those_not_asked(pool, asked, members, ask, keep_open)
     for name, of_master in views.items():
         members[name] += _attached(pool, of_master, asked)
-    _ask_those_not_asked(pool, asked, members, keep_open)
+    _ask_those_not_asked(pool, asked, members, ask, keep_open)
     watched = Watched(pool, views.values())
     snapshots = {}
     for name, of_master in views.items():
@@ -283,7 +288,11 @@ def _attached(pool: ConnectionPool, views: Iterable[SentinelView], asked: Mappin
 
 
 def _ask_those_not_asked(
-    pool: ConnectionPool, asked: dict[Address, NodeView], members: Mapping[str, Sequence[Address]], keep_open: bool
+    pool: ConnectionPool,
+    asked: dict[Address, NodeView],
+    members: Mapping[str, Sequence[Address]],
+    ask: Callable[[Client], NodeView],
+    keep_open: bool,
 ) -> None:
     """Ask the members that were not asked yet, and add their answers to ``asked``, by the address at which each node is reached."""
     for name, of_master in members.items():
@@ -292,7 +301,7 @@ def _ask_those_not_asked(
     # In parallel, because a name server may be slow. The pool remembers the results.
     pool.gather({it.host for it in map(pool.options.reachable, addresses) if is_name(it)}, pool.resolve)
     new = [address for address in _first_of_each(pool, addresses) if pool.endpoint(address) not in asked]
-    asked.update({pool.endpoint(node.address): node for node in _ask_nodes(pool, new, ask_node, keep_open)})
+    asked.update({pool.endpoint(node.address): node for node in _ask_nodes(pool, new, ask, keep_open)})
 
 
 def _ask_nodes(

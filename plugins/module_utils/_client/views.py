@@ -10,9 +10,11 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
+from .._checks.node_state import is_loading
 from .._model.address import Address
 from .._model.errors import ErrorKind, LinkError, ReplyError, ServerError
 from .._model.replies import (
@@ -212,6 +214,24 @@ def ask_node(client: Client) -> NodeView:
         return node
     time_ms = int(time_us[:20]) // 1000
     return replace(node, clock_offset_ms=(time_ms - answered_ms, time_ms - asked_ms))
+
+
+def ask_node_and_hold(client: Client, is_reported: bool) -> NodeView:
+    """As :func:`ask_node`. Unless it works as a replica or as the reported master, it is also asked whether it is held, and which file it loads.
+
+    A held node may have another history, so this must be known before it is taken for a node of another deployment.
+    """
+    node = ask_node(client)
+    if (
+        node.replication is None
+        or node.replication.link_up
+        or (is_reported and node.is_master and not is_loading(node))
+    ):
+        return node
+    with suppress(ServerError):
+        replies = client.query_many([("CONFIG", "GET", "masteruser"), ("CONFIG", "GET", "appendonly")])
+        return replace(node, config={reply[0]: reply[1] or "" for reply in replies if reply})
+    return node
 
 
 def node_of(address: Address, info: Mapping[str, str], role: Any) -> NodeView:

@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 
 from .._checks.access import access_check
 from .._checks.commands import command_checks, is_out_of_memory
+from .._checks.holds import require_no_hold
 from .._checks.hosts import require_known_hosts
 from .._checks.markers import (
     CORDON_PRIORITY,
@@ -100,13 +101,16 @@ def plan_cordon(snapshots: Mapping[str, Snapshot], request: CordonRequest) -> Co
     """Plan the change of each node. A node that is down, or whose master is being moved, does not stop the others.
 
     Raises:
-        RefusedError: No server is on the hosts, or a node refuses the login or a command.
+        RefusedError: No server is on the hosts, or a node is held, or refuses the login or a command.
     """
     unknown = require_known_hosts(snapshots.values(), request.hosts, "hosts")
     concerned = {name: nodes for name, it in sorted(snapshots.items()) if (nodes := nodes_on(it, request))}
     failed = [check for name, nodes in concerned.items() for check in _access_checks(snapshots[name], nodes, request)]
     if failed:
         raise refuse(failed)
+    for name, nodes in concerned.items():
+        # The end of a hold restores the priority of before.
+        require_no_hold(snapshots[name], nodes)
     changes = (_change(snapshots[name], node, request) for name, nodes in concerned.items() for node in nodes)
     return CordonPlan(tuple(changes), unknown)
 

@@ -12,10 +12,12 @@ from __future__ import annotations
 from typing import Any
 
 from .._checks.markers import is_cordoned
+from .._checks.node_remedies import hold_remedy
 from .._checks.node_state import is_loading, node_state
 from .._checks.result import critical, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._model.address import Address
+from .._model.hold import is_held
 from .._model.identity import is_foreign, unlisted_replicas
 from .._model.replies import NEVER_MS, AttachedReplica, MasterEntry, PeerEntry, ReplicaEntry, Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot, lag_bytes
@@ -131,6 +133,8 @@ def node_view(snapshot: Snapshot, node: NodeView) -> dict[str, Any]:
         "foreign": is_foreign(snapshot, node.address) or (False if node.reachable else None),
         "hidden": any(node is other for other in unlisted_replicas(snapshot)) or (False if node.reachable else None),
         "cordoned": is_cordoned(snapshot, node.address),
+        "held": is_held(node) if node.reachable else None,
+        "hold_remedy": hold_remedy(snapshot) if is_held(node) else None,
         "state": str(state.condition),
         "in_sync": state.in_sync,
         "uptime_s": node.uptime_s,

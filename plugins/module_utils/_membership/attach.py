@@ -12,6 +12,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
+from .._checks.holds import require_no_hold
 from .._checks.markers import OVERRIDE_PRIORITY, without_override
 from .._checks.node_state import node_state
 from .._checks.replication_login import by_certificate
@@ -97,6 +98,7 @@ def admit(job: Job, snapshot: Snapshot, request: AttachRequest) -> tuple[Snapsho
     except ServerError as error:
         raise refusal_of("node", address, error) from error
     snapshot = with_node(job, snapshot, node)
+    require_no_hold(snapshot, [node])
     master = snapshot.node(master_address)
     cannot_read = node_state(snapshot, address).condition == Condition.CANNOT_READ_FORMAT
     if master is None or (is_member(snapshot, node) and not cannot_read):

@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from .._checks.access import access_check
+from .._checks.holds import require_no_hold
 from .._checks.result import joined, refuse
 from .._model.address import Address
 from .._model.errors import failure
@@ -108,12 +109,15 @@ def plan_reset(snapshot: Snapshot, selection: Selection, leaving: Iterable[Addre
     """
     detached = tuple(leaving or ())
     gone = {snapshot.identity(address) for address in detached}
+    require_no_hold(snapshot, (node for node in snapshot.nodes if selection.names(snapshot, node.address)))
     if leaving is None:
         _refuse_servers_in_use(snapshot, selection)
     stale = {view.address: _stale_entries(snapshot, view, selection, gone) for view in snapshot.monitoring_sentinels}
     stale = {sentinel: entries for sentinel, entries in stale.items() if entries}
     if not stale and not detached:
         return None
+    # No master shows a held node, so after a reset nothing would report it.
+    require_no_hold(snapshot, snapshot.nodes)
     master = require_stable_master(snapshot)
     rows = {snapshot.identity(row.address): row.address for view in snapshot.sentinels for row in view.replicas}
     living = [it for key, it in rows.items() if key not in gone and not snapshot.same(it, master)]

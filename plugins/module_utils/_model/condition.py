@@ -28,6 +28,8 @@ class Condition(TextEnum):
     LINK_DOWN = "link_down"
     CANNOT_LOG_IN = "cannot_log_in"
     CANNOT_READ_FORMAT = "cannot_read_format"
+    HELD = "held"
+    """``recover`` keeps it from copying a master. The node that the Sentinels report keeps the condition of its role."""
     FOLLOWS_ANOTHER = "follows_another"
     SECOND_MASTER = "second_master"
     """It is a master, and the Sentinels do not all report it."""

@@ -168,6 +168,7 @@ SECTIONS = (
                 "A node follows itself, and has data that the master may lack.",
                 "At once: `SAVE` on it, and copy its dump file. Then follow `remedy`.",
             ),
+            "node_held": Row("`recover` holds a node.", "Run `recover` as printed."),
             "two_masters": Row(
                 "A second node is a master. Sentinel will demote it.",
                 "Follow `remedy` at once.",

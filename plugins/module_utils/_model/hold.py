@@ -50,6 +50,12 @@ class Hold:
         return f"{HOLD_PREFIX}{HOLD_FORMAT}:{priority}:{self.user}"
 
 
+def is_kept(node: NodeView) -> bool:
+    """Whether a node is held beside a master that was chosen. Any other hold means that a recovery has not finished."""
+    hold = hold_of(node)
+    return hold is not None and hold.is_kept
+
+
 def is_held(node: NodeView | None) -> bool:
     """Whether a node is held, by this release or a later one. False if its settings were not read."""
     return node is not None and node.config.get("masteruser", "").startswith(HOLD_PREFIX)

@@ -17,6 +17,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from .address import Address
+from .hold import is_held
 from .replies import MasterEntry, Replication
 from .snapshot import NodeView, SentinelView, Snapshot, once_per_snapshot
 
@@ -77,7 +78,7 @@ def foreign_nodes(snapshot: Snapshot) -> tuple[NodeView, ...]:
 
     A node belongs to this deployment if it follows another node of it, at whatever address, or shares its replid. That may be an
     earlier part of the replid, if the node is a master that came back or a replica that lost its link. An empty node that has neither a link to
-    a master nor replicas counts as ours: nothing shows where it belongs, and it has nothing to lose.
+    a master nor replicas counts as ours: nothing shows where it belongs, and it has nothing to lose. So does one that ``recover`` holds.
     """
     ours, live, past = _known_by_following(snapshot)
     return tuple(node for node in snapshot.nodes if _is_foreign(snapshot, node, ours, live, past))
@@ -134,7 +135,7 @@ def _named(view: SentinelView) -> list[Address]:
 
 def _is_foreign(snapshot: Snapshot, node: NodeView, ours: set[Address], live: set[str], past: set[str]) -> bool:
     replication = node.replication
-    if snapshot.identity(node.address) in ours:
+    if snapshot.identity(node.address) in ours or is_held(node):
         return False
     if replication is None:
         return _follows_a_stranger(snapshot, node, ours)
@@ -243,7 +244,7 @@ def _follows(snapshot: Snapshot, node: NodeView, master: Address) -> bool:
 
 
 def known_replicas(snapshot: Snapshot, without: Sequence[Address]) -> tuple[Address, ...]:
-    """Every replica of this deployment that a Sentinel lists or that only the master shows, except ``without``."""
+    """Every replica of this deployment that a Sentinel lists or that only the master shows, except ``without`` and those that are held."""
     known: dict[Address, Address] = {}
     for view in snapshot.monitoring_sentinels:
         for entry in view.replicas:
@@ -251,9 +252,8 @@ def known_replicas(snapshot: Snapshot, without: Sequence[Address]) -> tuple[Addr
     for node in unlisted_replicas(snapshot):
         if node.reachable:
             known.setdefault(snapshot.identity(node.address), node.address)
-    left_out = {
-        snapshot.identity(address) for address in (*without, *(node.address for node in foreign_nodes(snapshot)))
-    }
+    apart = (*foreign_nodes(snapshot), *filter(is_held, snapshot.nodes))
+    left_out = {snapshot.identity(address) for address in (*without, *(node.address for node in apart))}
     return tuple(sorted(address for identity, address in known.items() if identity not in left_out))
 
 

@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from .._checks.deployment_state import Situation, deployment_state
 from .._checks.diagnosis import diagnose, diagnosed
+from .._checks.holds import check_no_hold
 from .._checks.hosts import NAME_THE_HOST
 from .._checks.master import (
     check_last_copies,
@@ -69,7 +70,10 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
         # A Sentinel that has taken the run id of another one is missed under its old run id.
         _require([*check_sentinel_ids(snapshot), *reachable])
     unlisted = check_unlisted_sentinels(snapshot)
+    holds = [check for check in check_no_hold(snapshot) if check.status != "ok"]
+    _require(holds)
     notes = (
+        *(warning(f"{check.detail}.", check.remedy) for check in holds),
         *(check.detail for check in reachable if check.status != "ok" and check not in unlisted),
         *(warning(f"{check.detail}.", check.remedy) for check in unlisted),
         *_unmatched_hosts(snapshot, request),

@@ -21,13 +21,16 @@ from .._checks.commands import (
     may,
 )
 from .._checks.deployment_state import Situation, deployment_state
+from .._checks.lost_master import is_stalled, why_replicas_may_be_older
 from .._checks.master import MINIMUM_SERVER, check_connections, check_master_node
 from .._checks.min_replicas import check_writes_after
+from .._checks.next_commands import recover_command
 from .._checks.node_state import DEAD_AFTER_MS
 from .._checks.replicas import check_hidden_replicas
 from .._checks.replication_login import by_certificate
 from .._checks.result import Check, critical, refusal, refuse
 from .._model.address import Address
+from .._model.command_line import Remedy
 from .._model.errors import RefusedError
 from .._model.libraries import with_libraries
 from .._model.move_options import AUTO, LATE
@@ -317,7 +320,12 @@ def _require_acceptance(move: Move) -> None:
         RefusedError: The caller does not accept a loss, and the master may be alive.
     """
     snapshot, request = move.snapshot, move.request
-    # A master that is loading acknowledges nothing, and waiting would lose more.
+    if not request.accept_loss and (why := why_replicas_may_be_older(snapshot, request)):
+        remedy = Remedy(
+            "Set accept_loss to give those writes up. To keep every node's data, run:", recover_command(snapshot)
+        )
+        raise refuse([refusal("loss_not_accepted", why, remedy)])
+    # A master that loads a snapshot acknowledges nothing, and waiting would lose more.
     is_loading = deployment_state(snapshot).situation == Situation.MASTER_LOADING
     if request.accept_loss or is_down(snapshot) or is_loading:
         return
@@ -333,6 +341,9 @@ def _require_acceptance(move: Move) -> None:
                 )
             ]
         )
+    if is_stalled(snapshot, address):
+        text = f"the master {address} accepts connections, and no Sentinel sees it down"
+        raise refuse([refusal("master_not_down", text, _instead_of_losing(snapshot))])
     if heard_ms < DEAD_AFTER_MS or request.expected_master is None:
         raise refuse(
             [

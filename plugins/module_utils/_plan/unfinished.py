@@ -15,6 +15,7 @@ from .._checks.markers import fenced_nodes, overridden_nodes
 from .._checks.master import expected_mismatch, has_restarted_as_replica, last_copies
 from .._checks.result import refuse
 from .._model.address import Address
+from .._model.hold import is_held
 from .._model.identity import is_foreign, known_replicas, other_names
 from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot
@@ -207,7 +208,11 @@ def _announced_replica(snapshot: Snapshot, request: Request) -> Announcement | N
         return None
     if not all(snapshot.same(view.current, named if view in aware else old) for view in views):
         return None
-    if any(has_restarted_as_replica(snapshot, node) for node in map(snapshot.node, (named, old)) if node is not None):
+    if any(
+        is_held(node) or has_restarted_as_replica(snapshot, node)
+        for node in map(snapshot.node, (named, old))
+        if node is not None
+    ):
         return None
     if len(aware) == len(views) and not _was_the_master(snapshot, request, old, named):
         return None
@@ -312,7 +317,7 @@ def plan_to_finish_move(
         return None
     promoted = node.role.master
     candidate = snapshot.node(promoted)
-    if candidate is None or not candidate.reachable or is_foreign(snapshot, promoted):
+    if candidate is None or not candidate.reachable or is_foreign(snapshot, promoted) or is_held(candidate):
         return None
     followed = candidate.role.master if candidate.role is not None and not candidate.is_master else None
     if followed is not None and not snapshot.same(followed, old_master):

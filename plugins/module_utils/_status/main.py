@@ -20,7 +20,7 @@ from .._health.main import examine, planned
 from .._health.probes import probed_context
 from .._info.output import require_master
 from .._model.snapshot import Snapshot
-from .rows import Examined
+from .rows import Examined, with_outage
 
 MASTERS_IN_PARALLEL = 24
 """The checks of a master wait for a quarter of a second, to measure its writes. Each holds up to two connections to each of its nodes."""
@@ -59,4 +59,4 @@ def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Exami
 
 def _examined(pool: ConnectionPool, snapshot: Snapshot, thresholds: Thresholds) -> Examined:
     context = probed_context(pool, snapshot, Clock(), BEFORE, thresholds)
-    return Examined(context, examine(context, BEFORE), planned(context))
+    return Examined(context, with_outage(snapshot, examine(context, BEFORE)), planned(context))

@@ -13,15 +13,20 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from .._checks.context import CheckContext
+from .._checks.deployment_state import Situation, deployment_state
 from .._checks.diagnosis import diagnose, state_result
 from .._checks.markers import is_cordoned
+from .._checks.next_commands import failover_command
 from .._checks.node_state import node_state
 from .._checks.permissions import FOR_COORDINATED, sentinel_user_check
 from .._checks.replication_login import failed_logins
-from .._checks.result import CRITICAL, OK, WARNING, Check, counted, refuse
+from .._checks.result import CRITICAL, OK, WARNING, Check, counted, critical, refuse
 from .._info.output import deployment_view
+from .._model.command_line import Remedy
 from .._model.errors import RefusedError
+from .._model.hold import is_held
 from .._model.identity import known_replicas, own_nodes
+from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._model.strategy import Strategy
 from .._plan.plan import Action, Plan
@@ -49,6 +54,21 @@ class Examined(NamedTuple):
     @property
     def status(self) -> str:
         return next((check.status for check in self.findings), OK)
+
+
+def with_outage(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
+    """The checks before a move, with a critical finding if applications cannot write. Those checks only warn of what a move would repair."""
+    found, situation = diagnose(snapshot), deployment_state(snapshot).situation
+    if found is None or situation == Situation.MASTER_UNREACHABLE or critical(checks):
+        return list(checks)
+    name = "master_writable" if situation == Situation.REFUSING_WRITES else "one_master"
+    finish = Remedy(
+        "To finish an interrupted switchover, run:", failover_command(snapshot, Request(snapshot.master_name))
+    )
+    return [
+        Check(name, CRITICAL, found.headline, found.remedy or finish),
+        *(check for check in checks if check.name != name),
+    ]
 
 
 def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str) -> dict[str, Any]:
@@ -88,7 +108,8 @@ def _with_the_worst(counts: str, name: str, state: Mapping[str, str], worst: Che
 def _row(examined: Examined) -> dict[str, Any]:
     snapshot = examined.situation.snapshot
     master = snapshot.master_address
-    replicas = known_replicas(snapshot, [master] if master else [])
+    held = [node.address for node in snapshot.nodes if is_held(node) and not snapshot.same(node.address, master)]
+    replicas = (*known_replicas(snapshot, [master] if master else []), *held)
     states = [node_state(snapshot, it, examined.situation.thresholds.max_lag_bytes) for it in replicas]
     plan = _move(examined)
     return {

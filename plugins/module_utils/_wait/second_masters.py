@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from .._model.address import Address
+from .._model.hold import is_held
 from .._model.snapshot import NodeView, Snapshot
 
 CHANGES_OF_ROLE = frozenset({"slaveof", "replicaof", "failover"})
@@ -41,6 +42,6 @@ def _master_of_the_majority(snapshot: Snapshot) -> Address | None:
 
 def _came_back_as_second_master(node: NodeView, master: NodeView) -> bool:
     """Whether a node is a master that nobody follows, and the real one has run since before its start. Otherwise it may have the last copy."""
-    if node is master or not node.is_master or not node.was_never_followed:
+    if node is master or not node.is_master or not node.was_never_followed or is_held(node):
         return False
     return node.uptime_s is not None and master.uptime_s is not None and node.uptime_s < master.uptime_s

@@ -39,7 +39,7 @@ def _node(node: Mapping[str, Any]) -> tuple[str, ...]:
     link_up = replication.get("link_up")
     return (
         node["address"],
-        _text(node["role"]),
+        _text(node["role"]) + (", held" if node.get("held") else ""),
         _text(replication.get("master")),
         NO_VALUE if link_up is None else "up" if link_up else _text(node["link"]),
         number(replication.get("lag_bytes")),

@@ -114,7 +114,7 @@ def second_master(deployment: Deployment) -> Iterator[Sickness]:
     assert (stays["outcome"], stays["msg"].partition(":")[0]) == ("unchanged", "Two nodes take writes")
 
     def cure(remedy: str) -> None:
-        assert "stop it now and save its data" in remedy
+        assert printed(remedy)[0] == "recover"
         assert "forget" not in remedy
         run_printed(remedy, target=master.address, accept_loss=True)
 
@@ -134,10 +134,10 @@ def sentinels_are_split(deployment: Deployment) -> Iterator[Sickness]:
 
 def host_is_dead(deployment: Deployment) -> Iterator[Sickness]:
     master = deployment.master()
-    master.pause()
+    master.kill()
     deployment.sentinels[0].pause()
-    # On a busy machine the Sentinels' pings are late. After ten seconds no replica's traffic counts any more.
-    unheard(deployment, deployment.sentinels[1], 13_000)
+    unheard(deployment, deployment.sentinels[1])
+    unheard(deployment, deployment.sentinels[2])
 
     def cure(remedy: str) -> None:
         assert remedy.startswith("Do not start it yet, nor its host")
@@ -171,8 +171,8 @@ def for_recover(name: str, state: str, cause: str) -> Build:
         def cure(remedy: str) -> None:
             module, options = printed(remedy)
             assert (module, "add nodes=" in remedy) == ("recover", "nodes" in built.options)
-            chosen = built.options if built.options.keys() & {"nodes", "target"} else {}
-            _recovered(deployment, built, module, {**options, **chosen})
+            assert "accept_loss" not in options
+            _recovered(deployment, built, module, {**options, **built.options})
 
         yield Sickness(state, cause, cure)
 
@@ -196,6 +196,69 @@ def master_is_loading_and_plain_is_used(deployment: Deployment) -> Iterator[Sick
         _recovered(deployment, state, "failover", {**printed(remedy)[1], "strategy": "plain"})
 
     yield Sickness("master_loading", LOADING, cure)
+
+
+def plain_is_refused(deployment: Deployment, master: Process) -> str:
+    """The error of the command that moves a dead master."""
+    asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "expected_master": master.address}
+    result = run_module("failover", **asked, strategy="plain")
+    assert (result["outcome"], result["changed"]) == ("refused", False), result["msg"]
+    return str(result["error"])
+
+
+def master_stalls(deployment: Deployment) -> Iterator[Sickness]:
+    master = deployment.master()
+    for node in deployment.nodes():
+        node.command("ACL", "SETUSER", "operator", "on", ">opensesame", "+@all")
+    master.pause()
+    # On a busy machine the Sentinels' pings are late. After ten seconds no replica's traffic counts any more.
+    unheard(deployment, deployment.sentinels[1], 13_000)
+
+    def cure(remedy: str) -> None:
+        assert (printed(remedy)[0], plain_is_refused(deployment, master)) == ("recover", "master_not_down")
+        master.resume()
+
+    yield Sickness("master_dead", DEAD, cure, None, {"redis_username": "operator", "redis_password": "opensesame"})
+
+
+def master_loads_an_append_only_file(deployment: Deployment) -> Iterator[Sickness]:
+    master = deployment.master()
+    keys = broken.keys_of(master) | {f"unreplicated:{number}" for number in range(100_000)}
+    master.kill()
+    broken.write_append_only_file(master, keys)
+    broken.configure(master, add=["appendonly yes", "key-load-delay 500"])
+    master.launch()
+    until(deployment, lambda: broken.info(master)["loading"])
+
+    def cure(remedy: str) -> None:
+        assert (printed(remedy)[0], plain_is_refused(deployment, master)) == ("recover", "loss_not_accepted")
+        sick.finish_loading(master)
+
+    yield Sickness("master_loading", LOADING, cure, None, {"connect_timeout": 15})
+
+
+def only_a_stale_replica_is_back(deployment: Deployment) -> Iterator[Sickness]:
+    master, other, stale = deployment.nodes()
+    sick.save(stale)
+    stale.kill()
+    keys = broken.write(deployment, master, "newer", [other])
+    sick.save(master)
+    for node in (other, master):
+        node.kill()
+    stale.start()
+    for sentinel in deployment.sentinels:
+        unheard(deployment, sentinel)
+
+    def cure(remedy: str) -> None:
+        assert plain_is_refused(deployment, master) in ("loss_not_accepted", "no_suitable_replica")
+        assert {master.address, other.address} <= set(re.findall(r"[\d.]+:\d+", remedy))
+        module, options = printed(remedy)
+        assert run_module(module, **options)["held"] == [stale.address]
+        master.start()
+        run_printed(remedy)
+        assert broken.keys_of(deployment.master()) >= keys
+
+    yield Sickness("master_dead", DEAD, cure)
 
 
 def controller_is_cut_off(deployment: Deployment) -> Iterator[Sickness]:
@@ -330,6 +393,11 @@ TABLE = [
     row(for_recover("power_cut_with_append_only_files", "two_masters", "3 nodes take writes")),
     row(for_recover("master_came_back_empty_as_a_replica", "no_master", "No node takes writes: the Sentinels report")),
     row(for_recover("links_were_down_too_long", "master_dead", DEAD)),
+    row(master_stalls, always=True),
+    row(master_loads_an_append_only_file),
+    row(master_loads_an_append_only_file, "valkey-9.1"),
+    row(only_a_stale_replica_is_back, always=True),
+    row(only_a_stale_replica_is_back, "valkey-9.1"),
     row(controller_is_cut_off),
     row(replica_cannot_save, always=True),
     row(replica_is_dead),
@@ -422,3 +490,15 @@ def test_one_cause_and_a_remedy_that_cures(build: Build, server: str) -> None:
         deployment.wait_for(takes_writes, 60, "the cure")
         deployment.master().command("SET", "cured", "1")
         assert build.__name__ in broken.STATES or len(broken.keys_of(deployment.master())) > sick.KEYS
+
+
+def test_status_is_critical_after_a_demotion_and_its_command_finishes_the_move() -> None:
+    with Deployment(down_after_ms=NEVER_DOWN_MS) as deployment:
+        old, new, _other = deployment.nodes()
+        old.command("REPLICAOF", new.host, new.port)
+        asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+        status = run_module("status_info", **asked, fail_on="critical")
+        assert (status["failed"], status["masters"]["mymaster"]["status"]) == (True, "critical")
+        assert run_module("health_check", **asked, patience=0)["healthy"], "the pre-check lets the repair start"
+        run_printed(status["remedy"])
+        assert deployment.master().command("SET", "cured", 1)

@@ -97,6 +97,7 @@ def plan(results: Result) -> dict[str, Any]:
         cordoned = cordoned_hosts(groups, left) if seen.cordon else []
         if record is not stored:
             _refuse_earlier_cordons(cordoned)
+        _refuse_holds(seen)
         order = _order(seen, groups, record, cordoned)
     except RefusalError as refusal:
         return {**nothing, "refusal": f"{refusal} Nothing was done."}
@@ -197,6 +198,14 @@ def too_late(not_after: str, now: str) -> str:
 def _refuse_late(seen: PlanInput, now: str) -> None:
     if why := too_late(seen.not_after, now):
         raise RefusalError(f"No host was started: {why}.")
+
+
+def _refuse_holds(seen: PlanInput) -> None:
+    """A restart may lose the data of a held node, and no wait for it would end."""
+    for health in seen.health:
+        for check in health.of_status("warning"):
+            if check.name == "no_hold" and check.name not in seen.waivers:
+                raise RefusalError(f"{check.detail}. {check.remedy}")
 
 
 def _refuse_unhealthy(health: Sequence[Health], waivers: Sequence[str], own_cordon: Sequence[str]) -> None:

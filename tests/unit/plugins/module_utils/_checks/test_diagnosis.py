@@ -40,7 +40,7 @@ SICK: dict[str, tuple[Snapshot, str]] = {
     ),
     "dead with two Sentinels": (
         dead_master(2),
-        f"{RECOVER} 'sentinels={L2} master_name=mymaster min_sentinels=1 accept_loss=true' Before that, make sure",
+        f"{RECOVER} 'sentinels={L2} master_name=mymaster'",
     ),
     "no replica is listed": (
         snapshot(views(master=SILENT, replicas=()), [unreachable(OM)]),
@@ -55,7 +55,7 @@ SICK: dict[str, tuple[Snapshot, str]] = {
     "promoted by hand": (SITUATIONS["promoted by hand"][0], f"Do not start {OM} yet"),
     "split": (
         SITUATIONS["split"][0],
-        f"save its data. To see what each node has and to choose the master, run: {RECOVER}",
+        f"run at once: {RECOVER}",
     ),
     "power cut": (SITUATIONS["power cut"][0], RECOVER),
     "an empty second master": (snapshot_with(master_node(S)), "so nothing is lost."),

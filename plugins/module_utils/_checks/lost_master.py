@@ -1,0 +1,64 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""When replacing a master that is silent or loading would be worse than doing nothing.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.address import Address
+from .._model.errors import ErrorKind
+from .._model.identity import own_nodes
+from .._model.request import Request
+from .._model.snapshot import NodeView, Snapshot
+from .eligibility import assess_replicas
+from .node_state import is_loading
+from .result import joined
+
+
+def is_stalled(snapshot: Snapshot, address: Address | None) -> bool:
+    """Whether a master accepts connections without answering, while no Sentinel sees it down. It may go on taking writes at any moment."""
+    node = snapshot.node(address)
+    entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
+    is_down = any("s_down" in entry.flags and snapshot.same(entry.address, address) for entry in entries)
+    return node is not None and node.error_kind == ErrorKind.NO_REPLY and not is_down
+
+
+def has_only_its_files(node: NodeView) -> bool:
+    """Whether a node has had no replication link since it started. Its data may be of any age."""
+    own = node.replication
+    if own is None:
+        return False
+    has_new_backlog = not own.backlog_active or own.backlog_first_offset == own.second_offset
+    has_had_link = own.link_up or 0 <= own.link_down_s <= (node.uptime_s or 0)
+    return node.was_never_followed and has_new_backlog and not has_had_link
+
+
+def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
+    """Why the replica that a failover would promote may lack writes that are safe on a disk. Empty if it has only missed the master's last moments."""
+    master = snapshot.node(snapshot.master_address)
+    if master is None or (master.reachable and not is_loading(master)):
+        return ""
+    if master.config.get("appendonly") == "yes":
+        return f"{master.address} loads an append-only file, which may have writes that no replica has"
+    candidates = _candidates(snapshot, request)
+    if not candidates or not all(map(has_only_its_files, candidates)):
+        return ""
+    others = [node.address for node in own_nodes(snapshot) if node not in candidates]
+    return f"{joined(node.address for node in candidates)} has had no link to the master since it started, so newer data may be on {joined(others)}"
+
+
+def _candidates(snapshot: Snapshot, request: Request) -> list[NodeView]:
+    """The replicas among which Sentinel would choose by offset. If none is eligible, all that answer."""
+    answering = [
+        (replica, node)
+        for replica in assess_replicas(snapshot, request.max_lag_bytes)
+        if (node := snapshot.node(replica.address))
+        and node.reachable
+        and not snapshot.on_host(node.address, request.avoid)
+        if request.target is None or snapshot.same(request.target, node.address)
+    ]
+    best = min((replica.priority for replica, _node in answering if replica.eligible), default=None)
+    return [node for replica, node in answering if best is None or (replica.eligible and replica.priority == best)]

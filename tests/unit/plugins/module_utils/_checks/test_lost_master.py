@@ -1,0 +1,51 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""`plain` is neither advised nor carried out where doing nothing would keep more writes."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import state_result
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, RefusedError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._status.rows import with_outage
+from unit.builders import NAME, OM, R, S, master_node, replica_node, snapshot
+from unit.plugins.module_utils._checks.test_deployment_state import SILENT, SITUATIONS
+from unit.situations import nodes, unreachable, views
+
+PLAIN = Request(NAME, strategy="plain", expected_master=OM)
+RESTARTED = {"link_up": False, "backlog_active": False}
+STALLED = replace(unreachable(OM), error_kind=ErrorKind.NO_REPLY)
+
+
+@pytest.mark.parametrize(
+    ("changed", "code"),
+    [
+        ([STALLED], "master_not_down"),
+        ([master_node(info={"loading": "1"}, config={"appendonly": "yes"})], "loss_not_accepted"),
+        ([unreachable(OM), unreachable(S), replica_node(R, link=RESTARTED)], "loss_not_accepted"),
+        ([unreachable(OM), replica_node(R, link={**RESTARTED, "priority": 1})], "loss_not_accepted"),
+    ],
+)
+def test_plain_needs_accept_loss(changed: list[NodeView], code: str) -> None:
+    seen = snapshot(views(master=SILENT), nodes(*changed))
+    with pytest.raises(RefusedError) as refused:
+        decide(seen, PLAIN)
+    assert refused.value.code == code
+    assert "strategy=plain" not in state_result(seen)["remedy"]
+    assert decide(seen, replace(PLAIN, accept_loss=True)).strategy == "plain"
+
+
+def test_a_master_that_sentinel_sees_down_is_replaced_while_a_replica_has_outlived_it() -> None:
+    down = replace(SILENT, flags=frozenset({"master", "s_down"}))
+    assert decide(snapshot(views(master=down), nodes(STALLED, replica_node(S, link=RESTARTED))), PLAIN).new_master == R
+
+
+def test_status_is_critical_only_if_applications_cannot_write() -> None:
+    assert [check.status for check in with_outage(SITUATIONS["demoted"][0], [])] == ["critical"]
+    assert with_outage(SITUATIONS["cut off"][0], []) == with_outage(snapshot(), []) == []
