@@ -95,8 +95,13 @@ slow: setup  ## Run the commands of the pages that take minutes: build the image
 	@python tests/tools/check.py slow -- $(ARGS)
 
 .PHONY: chaos
-chaos: setup  ## Fire the faults of 300 seeds into real switchovers; CHAOS_ARGS="--seeds 7" or CHAOS_ARGS=--help goes to the program
+chaos: setup  ## Fire the faults of 300 seeds into real switchovers, then play the outages; with CHAOS_ARGS="--seeds 7" or --help only the former
 	@python -m bench.chaos $(CHAOS_ARGS)
+	@$(if $(CHAOS_ARGS),,python -m bench.outages)
+
+.PHONY: outages
+outages: setup  ## Play the outages of 100 seeds with and without recover; OUTAGES_ARGS="--seeds 7" goes to the program
+	@python -m bench.outages $(OUTAGES_ARGS)
 
 .PHONY: killed
 killed: setup  ## The same as chaos with --kills: kill the module before and after each command; KILLED_ARGS goes to the program

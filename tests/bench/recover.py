@@ -1,16 +1,21 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`python -m bench.recover`: the time from the start of the module `recover` to the first write, against a whole switchover (with PYTHONPATH=tests)."""
+"""`python -m bench.recover`: the time from the start of the module `recover` to the first write (with PYTHONPATH=tests).
+
+It is compared with that of an earlier release, in turns, and with a whole switchover.
+"""
 
 from __future__ import annotations
 
 import argparse
 import statistics
 import time
+from pathlib import Path
 
 import redis
 
+from bench.measure import collections_folder
 from lab import Deployment
 from lab.broken import NAME, STATES, patient_deployment
 from lab.errors import LabError
@@ -28,13 +33,13 @@ def switchover_s(deployment: Deployment) -> float:
     return time.monotonic() - began_s
 
 
-def first_write_s(deployment: Deployment, state: str) -> float:
+def first_write_s(deployment: Deployment, state: str, collections: Path) -> float:
     """The time until the new master has taken a write, and a Sentinel leads clients to it."""
     broken = STATES[state](deployment)
     options = {"sentinels": deployment.sentinel_addresses, "master_name": NAME, **broken.options}
     began_s = time.monotonic()
     with (
-        RunningModule("recover", **options) as running,
+        RunningModule("recover", collections=collections, **options) as running,
         broken.master.client() as node,
         deployment.sentinels[0].client() as sentinel,
     ):
@@ -53,14 +58,18 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--server", default="redis-7.0")
     parser.add_argument("--runs", type=int, default=3)
+    parser.add_argument("--against", default="4227e575", metavar="COMMIT")
     options = parser.parse_args()
-    for state in MEASURED:
-        pairs = []
-        for _run in range(options.runs):
-            with Deployment(options.server) as healthy, patient_deployment(options.server) as sick:
-                pairs.append((first_write_s(sick, state), switchover_s(healthy)))
-        recovery_s, move_s = map(statistics.median, zip(*pairs, strict=True))
-        print(f"{state}: first write {recovery_s:.2f} s, switchover {move_s:.2f} s, ratio {recovery_s / move_s:.2f}")
+    with Deployment(options.server) as healthy:
+        print(f"a switchover: {switchover_s(healthy):.2f} s")
+    with collections_folder(None) as (tree, _name), collections_folder(options.against) as (release, name):
+        for state in MEASURED:
+            times_s: dict[Path, list[float]] = {tree: [], release: []}
+            for collections in [tree, release] * options.runs:
+                with patient_deployment(options.server) as sick:
+                    times_s[collections].append(first_write_s(sick, state, collections))
+            now_s, before_s = map(statistics.median, times_s.values())
+            print(f"{state}: first write {now_s:.2f} s, with {name} {before_s:.2f} s, ratio {now_s / before_s:.2f}")
 
 
 if __name__ == "__main__":

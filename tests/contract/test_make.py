@@ -120,6 +120,8 @@ def test_it_reaches_a_program_that_understands_it(command: str, typed: Mapping[s
     if command == "make setup":
         assert calls == []
         return
+    if command == "make chaos":
+        assert calls.pop() == typed["make outages"][-1]
     (call,) = calls
     program = program_of(call)
     if program in UNDERSTOOD_BY:

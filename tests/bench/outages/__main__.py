@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import argparse
+import os
 import statistics
 import sys
 from collections.abc import Sequence
@@ -47,6 +48,9 @@ def main(words: Sequence[str]) -> int:
 
 def _try(out: Path, trial: tuple[Plan, bool]) -> tuple[Plan, bool, Verdict]:
     plan, is_control = trial
+    if os.getsid(0) != os.getpid():
+        # Linux shares the processors by session, and each server has its own. In a common one, all operators together would get one share.
+        os.setsid()
     return plan, is_control, try_plan(plan, out / f"{plan.seed}{'-control' * is_control}", is_control=is_control)
 
 

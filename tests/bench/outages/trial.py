@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import importlib
 import json
 import shutil
 import time
@@ -22,7 +21,7 @@ from bench.outages.plans import Plan
 from bench.outages.stage import Stage, deployment_of, overwrites_s, writes_of
 from lab import LabError
 from lab.broken import NAME
-from lab.modules import MODULES, run_module
+from lab.modules import run_module
 from lab.sickness import all_printed
 
 REACTION_S = 0.5
@@ -31,8 +30,6 @@ REACTION_S = 0.5
 
 def try_plan(plan: Plan, evidence: Path, *, is_control: bool = False) -> Verdict:
     """Play an outage, and leave its logs and results in a folder."""
-    # The time to load the module must not pass between the oracle's first look and the module's.
-    importlib.import_module(f"{MODULES}.recover")
     shutil.rmtree(evidence, ignore_errors=True)
     evidence.mkdir(parents=True)
     try:
@@ -52,8 +49,19 @@ def _readable(stage: Stage) -> dict[str, Writes]:
     return {node.address: writes for node in stage.nodes if (writes := writes_of(node)) is not None}
 
 
+def _first_options(stage: Stage) -> dict[str, Any]:
+    return {
+        "sentinels": stage.deployment.sentinel_addresses,
+        "master_name": NAME,
+        "nodes": [node.address for node in stage.nodes],
+    }
+
+
 def _observe(stage: Stage, plan: Plan, is_control: bool) -> Record:
     with stage.application.writing():
+        # This run also loads the module, which must not take time between the oracle's first look and the module's.
+        if not is_control and (healthy := run_module("recover", **_first_options(stage)))["changed"]:
+            raise LabError(f"a healthy deployment was changed: {healthy['msg']}")
         stage.play()
         looked_s, first, arrived_s = time.time(), _readable(stage), time.time()
         runs = [] if is_control else _operate(stage, first, Random(plan.seed))
@@ -79,11 +87,7 @@ def _observe(stage: Stage, plan: Plan, is_control: bool) -> Record:
 
 def _operate(stage: Stage, before: dict[str, Writes], random: Random) -> list[Run]:
     """Run `recover` with the hosts of the inventory, and after a failure the command that it prints. Of several targets, any may be taken."""
-    options: dict[str, Any] = {
-        "sentinels": stage.deployment.sentinel_addresses,
-        "master_name": NAME,
-        "nodes": [node.address for node in stage.nodes],
-    }
+    options = _first_options(stage)
     runs: list[Run] = []
     while len(runs) < MOST_COMMANDS:
         result = run_module("recover", timeout_s=600, **options)

@@ -33,8 +33,8 @@ def remedy_of_all_modules(deployment: Deployment, node: Process, status: str) ->
         run(deployment, "failover", target=node.address),
         run(deployment, "failover", target=node.address, strategy="plain", accept_loss=True),
         run(deployment, "cordon", hosts=[node.host]),
-        run(deployment, "replica", node=node.address, accept_loss=True),
-        run(deployment, "replica", node=node.address, state="absent"),
+        run(deployment, "replica", address=node.address, accept_loss=True),
+        run(deployment, "replica", address=node.address, state="absent"),
         run(deployment, "forget", servers=[node.address]),
     ]
     assert [(result["error"], result["changed"]) for result in refusals] == [("node_held", False)] * len(refusals)

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.holds import require_no_hold
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.node_state import hold_cause
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.hold import Hold
@@ -17,7 +18,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.second_masters import second_masters
 from unit.builders import NAME, OM, R, S, master_node, replica_node, snapshot_with
-from unit.situations import before, nodes, unreachable, views
+from unit.situations import Case, before, nodes, unreachable, views
 
 
 def held(node: NodeView, priority: int | None = None) -> NodeView:
@@ -26,6 +27,16 @@ def held(node: NodeView, priority: int | None = None) -> NodeView:
 
 KEPT = held(replica_node(R, link={"link_up": False, "priority": 0}), 100)
 SECOND = held(master_node(R, link={"replid": "b" * 40}, info={"db0": "keys=1", "uptime_in_seconds": "1"}))
+CASES = [
+    Case("none", "no_hold", before(), "ok", ("no node is held",)),
+    Case("kept", "no_hold", before(views(), nodes(KEPT)), "warning", (f"{R} {hold_cause(KEPT)}",)),
+    Case("undecided", "no_hold", before(views(), nodes(SECOND)), "critical", (f"{R} {hold_cause(SECOND)}",)),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()
 
 
 @pytest.mark.parametrize("node", [SECOND, held(master_node()), held(replica_node(R, link={"link_up": False}))])

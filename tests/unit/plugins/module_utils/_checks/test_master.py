@@ -8,6 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.node_remedies import hold_before_demotion
 from unit.builders import OM, R, S, master_entry, master_node
 from unit.situations import (
     Case,
@@ -27,10 +28,7 @@ LEADING = master_entry(flags=frozenset({"master", "failover_in_progress"}), fail
 TOOK_OVER = master_node(link={"replid": "b" * 40, "replid2": "a" * 40, "second_offset": 901})
 
 
-SAVE_IT = (
-    "Sentinel makes 10.0.0.3:6379 a replica within about 20 s, and then the writes that only it has are lost. If they may matter, stop it now and"
-    " save its data."
-)
+HOLD_IT = hold_before_demotion(before().snapshot, [S])
 
 CASES = [
     Case("it saves", "master_writable", before(), "ok", ("10.0.0.1:6379 has no failed save that blocks writes",), ""),
@@ -89,7 +87,7 @@ CASES = [
         before(nodes=nodes(TOOK_OVER, master_node(S, link={"offset": 950}))),
         "critical",
         ("10.0.0.3:6379 is a second master, and has written 50 bytes since 10.0.0.1:6379 took over",),
-        SAVE_IT,
+        HOLD_IT,
     ),
     Case(
         "a second master of the same history, with data",
@@ -97,7 +95,7 @@ CASES = [
         before(nodes=nodes(master_node(S, info={"loading": "0", "db0": "keys=1"}))),
         "critical",
         ("10.0.0.3:6379 is a second master",),
-        SAVE_IT,
+        HOLD_IT,
     ),
     Case(
         "it would stay writable",
