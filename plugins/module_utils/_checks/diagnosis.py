@@ -36,7 +36,7 @@ _OF_SENTINELS = {
 }
 _OF_NODES = {
     *("node_unreachable", "master_is_replica", "master_loading", "master_not_down", "master_unstable", "two_masters"),
-    *("no_replica", "no_suitable_replica", "no_lossless_way"),
+    *("no_replica", "no_suitable_replica", "no_lossless_way", "master_silent"),
     *("master_seen", "master_role", "one_master", "nodes_reachable", "move_possible"),
     *("fit_replicas", "replica", "known_replicas", "replica_follows"),
 }

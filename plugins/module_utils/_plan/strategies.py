@@ -25,7 +25,7 @@ from .._checks.lost_master import is_stalled, why_replicas_may_be_older
 from .._checks.master import MINIMUM_SERVER, check_connections, check_master_node
 from .._checks.min_replicas import check_writes_after
 from .._checks.next_commands import recover_command
-from .._checks.node_state import DEAD_AFTER_MS
+from .._checks.node_state import DEAD_AFTER_MS, silence_ms
 from .._checks.replicas import check_hidden_replicas
 from .._checks.replication_login import by_certificate
 from .._checks.result import Check, critical, refusal, refuse
@@ -116,6 +116,13 @@ def _automatic(move: Move) -> Strategy:
     raise _no_lossless_way(move.snapshot, blockers)
 
 
+def _require_heard(move: Move) -> None:
+    """Refuse a handover by a master that nobody has heard for seconds. The run itself finds out about one that has only just died."""
+    state = deployment_state(move.snapshot)
+    if state.situation == Situation.MASTER_DEAD and (silence_ms(move.snapshot, move.old_master) or 0) >= DEAD_AFTER_MS:
+        raise refuse([refusal("master_silent", state.headline)])
+
+
 def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check]) -> None:
     """Check what the strategies without a fence require.
 
@@ -124,6 +131,8 @@ def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check
     """
     if asked != Strategy.PLAIN and any(check.name not in OUT_OF_OUR_REACH for check in blockers):
         raise refuse(blockers)
+    if asked == Strategy.COORDINATED:
+        _require_heard(move)
     not_overridable = _not_overridable(move)
     if not_overridable and move.chosen_by_caller:
         named = ", ".join(map(str, not_overridable))

@@ -98,7 +98,7 @@ def judge(record: Record, watch_s: float) -> Verdict:
         is_restored=record.is_restored,
         answers=[run.result.get("error") or run.result["outcome"] for run in runs],
         refusals=sum(bool(run.result.get("failed")) for run in runs),
-        suggestions=sum(bool(run.result.get("suggested_target")) for run in runs),
+        suggestions=sum(bool(run.result.get("failed") and run.result.get("suggested_target")) for run in runs),
         findings=findings,
     )
 

@@ -46,6 +46,13 @@ def test_a_master_that_sentinel_sees_down_is_replaced_while_a_replica_has_outliv
     assert decide(snapshot(views(master=down), nodes(STALLED, replica_node(S, link=RESTARTED))), PLAIN).new_master == R
 
 
+def test_no_handover_is_planned_for_a_dead_master() -> None:
+    seen = snapshot(views(master=SILENT, coordinated=True), nodes(unreachable(OM)))
+    with pytest.raises(RefusedError) as refused:
+        decide(seen, Request(NAME))
+    assert (refused.value.code, refused.value.remedy) == ("master_silent", state_result(seen)["remedy"])
+
+
 def test_status_is_critical_only_if_applications_cannot_write() -> None:
     assert [check.status for check in with_outage(SITUATIONS["demoted"][0], [])] == ["critical"]
     assert with_outage(SITUATIONS["cut off"][0], []) == with_outage(snapshot(), []) == []
