@@ -172,7 +172,7 @@ class Model(Clock):
         lines += [f"db{node.database}:keys={node.keys},expires=0"] if node.keys else []
         if node.master:
             lines += [f"master_host:{node.master.host}", f"master_port:{node.master.port}", "slave_repl_offset:9"]
-            lines += [f"master_link_status:{'up' if self._is_linked(address) else 'down'}"]
+            lines += ["repl_backlog_active:1", f"master_link_status:{'up' if self._is_linked(address) else 'down'}"]
             lines += [f"slave_priority:{node.settings['replica-priority']}"]
         attached = enumerate(self._attached(address))
         return "\n".join([*lines, *(f"slave{n}:ip={it.host},port={it.port},state=online" for n, it in attached)])
