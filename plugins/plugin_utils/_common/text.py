@@ -16,6 +16,8 @@ from typing import Any
 from ...module_utils._input.lists import names
 
 LONGEST_TEXT = 600
+_LONGEST_WITH_COMMAND = 20_000
+_COMMAND = re.compile(r"(?:ansible-playbook|-m) redis_ha\.sentinel\.|redis-cli -h ")
 
 
 def listed(value: Any) -> tuple[str, ...]:
@@ -46,6 +48,9 @@ def clean(value: object, longest: int = LONGEST_TEXT) -> str:
     """The value as one line of visible characters, cut after `longest`. Characters that could change the direction of the text are removed."""
     if value is None or not isinstance(value, (str, int, float)):
         return ""
+    if longest >= LONGEST_TEXT and _COMMAND.search(str(value)):
+        # Half of a command would run without its guards.
+        longest = _LONGEST_WITH_COMMAND
     text = str(value)[: longest * 4]
     visible = text if text.isprintable() else "".join(map(_visible, text))
     line = " ".join(visible.split())

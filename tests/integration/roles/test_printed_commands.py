@@ -10,7 +10,7 @@ import re
 
 import pytest
 
-from lab import Deployment, broken
+from lab import Deployment, broken, sickness
 from lab.modules import run_module
 from lab.playbooks import Workspace
 
@@ -164,3 +164,16 @@ def test_a_failback_with_a_hook_asks_for_the_withheld_variable(staging, workspac
     staging.wait_ready()
     paste(workspace, f"{failback} -e ticket=2")
     assert staging.master() is old
+
+
+@pytest.mark.exhaustive
+def test_an_offer_of_a_refused_recovery_can_be_pasted(staging, workspace):
+    sickness.let_sentinels_repoint(staging, False)
+    state = broken.two_masters_were_written_to(staging)
+    target = state.options["target"]
+    status, output = workspace.type(playbook("recover"))
+    assert status == 2, output
+    chosen = [offer for offer in offers(output, "recover") if f"target={target}" in offer]
+    paste(workspace, chosen[0])
+    assert staging.master().address == target
+    assert broken.keys_of(staging.master()) >= state.keys

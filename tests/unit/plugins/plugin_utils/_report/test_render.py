@@ -234,3 +234,13 @@ def test_both_pages_have_the_table_of_clients_as_text() -> None:
     for page in (made.html, MARKDOWN.render(made.markdown)):
         cells = re.findall(r"<td[^>]*>(.*?)</td>", page.partition("<h2>Clients</h2>")[2].partition("</table>")[0])
         assert [Elements(cell).text for cell in cells] == ["10.7.0.1", "app", library, "3", "0", "0", "-", "yes"]
+
+
+def test_the_command_of_a_long_remedy_is_not_cut() -> None:
+    remedy = f"{'Wait. ' * 95}Run: {WAY_BACK}"
+    made = render(
+        read_run({"outcome": "refused", "failed": True, "msg": f"Down. {remedy}", "remedy": remedy}, {}, {}),
+        made_at="now",
+    )
+    assert WAY_BACK in Elements(made.html).text
+    assert WAY_BACK in Elements(MARKDOWN.render(made.markdown)).text
