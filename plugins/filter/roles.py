@@ -32,7 +32,7 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "drill": drill.flow,
     "failover": failover.flow,
     "fleet": fleet.fleet_entry,
-    "move_back": move_back.way_back,
+    "move_back": move_back.plan_failback,
     "pinned_moves": changes.pinned_moves,
     "postcheck": checks.postcheck,
     "precheck": checks.precheck,

@@ -117,7 +117,7 @@ def moves_report(
         "clients": client_table(row for move in verdict.moves for row in move.clients),
         "steps": [clean(step, LONGEST_MESSAGE) for step in verdict.window.steps],
         "notes": [clean(note, LONGEST_MESSAGE) for note in shared_notes(verdict.moves)],
-        "way_back": command(verdict.failback),
+        "failback": command(verdict.failback),
         "about": [(label, value) for label, value in about if value],
     }
     pages = fill("moves", summary.headline, context, names)

@@ -17,7 +17,7 @@ from .rolling.order import RefusalError
 from .rolling.state_file import read_record
 
 
-def way_back(seen: Result) -> dict[str, Any]:
+def plan_failback(seen: Result) -> dict[str, Any]:
     """The masters that are not where they should be, and the runs of ``drain`` that move them there.
 
     Each host is drained by a run of its own, because a master from another host may have to move to it.

@@ -151,7 +151,7 @@ def _after_late_replicas(result: Switchover, restore: Switchover) -> dict[str, A
     }
 
 
-def without_masked_way_back(result: Result) -> dict[str, Any]:
+def without_masked_failback(result: Result) -> dict[str, Any]:
     """What changes in the result if Ansible has masked a part of the command that moves the master back. Nobody could run that command."""
     if not is_masked(result.get("way_back")):
         return {}

@@ -16,7 +16,7 @@ from ..._common.results import Result, waive
 from ..._records.parser import parse
 from ..._records.switchover import Switchover
 from ..checks import postcheck, waived_for_a_move
-from .conclusion import conclude, message_of, without_masked_way_back
+from .conclusion import conclude, message_of, without_masked_failback
 from .results import DONE, Failure, TaskResults
 from .retry import is_location_in_doubt, module_result, second_request
 
@@ -38,7 +38,7 @@ def flow(seen: Result) -> dict[str, Any]:
         error = {"cause": {"msg": checked["failure"]}, "task": "Run the post-check"}
         results = replace(results, error=parse(Failure, error))
     concluded = conclude(results, bool(results.error.raw))
-    result = {**concluded.result, **without_masked_way_back(concluded.result), "failure": concluded.failure}
+    result = {**concluded.result, **without_masked_failback(concluded.result), "failure": concluded.failure}
     before = waived_for_a_move(results.before, results.precheck_waivers)
     return {
         "needs": {step: step in needed for step in AFTER_THE_MOVE},

@@ -8,7 +8,12 @@ from __future__ import annotations
 import ssl
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import refusal
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.error_translation import link_error
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import Tls, refusal
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind
+from redis import exceptions
 
 CLIENT_CERTIFICATE = "it rejects the client certificate, or requires one"
 
@@ -81,3 +86,19 @@ def test_why_a_handshake_failed(failure: BaseException, said: str) -> None:
 )
 def test_what_is_wrong_with_the_certificate_of_a_server(code: int, message: str, said: str) -> None:
     assert said in refusal(distrust(code, message))
+
+
+@pytest.mark.parametrize(
+    ("cause", "kind"),
+    [
+        (distrust(10, ""), ErrorKind.CERTIFICATE_EXPIRED),
+        (distrust(9, ""), ErrorKind.CERTIFICATE_NOT_YET_VALID),
+        (distrust(85, ""), ErrorKind.CERTIFICATE_NONCONFORMING),
+        (distrust(79, ""), ErrorKind.OTHER),
+        (error("WRONG_VERSION_NUMBER"), ErrorKind.OTHER),
+        (exceptions.InvalidResponse("HTTP/1.1 400"), ErrorKind.OTHER_SERVICE),
+        (exceptions.ResponseError("DENIED Redis is running in protected mode"), ErrorKind.PROTECTED_MODE),
+    ],
+)
+def test_the_kind_of_a_failed_connection(cause: BaseException, kind: ErrorKind) -> None:
+    assert link_error(Address("a", 1), Access(tls=Tls()), cause, sent=False, answered=False).kind == kind

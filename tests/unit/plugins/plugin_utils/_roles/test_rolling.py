@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.health import Topology
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import way_back
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.flow import (
     end,
     flow,
@@ -569,14 +569,14 @@ def test_an_interrupted_failback_is_completed() -> None:
 def test_what_is_elsewhere_goes_back_and_the_rest_stays() -> None:
     result = json.loads(state([]))
     result["masters"] = {"shop": "192.0.2.2:6379", "cart": "192.0.2.1:6380"}
-    found = way_back({"targets": {}, "state": json.dumps(result), "masters": MIXED})
+    found = plan_failback({"targets": {}, "state": json.dumps(result), "masters": MIXED})
     assert found["refusal"] == ""
     assert found["drains"] == [{"host": "192.0.2.1", "targets": {"shop": "192.0.2.2:6379"}}]
     assert found["lines"] == ["shop: 192.0.2.1:6379 to 192.0.2.2:6379"]
 
 
 def test_a_host_that_one_master_leaves_may_be_the_place_of_another() -> None:
-    found = way_back({"targets": {"shop": "192.0.2.2:6379", "cart": "192.0.2.1:6380"}, "masters": CROSSED})
+    found = plan_failback({"targets": {"shop": "192.0.2.2:6379", "cart": "192.0.2.1:6380"}, "masters": CROSSED})
     assert found["drains"] == [
         {"host": "192.0.2.1", "targets": {"shop": "192.0.2.2:6379"}},
         {"host": "192.0.2.2", "targets": {"cart": "192.0.2.1:6380"}},
@@ -584,7 +584,7 @@ def test_a_host_that_one_master_leaves_may_be_the_place_of_another() -> None:
 
 
 def test_nothing_is_moved_where_every_master_is_in_its_place() -> None:
-    found = way_back({"targets": {"shop": "192.0.2.1:6379"}, "masters": MIXED})
+    found = plan_failback({"targets": {"shop": "192.0.2.1:6379"}, "masters": MIXED})
     assert (found["refusal"], found["drains"]) == ("", [])
     assert found["lines"] == ["every master is already on its target"]
 
@@ -598,7 +598,7 @@ def test_nothing_is_moved_where_every_master_is_in_its_place() -> None:
     ],
 )
 def test_a_place_that_nobody_knows_is_refused(wanted: dict[str, str], reason: str) -> None:
-    found = way_back({"targets": wanted, "masters": MIXED})
+    found = plan_failback({"targets": wanted, "masters": MIXED})
     assert reason in found["refusal"]
     assert found["drains"] == []
 
