@@ -49,6 +49,8 @@
         extra:
           sentinels: "{{ sentinels }}"
           nodes: redis
+          # Both replicas have only their files, so the host that is off may have far more.
+          accept_loss: true
 
     - name: The newest node is the master, and the result names the host that is off
       ansible.builtin.assert:

@@ -220,7 +220,7 @@ certainty:
   type: str
   sample: proved
 suggested_target:
-  description: The node that the comparison speaks for. Null unless RV(certainty) is V(likely).
+  description: The node that the comparison speaks for. Null unless RV(certainty) is V(likely) and no O(target) was given.
   returned: always
   type: str
   sample: 192.0.2.22:6379

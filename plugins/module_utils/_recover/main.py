@@ -126,7 +126,8 @@ class _Run:
             *(lines_of(found["comparison"]) if found["comparison"] else ()),
         ]
         if choice is not None and not self._triage.unrelated():
-            suggested = str(choice.master.address) if choice.certainty == "likely" else None
+            is_suggested = choice.certainty == "likely" and advice.request.target is None
+            suggested = str(choice.master.address) if is_suggested else None
             found.update(certainty=choice.certainty, suggested_target=suggested)
 
     def _without_sentinels(self) -> FailoverError:
@@ -212,12 +213,17 @@ class _Run:
                 self._job.note(f"{node.address} can be read only after CONFIG SET replica-serve-stale-data yes")
         return Remedy(f"Held with their own data: {joined(kept)}.", self._triage.advice.about_kept(master, kept))
 
+    def _too_late(self) -> str:
+        late = self._triage.overwritten
+        return f"the hold came too late for {joined(late)}, and writes that no other node had are lost" if late else ""
+
     def _unchanged(self, choice: Choice) -> str:
         members, master, kept = self._triage.members, choice.master, list(choice.lacking)
         if starved := self._triage.advice.too_few_replicas(master, kept):
             raise starved
         self._conclude(Outcome.UNCHANGED, master, (), kept)
         apart = f"; the notes say why the run ignores {joined(members.strangers)}" if members.strangers else ""
+        apart += f"; {self._too_late()}" if self._too_late() else ""
         apart += (
             f"; there is no answer from {joined(node.address for node in members.silent)}" if members.silent else ""
         )
@@ -233,7 +239,7 @@ class _Run:
         if self._job.check_mode:
             self._job.record(f"master of {self._name}", snapshot.master_address or "not agreed on", master.address)
         self._conclude(Outcome.PLANNED, master, overwritten, kept)
-        loss = why_diverged(overwritten, kept) or why_not_lossless(snapshot, triage.members, choice)
+        loss = why_diverged(overwritten, kept) or self._too_late() or why_not_lossless(snapshot, triage.members, choice)
         self._found["lossless_reason"] = loss or None
         text = f"{master.address} would be the only master of {self._name}; {loss or 'no write would be lost'}{self._protect()}."
         starved = triage.advice.too_few_replicas(master, kept) or self._starved_by_holds()
@@ -249,7 +255,11 @@ class _Run:
             if choice.lacking != first.lacking or choice.master.address != first.master.address:
                 self._tabulate(recovery.advice, choice)
                 loss = why_not_lossless(evidence.snapshot, self._triage.members, choice) or loss
-            loss = why_diverged(recovery.overwritten, recovery.kept) or loss
+            self._triage.watch_copies(evidence)
+            self._triage.stop_watching()
+            loss = (
+                "; ".join(filter(None, (why_diverged(recovery.overwritten, recovery.kept), self._too_late()))) or loss
+            )
             if recovery.is_committed:
                 self._conclude(Outcome.INCOMPLETE, choice.master, recovery.overwritten, recovery.kept)
                 found.update(lossless=False, lossless_reason=loss or "the recovery has not finished")

@@ -72,6 +72,13 @@ def loads_a_transfer(node: NodeView) -> bool:
     return node.info.get("async_loading") == "1" or (is_loading(node) and replication_of(node).sync_in_progress)
 
 
+def has_copied(before: NodeView, now: NodeView) -> bool:
+    """Whether a replica has had a full synchronization between two answers. That leaves it another id, and no earlier one."""
+    own = replication_of(now)
+    has_new_history = own.backlog_active and own.second_offset <= 0 and own.replid != replication_of(before).replid
+    return now.run_id == before.run_id and not now.is_master and (loads_a_transfer(now) or has_new_history)
+
+
 def is_established(snapshot: Snapshot, node: NodeView) -> bool:
     """Whether a node is a master that every answering Sentinel reports, without leading a failover."""
     views = snapshot.monitoring_sentinels

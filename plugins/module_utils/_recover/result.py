@@ -51,6 +51,8 @@ def rows_of(advice: Advice, choice: Choice | None) -> list[dict[str, Any]]:
 def _row(advice: Advice, choice: Choice | None, node: NodeView) -> dict[str, Any]:
     own, master = replication_of(node), followed(node)
     covered, detail = _verdict(advice.evidence, choice, node) if choice else (None, "is not judged")
+    if choice and node.address == advice.request.target:
+        detail = "is the target"
     return {
         "address": str(node.address),
         "role": "loading" if is_loading(node) else own.role,

@@ -27,7 +27,7 @@ from .choice import Choice, RecoverRequest, choose, endangered, given_up, why_un
 from .compare import compare
 from .evidence import Compared, Evidence
 from .holds import Holds, lock, takes_settings
-from .members import groups_of, is_reported, members_of
+from .members import followed, groups_of, has_copied, is_reported, members_of
 from .plan import require_judgeable, require_own_nodes, why_failing_over, why_stalled, why_still_alive
 from .settings import fencing, is_fenced, is_kept, postpones_syncs, unfencing
 from .survey import ask_again, has_one_loaded, survey
@@ -50,6 +50,9 @@ class Triage:
     def __init__(self, job: Job, request: RecoverRequest) -> None:
         self.job, self.request, self.holds = job, request, Holds(job)
         self._fenced: set[Address] = set()
+        self._about_to_copy: dict[Address, NodeView] = {}
+        self.overwritten: list[Address] = []
+        """The replicas that copied a master before they could be held."""
         self._survey()
 
     def _survey(self) -> None:
@@ -57,6 +60,7 @@ class Triage:
         self.members = members_of(snapshot, named)
         self.evidence = Evidence(snapshot, self.members.answering)
         self.holds.see(self.evidence.nodes)
+        self.watch_copies(self.evidence)
         for address, why in self.members.strangers.items():
             self.job.note(f"{address} is left alone, because {why}")
 
@@ -68,6 +72,25 @@ class Triage:
         self.members = replace(self.members, answering=answering, silent=silent)
         self.evidence = replace(self.evidence, snapshot=snapshot, nodes=answering)
         self.holds.see(answering)
+        self.watch_copies(self.evidence)
+
+    def watch_copies(self, evidence: Evidence) -> None:
+        """Warn of each replica that had data which its master lacked at the last look, and has copied that master since."""
+        for node in evidence.nodes:
+            before = self._about_to_copy.get(node.address)
+            if before is not None and has_copied(before, node) and node.address not in self.overwritten:
+                self.overwritten.append(node.address)
+                text = f"{node.address} copied {followed(before)} before it could be held: writes that only it had are lost"
+                self.job.note(warning(text))
+        self._about_to_copy = {
+            node.address: node
+            for node in endangered(evidence)
+            if not evidence.covers(evidence.master_of(node) or node, node)
+        }
+
+    def stop_watching(self) -> None:
+        """From a promotion on, replicas copy because they were judged."""
+        self._about_to_copy = {}
 
     @property
     def advice(self) -> Advice:
