@@ -396,3 +396,264 @@ def test_a_run_that_holds_the_lock_keeps_a_second_one_away():
     model = dead_master()
     model.node(2).clients = "id=1 addr=10.9.9.9:1 name=redis_ha.sentinel:failover age=3"
     assert ending(model.recover()) == ("refused", "another_run", False)
+
+
+def split_brain():
+    """A and its replica C have one write of their own, and the second master B has ten."""
+    model = Model()
+    model.write(0, "first")
+    model.promote(1)
+    model.write(0, "a")
+    for number in range(10):
+        model.write(1, f"b{number}")
+    return model
+
+
+def restart_as_replica(model, node, source="append-only", loading_s=0):
+    model.kill(node)
+    model.start(node, False, source, loading_s)
+    model.node(node).master = NODES[0]
+
+
+def empty_master_and_loading_replicas(modern=True, loading_s=5):
+    model = Model(modern)
+    model.write(0, "first")
+    model.kill(0)
+    model.start(0, True, "empty")
+    for node in (1, 2):
+        restart_as_replica(model, node, loading_s=loading_s)
+    return model
+
+
+@pytest.mark.parametrize("login", [{}, {"masteruser": "replica", "masterauth": "secret"}])
+def test_a_hold_outlasts_sentinels_orders_and_its_end_restores_the_login(login):
+    model = split_brain()
+    model.node(1).settings |= login
+    keys = model.keys()
+    result = model.recover(accept_loss=True)
+    assert (*ending(result), result["held"], result["suggested_target"]) == ("refused", "target_needed", True, [B], B)
+    assert model.node(1).file[1] == model.node(1).settings
+    model.follow(1, 0)
+    assert (ending(model.recover()), model.keys()) == (("refused", "target_needed", False), keys)
+    assert ending(model.recover(target=A)) == ("refused", "loss_not_accepted", False)
+    assert model.recover(target=A, accept_loss=True)["discarded"] == [B]
+    assert model.node(1).file == (NODES[0], {**USUAL, **login})
+
+
+def test_keep_diverged_wins_and_the_choice_can_be_reversed():
+    model = split_brain()
+    keys = model.keys()
+    assert model.recover(keep_diverged=True)["error"] == "target_needed"
+    for target, kept in ((B, [A, C]), (A, [B])):
+        result = model.recover(target=target, keep_diverged=True, accept_loss=True)
+        assert (result["outcome"], result["kept"], result["held"], result["discarded"]) == ("switched", kept, kept, [])
+        model.sleep(60)
+        assert (model.keys(), model.reported()) == (keys, {target})
+        assert [str(at) for at, node in model.nodes.items() if node.settings["replica-priority"] == "0"] == kept
+        assert ending(model.recover(accept_loss=True)) == ("unchanged", None, False)
+
+
+def test_a_kept_node_neither_wins_nor_blocks_the_next_recovery():
+    model = split_brain()
+    model.recover(target=A, keep_diverged=True)
+    model.kill(0, replicas_wait=True)
+    result = model.recover()
+    assert (result["outcome"], result["kept"], model.masters()) == ("switched", [B], [2])
+    model.kill(2, replicas_wait=True)
+    assert model.recover()["error"] == "target_needed"
+
+
+def test_a_killed_run_keeps_the_diverged_nodes_all_the_same():
+    whole, options = split_brain(), {"target": B, "keep_diverged": True}
+    whole.recover(**options)
+    for number in range(len(whole.orders)):
+        model = split_brain()
+        model.kill_the_module_at(number)
+        with contextlib.suppress(Killed):
+            model.recover(**options)
+        model.sleep(60)
+        assert model.recover(**options)["held"] == [A, C]
+        assert model.keys() == split_brain().keys()
+        assert [node.settings for node in model.nodes.values()] == [node.settings for node in whole.nodes.values()]
+
+
+def test_a_node_that_cannot_be_held_is_named_and_never_led_to_the_master():
+    model = split_brain()
+    once(model, "masteruser", lambda: model.refused.add("CONFIG SET"))
+    result = model.recover(target=A, keep_diverged=True)
+    assert (result["outcome"], result["endangered"], model.masters()) == ("refused", [B], [0, 1])
+
+
+def test_without_the_permission_to_read_nothing_is_suggested():
+    model = split_brain()
+    model.refused.add("EVAL")
+    result = model.recover()
+    assert (result["certainty"], result["suggested_target"], result["held"]) == ("unknown", None, [B])
+
+
+@pytest.mark.parametrize("options", [{"check_mode": True}, {"target": "10.0.0.77:6379"}, {"target": C}])
+def test_check_mode_and_bad_input_hold_nothing(options):
+    model = split_brain()
+    assert (model.recover(**options)["outcome"], model.orders) == ("refused", [])
+
+
+def test_the_hold_of_a_later_release_is_not_touched():
+    model = split_brain()
+    model.node(1).settings["masteruser"] = "redis_ha.sentinel:hold:2:new"
+    assert (model.recover(target=A, accept_loss=True)["error"], model.orders) == ("node_held", [])
+
+
+@pytest.mark.parametrize("modern", [False, True])
+@pytest.mark.parametrize("options", [{}, {"target": B}, {"target": A, "keep_diverged": True}], ids=str)
+def test_replicas_that_load_do_not_copy_an_empty_master(modern, options):
+    model = empty_master_and_loading_replicas(modern)
+    result = model.recover(**options)
+    model.sleep(60)
+    assert (result["outcome"], model.keys()[1], model.keys()[2]) == ("switched", {"first"}, {"first"})
+    assert model.node(0).settings == USUAL
+
+
+@pytest.mark.parametrize("modern", [False, True])
+def test_the_protection_outlasts_the_wait_and_the_fence_does_not(modern):
+    model, fences = empty_master_and_loading_replicas(modern, loading_s=30), []
+    model.events.append((model.time_s + 1, lambda: fences.append(model.node(0).settings["min-replicas-to-write"])))
+    assert model.recover()["held"] == ([B, C] if modern else [A])
+    assert (fences, model.node(0).settings["min-replicas-to-write"]) == (["2000000000"], "0")
+    model.sleep(60)
+    assert model.recover()["outcome"] == "switched"
+    assert [(node.keys, node.settings) for node in model.nodes.values()] == [({"first"}, USUAL)] * 3
+
+
+def test_a_refusal_lifts_the_fence_of_a_killed_run_from_a_sole_master():
+    model = split_brain()
+    model.follow(1, None)
+    model.node(0).settings |= {"min-replicas-to-write": "2000000000", "min-replicas-max-lag": "1000000010"}
+    assert (model.recover()["error"], model.node(0).settings) == ("target_needed", USUAL)
+
+
+def test_a_hold_that_comes_too_late_is_reported():
+    model = split_brain()
+    restart_as_replica(model, 1)
+    model.node(1).commands.add("slaveof")
+    once(model, "masteruser", lambda: model.sleep(1))
+    result = model.recover()
+    assert [note.split()[:2] for note in result["notes"]] == [["warning:", B]]
+    assert B in result["lossless_reason"]
+
+
+@pytest.mark.parametrize("doubt", [None, "repointed", "held", "master booted first", "master booted later"])
+def test_a_replica_merely_resynchronizes_only_if_its_master_has_served_it(doubt):
+    model = Model()
+    model.write(0, "first")
+    restart_as_replica(model, 1)
+    model.time_s += 10
+    model.node(0).keys = model.node(2).keys = {"later"}
+    model.node(1).commands |= {"slaveof"} if doubt == "repointed" else set()
+    model.node(1).settings |= HELD if doubt == "held" else {}
+    model.node(0).served = 1 if doubt == "master booted first" else 5
+    model.node(0).started_s = model.time_s if doubt == "master booted later" else 0
+    result = model.recover()
+    assert (result["outcome"], result["held"]) == (("refused", [B]) if doubt else ("unchanged", []))
+
+
+def test_a_master_that_has_deleted_its_keys_is_not_taken_for_restarted():
+    model = Model()
+    model.write(0, "first")
+    model.kill(1)
+    model.start(1, False, "append-only")
+    model.node(0).keys = model.node(2).keys = set()
+    model.node(0).commands.add("del")
+    model.save(0)
+    result = model.recover(accept_loss=True)
+    assert (result["error"], result["suggested_target"]) == ("target_needed", None)
+
+
+def test_a_write_after_the_comparison_voids_its_proof():
+    model = Model()
+    model.write(0, "first")
+    for node in range(3):
+        model.kill(node)
+        model.start(node, True, "append-only")
+    once(model, "min-replicas", lambda: (model.write(0, "a"), model.write(1, "b")))
+    assert (model.recover()["error"], model.keys()[1]) == ("target_needed", {"first", "b"})
+
+
+@pytest.mark.parametrize(
+    ("stall_s", "end"), [(8, ("unchanged", None, False)), (60, ("refused", "master_heard", False))]
+)
+def test_a_master_that_stalls_is_waited_for(stall_s, end):
+    model = Model()
+    model.write(0, "first")
+    model.stalled.add(NODES[0])
+    model.events.append((model.time_s + stall_s, model.stalled.clear))
+    assert ending(model.recover()) == end
+
+
+def test_a_replica_without_a_link_since_its_start_needs_accept_loss_beside_silent_nodes():
+    model = dead_master()
+    model.kill(2)
+    restart_as_replica(model, 1)
+    assert model.recover(target=B, keep_diverged=True)["error"] == "loss_not_accepted"
+    assert model.recover(accept_loss=True)["outcome"] == "switched"
+
+
+@pytest.mark.parametrize(("replica_is_older", "waits"), [(True, False), (False, True)])
+def test_a_promoted_replica_has_outlived_a_loading_master_only_if_it_is_older(replica_is_older, waits):
+    model = loading_master()
+    model.promote(2)
+    model.node(2).started_s = 0 if replica_is_older else model.time_s
+    assert model.recover(check_mode=True)["error"] == ("target_needed" if waits else None)
+
+
+@pytest.mark.parametrize("role", ["master", "replica"])
+def test_a_mark_counts_only_on_a_node_that_follows_itself(role):
+    model = split_brain()
+    model.kill(1)
+    model.start(1, role == "master", "append-only")
+    model.node(1).settings |= {"min-replicas-to-write": "2000000000", "replica-priority": "1000000100"}
+    assert model.recover()["error"] == "target_needed"
+
+
+def test_a_plan_holds_one_newest_replica_and_binds_the_master():
+    model = dead_master()
+    planned = model.recover(plan_only=True)
+    assert (*ending(planned), planned["held"], model.masters()) == ("planned", None, True, [C], [])
+    model.kill(2)
+    assert (model.recover(approved=(C,))["error"], model.masters()) == ("plan_changed", [])
+
+
+def test_a_plan_binds_the_loss():
+    model = split_brain()
+    assert model.recover(target=B, accept_loss=True, approved=(B, A))["error"] == "plan_changed"
+    assert model.recover(target=B, accept_loss=True, approved=(B, A, C))["discarded"] == [A, C]
+
+
+def test_a_master_that_holds_leave_without_replicas_says_so_first():
+    model = split_brain()
+    model.node(0).settings["min-replicas-to-write"] = "2"
+    for options in ({}, {"target": A, "keep_diverged": True}, {}):
+        result = model.recover(**options)
+        assert result["failed"]
+        assert "min-replicas-to-write" in result["msg"].split(". ")[0]
+        assert result["remedy"].commands[0].line == "redis-cli -h 10.0.0.1 -p 6379 CONFIG SET min-replicas-to-write 1"
+
+
+def test_without_sentinels_only_linked_nodes_are_held():
+    model = split_brain()
+    model.cut_off.update(SENTINELS)
+    assert ending(model.recover()) == ("refused", "sentinel_unreachable", False)
+    model.nodes[NOWHERE] = Node("f" * 40, "e" * 40, keys={"theirs"})
+    for nodes, error in (((*NODES, NOWHERE), "foreign_node"), (NODES, "sentinel_unreachable")):
+        result = model.recover(nodes=nodes)
+        assert (result["error"], result["held"]) == (error, [A, B])
+
+
+def test_a_failover_that_would_overwrite_the_newer_replica_is_not_waited_for():
+    model = dead_master()
+    model.promote(1)
+    model.node(2).master = NODES[1]
+    leader = model.sentinels[SENTINELS[0]]
+    leader.failover_state, leader.promoted = "reconf_slaves", NODES[1]
+    assert model.recover(check_mode=True)["endangered"] == [C]
+    assert model.recover()["outcome"] == "switched"
+    assert list(model.keys().values()) == [{"first", "second"}] * 2
