@@ -317,7 +317,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._ansible.answers import OF_RECOVER
 from ..module_utils._ansible.argspec import RECOVER
-from ..module_utils._ansible.module import run_module
+from ..module_utils._ansible.module import run_module, stop_on_signals
 from ..module_utils._ansible.ranges import check_ranges
 from ..module_utils._ansible.read_options import master_name, read
 from ..module_utils._client.pool import ConnectionPool
@@ -347,7 +347,7 @@ def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         tuple(params["_approved"]),
     )
     with job_of(module, pool) as job:
-        return recover(job, request)
+        return recover(job, request, stop_on_signals())
 
 
 def main() -> None:

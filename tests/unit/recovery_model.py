@@ -94,6 +94,7 @@ class Model(Clock):
         self.before_order: Callable[[Address, str], None] = lambda _address, _command: None
         self.orders: list[str] = []
         self.cut_off: set[Address] = set()
+        self.is_cancelled = False
         self.stalled: set[Address] = set()
         self.refused: set[str] = set()
         self.events: list[tuple[float, Callable[[], object]]] = []
@@ -173,7 +174,7 @@ class Model(Clock):
         options["target"] = _address(options["target"]) if "target" in options else None
         job = Job(Pool(self, list(self.sentinels)), self, check_mode, 20.0, rewrite_config)
         with mock.patch.object(triage, "compare", lambda _pool, _clock, addresses: self._compare(addresses)):
-            result = recover(job, RecoverRequest(NAME, **options))
+            result = recover(job, RecoverRequest(NAME, **options), lambda: self.is_cancelled)
         assert_plain(result)
         return result
 

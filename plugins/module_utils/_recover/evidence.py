@@ -96,11 +96,11 @@ class Evidence:
         return not self.why_lacking(holder, other)
 
     def is_resyncing(self, replica: NodeView) -> bool:
-        """Whether a replica that no history places has nothing of its own: it has dropped its data, or got them from the master that it follows."""
+        """Whether a replica without a link has nothing of its own: it has dropped its data, or got them from the master that it follows."""
         master = self.master_of(replica)
         if master is None or is_loading(master) or is_linked(replica):
             return False
-        if loads_a_transfer(replica):
+        if loads_a_transfer(replica) or replication_of(replica).replid == replication_of(master).replid:
             return True
         if is_held(replica) or has_run(replica, ROLE_COMMANDS) or self.histories.are_related(master, replica):
             return False

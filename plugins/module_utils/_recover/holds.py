@@ -126,6 +126,10 @@ class Holds:
             self.held.discard(address)
             self._job.record(f"{address} hold", "held", "none")
             self._job.say("release", f"{address} is no longer held")
+            if not self._job.rewrite_config:
+                self._job.note(
+                    f"Sentinel may have saved the hold of {address}: check masteruser in its configuration file"
+                )
 
     def release(self, node: NodeView) -> None:
         """End the hold of a node, if it has one.

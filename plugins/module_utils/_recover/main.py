@@ -8,7 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Any
 
@@ -33,10 +33,10 @@ from .steps import Recovery
 from .triage import Triage
 
 
-def recover(job: Job, request: RecoverRequest) -> dict[str, Any]:
-    """Recover one master, or only plan it. Return the result of the module."""
+def recover(job: Job, request: RecoverRequest, should_stop: Callable[[], bool] = lambda: False) -> dict[str, Any]:
+    """Recover one master, or only plan it. Return the result of the module. ``should_stop`` says whether the run was cancelled."""
     found = nothing_found()
-    result = {**job.result_of(lambda: _Run(Triage(job, request), found).run()), **found}
+    result = {**job.result_of(lambda: _Run(Triage(job, request, should_stop), found).run()), **found}
     del result["forgotten"]
     return result
 
@@ -83,7 +83,8 @@ class _Run:
         _require_hellos(job, snapshot, choice)
         if job.check_mode or triage.request.plan_only:
             return self._planned(choice)
-        return self._carry_out(Recovery(job, triage.holds, triage.advice, choice))
+        triage.require_no_stop()
+        return self._carry_out(Recovery(job, triage.holds, triage.advice, choice, triage.should_stop))
 
     def _choose(self) -> Choice:
         """Decide by history, and else by the data. Refuse if there is no node to choose, or no Sentinel to tell."""
@@ -176,7 +177,7 @@ class _Run:
         triage.refresh()
         if not self._found["nodes"]:
             self._tabulate(triage.advice, None)
-        messages = [error.message.rstrip(".") + self._protect(error.code == "master_heard")]
+        messages = [error.message.rstrip(".") + self._protect(error.code in ("master_heard", "interrupted"))]
         remedies = [self._how_to_hold(), error.remedy]
         if (starved := self._starved_by_holds()) and error.code != starved.code:
             messages, remedies = [starved.message, *messages], [starved.remedy, *remedies]

@@ -8,7 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -28,7 +28,7 @@ from .._model.snapshot import NodeView, Snapshot
 from .._move.commands.config_files import NO_FILE
 from .advice import Advice
 from .announce import announce
-from .choice import Choice, choose, with_master
+from .choice import Choice, choose, endangered, with_master
 from .history import replication_of
 from .holds import Holds, lock, takes_settings
 from .members import followed, follows_itself, is_established, is_in_place, is_linked, is_reported
@@ -47,6 +47,7 @@ class Recovery:
     Attributes:
         advice: The state in which the choice was made, and the request.
         choice: The latest decision.
+        should_stop: Says whether the run was cancelled. That ends only the wait for the other nodes.
         is_committed: Whether the promotion may have been sent. From then on nothing is undone.
         has_changed_roles: Whether a node was told to follow another.
         left: What is left to do, by the server that it concerns.
@@ -58,6 +59,7 @@ class Recovery:
     holds: Holds
     advice: Advice
     choice: Choice
+    should_stop: Callable[[], bool]
     is_committed: bool = False
     has_changed_roles: bool = False
     left: dict[Address, str] = field(default_factory=dict)
@@ -85,6 +87,11 @@ class Recovery:
         """
         lock(self.job, self.choice.nodes)
         try:
+            if any(node.is_master for node in self.choice.others):
+                # If the run is killed, Sentinel may lead the chosen node to that master.
+                self.holds.hold(
+                    self._evidence, [node for node in endangered(self._evidence) if node is self.choice.master]
+                )
             self._hold(self._at_stake(self.choice))
             self._detach_replicas()
             self._fence()
@@ -108,12 +115,11 @@ class Recovery:
             and not self._request.may_overwrite(node.address)
         ]
 
-    def _hold(self, nodes: Sequence[NodeView]) -> bool:
-        has_sent = self.holds.hold(self._evidence, nodes)
+    def _hold(self, nodes: Sequence[NodeView]) -> None:
+        self.holds.hold(self._evidence, nodes)
         if failed := [node.address for node in nodes if node.address in self.holds.failed]:
             text = "; ".join(f"{address} could not be held ({self.holds.failed[address]})" for address in failed)
             raise failure("recovery_unfinished" if self.is_committed else "contact_lost", text)
-        return has_sent
 
     def _detach_replicas(self) -> None:
         """Keep the replicas that have no running master from copying a worse node."""
@@ -231,8 +237,8 @@ class Recovery:
             if not self.holds.sources(self._evidence, at_stake):
                 self.holds.release(choice.master)
             pending = [node for node in choice.others if not self._has_arrived(choice.master, node)]
-            if not pending:
-                return
+            if not pending or self.should_stop():
+                break
         for node in pending:
             self.left[node.address] = f"{node.address} {node_state(self._snapshot, node.address).cause}"
 

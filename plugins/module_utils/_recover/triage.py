@@ -8,7 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
@@ -47,7 +47,8 @@ class Triage:
         RefusedError: The options lead to no deployment that may be touched.
     """
 
-    def __init__(self, job: Job, request: RecoverRequest) -> None:
+    def __init__(self, job: Job, request: RecoverRequest, should_stop: Callable[[], bool]) -> None:
+        self.should_stop = should_stop
         self.job, self.request, self.holds = job, request, Holds(job)
         self._fenced: set[Address] = set()
         self._about_to_copy: dict[Address, NodeView] = {}
@@ -174,6 +175,7 @@ class Triage:
         job, said, said_at_s = self.job, "", -PROGRESS_S
         for attempt, waited_s in enumerate(polling_loop(job.clock, self._pause_s, deadline_s=job.deadline_s)):
             if attempt:
+                self.require_no_stop()
                 self._survey()
                 require_own_nodes(self.evidence.snapshot, self.members)
             stalled = why_stalled(self.evidence.snapshot, self.members)
@@ -188,6 +190,11 @@ class Triage:
         if stalled:
             raise failure("master_heard", stalled, remedy="Rerun when it answers or Sentinel sees it down, or stop it.")
         require_judgeable(self.evidence.snapshot, self.members)
+
+    def require_no_stop(self) -> None:
+        """End a cancelled run as a refusal, which keeps the holds and lifts the fences."""
+        if self.should_stop():
+            raise failure("interrupted", "the run was cancelled")
 
     def _pause_s(self, _waited_s: float) -> float:
         """Waiting for nodes that load has its own pause, which ends when one has loaded."""

@@ -30,6 +30,8 @@ VERSIONS = ("redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")
 APPEND_ONLY = ["appendonly yes"]
 SLOW_SYNC = ["repl-diskless-sync yes", "repl-diskless-sync-delay 600"]
 """A master with these lines lets its replicas wait for their full synchronization, as one with much data does."""
+NOT_YET = ["sentinel rename-command {name} SLAVEOF NOT-YET"]
+"""Until `unleash`. On a busy machine Sentinel would else overwrite a second master before the module has started."""
 HOLD = "redis_ha.sentinel:hold"
 
 exhaustive = pytest.mark.exhaustive
@@ -133,7 +135,7 @@ def split_brain(deployment: Deployment) -> tuple[set[str], set[str]]:
 
 @on_every_version
 def test_a_master_promoted_by_hand_is_held_before_the_refusal(spec: str) -> None:
-    with acting(spec) as deployment:
+    with acting(spec, sentinel_master_config=NOT_YET) as deployment:
         a, b, c = deployment.nodes()
         common = write(deployment, a, "common", [b, c])
         a.command("SAVE")
@@ -149,6 +151,7 @@ def test_a_master_promoted_by_hand_is_held_before_the_refusal(spec: str) -> None
         refused = follow(looked["remedy"])
         assert (refused["error"], refused["outcome"], refused["changed"]) == ("target_needed", "refused", True), refused
         assert (refused["held"], refused["suggested_target"]) == ([b.address], b.address)
+        broken.unleash(deployment)
         wait_until_turned_away(deployment, b)
         assert keys_of(b) == of_b
 
@@ -313,7 +316,8 @@ def test_a_rebuilt_master_is_not_preferred_for_its_follower(spec: str) -> None:
 
 
 @on_every_version
-@pytest.mark.parametrize("is_equal", [True, pytest.param(False, marks=exhaustive)])
+@exhaustive
+@pytest.mark.parametrize("is_equal", [True, False])
 def test_after_a_power_cut_only_the_data_decide(spec: str, is_equal: bool) -> None:
     with acting(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = nodes = deployment.nodes()
@@ -534,7 +538,7 @@ def test_a_running_transfer_is_ended() -> None:
 @pytest.mark.parametrize("ends_the_hold", [False, True])
 def test_a_run_that_is_killed_at_any_order_leaves_no_hold_unreported(ends_the_hold: bool) -> None:
     for number in range(1, 50):
-        with acting() as deployment:
+        with acting(sentinel_master_config=NOT_YET) as deployment:
             a, b, c = deployment.nodes()
             of_a, of_b = split_brain(deployment)
             options = {"target": b.address, "keep_diverged": True}
@@ -546,6 +550,8 @@ def test_a_run_that_is_killed_at_any_order_leaves_no_hold_unreported(ends_the_ho
                 RunningModule("recover", **arguments(deployment, address_map=wire.address_map, **options)) as running,
             ):
                 running.process.communicate(timeout=120)
+            if number > 1:
+                broken.unleash(deployment)
             result = recover(deployment, **options)
             assert result["outcome"] in ("switched", "unchanged"), (number, result)
             assert result["held"] == addresses(*(node for node in (a, b, c) if setting(node, "masteruser")))

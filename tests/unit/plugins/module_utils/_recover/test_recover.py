@@ -657,3 +657,19 @@ def test_a_failover_that_would_overwrite_the_newer_replica_is_not_waited_for():
     assert model.recover(check_mode=True)["endangered"] == [C]
     assert model.recover()["outcome"] == "switched"
     assert list(model.keys().values()) == [{"first", "second"}] * 2
+
+
+def test_a_cancelled_wait_keeps_the_holds_and_lifts_the_fence():
+    model = empty_master_and_loading_replicas()
+    model.is_cancelled = True
+    result = model.recover()
+    assert (result["error"], result["held"], model.node(0).settings) == ("interrupted", [B, C], USUAL)
+
+
+def test_sentinel_cannot_overwrite_the_chosen_node_of_a_killed_run():
+    model = split_brain()
+    model.kill_the_module_at(4)
+    with pytest.raises(Killed):
+        model.recover(target=B, accept_loss=True)
+    model.follow(1, 0)
+    assert model.keys() == split_brain().keys()
