@@ -12,21 +12,22 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from .._checks.access import FORGET
+from .._checks.lost_master import has_only_its_files
 from .._checks.node_state import is_loading
 from .._checks.result import joined
 from .._model.address import Address
 from .._model.command_line import Remedy, Shell
 from .._model.errors import FailoverError, failure
-from .._model.hold import PLACEHOLDER_AUTH, Hold
+from .._model.hold import PLACEHOLDER_AUTH, Hold, is_kept
 from .._model.identity import holds_data
 from .._model.request import command
 from .._model.snapshot import NodeView
 from .choice import Choice, RecoverRequest, candidates, is_barred
 from .evidence import Evidence
-from .history import has_only_its_files, replication_of
+from .history import replication_of
 from .members import Members, is_established
 from .plan import is_needed
-from .settings import MIN_REPLICAS, is_kept, own_hold, replicas_needed
+from .settings import MIN_REPLICAS, own_hold, replicas_needed
 
 _CLI_OPTIONS = {"--user": "redis_username"}
 _CLI_TLS_OPTIONS = {"--cacert": "ca_certs", "--cert": "client_cert_file", "--key": "client_key_file"}

@@ -14,14 +14,14 @@ from dataclasses import dataclass, replace
 from .._checks.node_state import is_loading, node_state
 from .._model.address import Address
 from .._model.condition import Condition
-from .._model.hold import is_held
+from .._model.hold import is_held, is_kept
 from .._model.identity import holds_data
 from .._model.replies import Position
 from .._model.snapshot import NodeView, Snapshot
 from .evidence import Evidence
 from .history import replication_of, was_promoted
 from .members import followed, follows, follows_itself, is_linked, is_reported, loads_a_transfer
-from .settings import is_kept, is_marked, usual_priority
+from .settings import is_marked, usual_priority
 
 
 @dataclass(frozen=True)

@@ -15,7 +15,7 @@ from functools import cached_property
 from .._checks.node_state import is_loading
 from .._checks.result import counted
 from .._model.address import Address
-from .._model.hold import is_held
+from .._model.hold import is_held, is_kept
 from .._model.snapshot import NodeView, Snapshot
 from .comparison import Comparison, Difference
 from .history import (
@@ -29,7 +29,6 @@ from .history import (
     was_promoted,
 )
 from .members import follows, is_established, is_linked, loads_a_transfer
-from .settings import is_kept
 
 LOPSIDED = 10
 """A node is likely the better one if it has this many keys of its own for each key in which the other may be newer."""

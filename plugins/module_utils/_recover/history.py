@@ -54,14 +54,6 @@ def was_promoted(node: NodeView) -> bool:
     return node.is_master and has_run(node, ROLE_COMMANDS)
 
 
-def has_only_its_files(node: NodeView) -> bool:
-    """Whether a node has had no replication link since it started. Its data may be of any age."""
-    own = replication_of(node)
-    has_new_backlog = not own.backlog_active or own.backlog_first_offset == own.second_offset
-    has_had_link = own.link_up or 0 <= own.link_down_s <= (node.uptime_s or 0)
-    return node.was_never_followed and has_new_backlog and not has_had_link
-
-
 def is_unwritten(node: NodeView) -> bool:
     """Whether no key has changed since the node started. Its offset does not show that: pings and Sentinel's hellos count there, too.
 

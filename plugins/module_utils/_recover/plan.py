@@ -13,19 +13,20 @@ from collections.abc import Collection
 from .._checks.access import access_check
 from .._checks.commands import command_checks, is_out_of_memory
 from .._checks.deployment_state import Situation, deployment_state
+from .._checks.lost_master import is_stalled
 from .._checks.markers import own_priority
 from .._checks.node_state import is_loading, node_state
 from .._checks.result import critical, joined, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._model.address import Address
 from .._model.condition import Condition
-from .._model.errors import ErrorKind, FailoverError, failure
-from .._model.hold import hold_of, is_held
+from .._model.errors import FailoverError, failure
+from .._model.hold import hold_of, is_held, is_kept
 from .._model.snapshot import NodeView, Snapshot, is_loopback
 from .choice import Choice, RecoverRequest
 from .history import replication_of, was_promoted
 from .members import Members, followed, is_established, is_in_place, is_linked, is_reported
-from .settings import has_leftovers, is_kept
+from .settings import has_leftovers
 
 COMMANDS = (
     *("INFO", "ROLE", "REPLICAOF", "CONFIG GET", "CONFIG SET"),
@@ -83,10 +84,8 @@ def why_still_alive(snapshot: Snapshot, members: Members) -> str:
 
 def why_stalled(snapshot: Snapshot, members: Members) -> str:
     """Which reported master accepts connections without answering, while no Sentinel sees it down. Empty if there is none."""
-    entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
     for node in members.silent:
-        is_down = any("s_down" in entry.flags and snapshot.same(entry.address, node.address) for entry in entries)
-        if is_reported(snapshot, node) and not is_down and node.error_kind == ErrorKind.NO_REPLY:
+        if is_reported(snapshot, node) and is_stalled(snapshot, node.address):
             return (
                 f"the master {node.address} does not answer, but it accepts connections, and no Sentinel sees it down"
             )

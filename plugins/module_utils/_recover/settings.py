@@ -47,12 +47,6 @@ def usual_priority(node: NodeView) -> int | None:
     return None if priority is None else without_override(priority)
 
 
-def is_kept(node: NodeView) -> bool:
-    """Whether an earlier run has chosen another master, and left this node its data."""
-    hold = hold_of(node)
-    return hold is not None and hold.is_kept
-
-
 def is_fenced(node: NodeView) -> bool:
     return any(node.number(name) != value for name, value in _without_fence(node))
 

@@ -21,7 +21,7 @@ from .._client.polling import polling_loop
 from .._membership.job import Job
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
-from .._model.hold import is_held
+from .._model.hold import is_held, is_kept
 from .._model.identity import holds_data
 from .._model.notes import UNWRITABLE_REMEDY
 from .._model.snapshot import NodeView, Snapshot
@@ -33,7 +33,7 @@ from .history import replication_of
 from .holds import Holds, lock, takes_settings
 from .members import followed, follows_itself, is_established, is_in_place, is_linked, is_reported
 from .plan import why_failing_over
-from .settings import REWRITE, Order, fencing, has_leftovers, is_kept, is_marked, keeping, marking, restoring, unfencing
+from .settings import REWRITE, Order, fencing, has_leftovers, is_marked, keeping, marking, restoring, unfencing
 from .survey import ask_again
 
 ROUNDS = 3

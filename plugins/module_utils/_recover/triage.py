@@ -18,7 +18,7 @@ from .._client.polling import polling_loop
 from .._membership.job import Job
 from .._model.address import Address
 from .._model.errors import ServerError, failure
-from .._model.hold import is_held
+from .._model.hold import is_held, is_kept
 from .._model.identity import holds_data
 from .._model.notes import warning
 from .._model.snapshot import NodeView
@@ -29,7 +29,7 @@ from .evidence import Compared, Evidence
 from .holds import Holds, lock, takes_settings
 from .members import followed, groups_of, has_copied, is_reported, members_of
 from .plan import require_judgeable, require_own_nodes, why_failing_over, why_stalled, why_still_alive
-from .settings import fencing, is_fenced, is_kept, postpones_syncs, unfencing
+from .settings import fencing, is_fenced, postpones_syncs, unfencing
 from .survey import ask_again, has_one_loaded, survey
 
 POLL_S = 0.25
