@@ -84,12 +84,12 @@ options:
     default: 120.0
   _plan_only:
     description:
-      - "[INTERNAL] For the role, and may change in any release. Whether to hold, wait and compare, but change no role."
+      - Internal to the role, and may change in any release. Whether to hold, wait and compare, but change no role.
     type: bool
     default: false
   _approved:
     description:
-      - "[INTERNAL] For the role, and may change in any release. The master of an approved plan, then the nodes that it overwrites."
+      - Internal to the role, and may change in any release. The master of an approved plan, then the nodes that it overwrites.
     type: list
     elements: str
     default: []
