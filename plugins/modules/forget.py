@@ -115,10 +115,10 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._ansible.argspec import FORGET
 from ..module_utils._ansible.module import run_module
 from ..module_utils._ansible.read_options import invalid, master_name, read
+from ..module_utils._client.job import nothing_changed
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._input.addresses import servers_or_hosts
 from ..module_utils._membership.forget import forget
-from ..module_utils._membership.job import nothing_changed
 from ..module_utils._membership.module import run_job, selection_of
 
 

@@ -160,13 +160,13 @@ from ..module_utils._ansible.module import run_module
 from ..module_utils._ansible.read_move import waivers_of
 from ..module_utils._ansible.read_options import invalid, read
 from ..module_utils._client.clock import Clock
+from ..module_utils._client.job import Job
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._input.addresses import hosts
 from ..module_utils._input.lists import trimmed
 from ..module_utils._input.secrets import shown
 from ..module_utils._input.times import deadline_s, in_utc
 from ..module_utils._membership.inspect_host import inspect_host, nothing_found
-from ..module_utils._membership.job import Job
 from ..module_utils._membership.replacement import ReplaceRequest
 from ..module_utils._model.errors import ServerError, failure
 from ..module_utils._model.reply_forms import is_port

@@ -149,11 +149,11 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._ansible.argspec import REPLICA
 from ..module_utils._ansible.module import run_module
 from ..module_utils._ansible.read_options import invalid, master_name, read
+from ..module_utils._client.job import nothing_changed
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._input import addresses
 from ..module_utils._membership.attach import AttachRequest, attach
 from ..module_utils._membership.detach import detach
-from ..module_utils._membership.job import nothing_changed
 from ..module_utils._membership.module import run_job, selection_of
 
 

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Client
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.job import Job
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.job import Job
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError, ServerError
 from unit.answers import row

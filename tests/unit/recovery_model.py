@@ -12,7 +12,7 @@ from typing import Any
 from unittest import mock
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.job import Job
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.job import Job
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address, parse_address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, LinkError, ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover import triage

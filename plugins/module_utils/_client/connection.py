@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import re
 import socket
 import struct
 import time
@@ -32,10 +33,18 @@ SHORTEST_WAIT_S = 0.001
 KILL_CLIENTS = (("CLIENT", "KILL", "TYPE", "normal"), ("CLIENT", "KILL", "TYPE", "pubsub"))
 """The commands by which Sentinel disconnects the clients of a node. They spare the sender and the links of replication."""
 
+NO_FILE = "without a config file"
+"""In the answer to ``CONFIG REWRITE`` of a server that has no configuration file."""
+
 Key = TypeVar("Key", bound=Hashable)
 Value = TypeVar("Value")
 Reply = Any
 Receive = Callable[[], list[Reply]]
+
+
+def as_pattern(master_name: str) -> str:
+    """The pattern that matches this name alone. ``SENTINEL RESET`` takes a glob."""
+    return re.sub(r"([*?\[\]\\])", r"\\\1", master_name)
 
 
 def raise_first_error(replies: Iterable[Reply]) -> None:

@@ -17,6 +17,7 @@ from .._checks.markers import OVERRIDE_PRIORITY, without_override
 from .._checks.node_state import node_state
 from .._checks.replication_login import by_certificate
 from .._checks.result import CRITICAL, Check, joined
+from .._client.job import Job, refusal_of
 from .._client.logins import try_logins
 from .._client.polling import polling_loop
 from .._client.snapshots import take_snapshot
@@ -30,7 +31,6 @@ from .._wait.deadline import Verdict
 from .._wait.replicas import Progress, ReplicasWait, gave_up, replication_progress
 from .admission import is_member, require_compatible, risks, what_is_at_stake
 from .follow_itself import follows_itself
-from .job import Job, refusal_of
 from .named_node import query_node, require_commands, with_node
 from .stable_master import diagnosing, require_stable_master
 

@@ -14,13 +14,13 @@ from contextlib import suppress
 
 from .._checks.result import joined
 from .._client.connection import KILL_CLIENTS
+from .._client.job import Job
 from .._client.snapshots import with_settings
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.snapshot import NodeView, Snapshot
 from .follow_itself import follow_itself
 from .forget import carry_out, prepare, survey
-from .job import Job
 from .named_node import query_node, require_commands, with_node
 from .removal import leaving_nodes, require_enough_replicas
 from .stable_master import diagnosing

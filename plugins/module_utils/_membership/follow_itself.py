@@ -11,10 +11,10 @@ from __future__ import annotations
 
 from contextlib import suppress
 
+from .._client.job import Job
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import LinkError
 from .._model.replies import Role, parse_role
-from .job import Job
 
 
 def follows_itself(address: Address, role: Role | None) -> bool:

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Sequence
 from typing import Callable
 
 from .._checks.result import joined
+from .._client.job import Job, refusal_of
 from .._client.lock import take_lock
 from .._client.polling import polling_loop
 from .._client.snapshots import take_snapshots, watched_masters
@@ -21,7 +22,6 @@ from .._model.address import Address
 from .._model.errors import ServerError, failure
 from .._model.notes import warning
 from .._model.snapshot import Snapshot
-from .job import Job, refusal_of
 from .reset import reset_one_by_one
 from .stable_master import diagnosing, require_known_master
 from .stale_entries import ResetPlan, Selection, plan_reset, too_recent
@@ -127,7 +127,7 @@ def carry_out(job: Job, plans: Sequence[ResetPlan], plan_again: Callable[[], lis
         plans = [] if job.check_mode else plan_again()
         if not plans:
             for plan in done:
-                job.record_forgotten(plan.snapshot.master_name, plan.entries)
+                job.record_forgotten(plan.snapshot.master_name, ((entry.kind, entry.address) for entry in plan.entries))
             return
     entries = joined(sorted({entry.address for plan in plans for entry in plan.entries}))
     raise failure("membership_unfinished", f"the Sentinels list {entries} again after each reset")

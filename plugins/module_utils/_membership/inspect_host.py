@@ -18,6 +18,7 @@ from .._checks.node_remedies import node_remedy
 from .._checks.node_state import node_state
 from .._checks.result import joined, refuse
 from .._checks.takeover import compare
+from .._client.job import Job
 from .._client.snapshots import with_settings
 from .._model.condition import Condition
 from .._model.errors import failure
@@ -25,7 +26,6 @@ from .._model.snapshot import Snapshot
 from .attach import AttachRequest, admit
 from .detach import COMMANDS
 from .forget import prepare, survey
-from .job import Job
 from .named_node import require_commands
 from .replacement import (
     Pair,

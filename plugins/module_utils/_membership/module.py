@@ -18,11 +18,11 @@ from ansible.module_utils.basic import AnsibleModule
 
 from .._ansible.read_connection import mask_of
 from .._client.clock import Clock
+from .._client.job import Job
 from .._client.pool import ConnectionPool
 from .._client.progress_file import ENTRIES_FILE, EntriesFile
 from .._input.addresses import Entry
 from .._model.address import Address
-from .job import Job
 from .stale_entries import Selection
 
 

@@ -12,10 +12,11 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 
 from .._checks.result import joined
+from .._client.connection import as_pattern
+from .._client.job import Job
 from .._client.polling import polling_loop
 from .._client.views import ask_sentinel
 from .._model.address import Address
@@ -23,7 +24,6 @@ from .._model.errors import FailoverError, ServerError, failure
 from .._model.replies import Replication, parse_info, parse_replication
 from .._model.snapshot import SentinelView
 from .follow_itself import follow_itself
-from .job import Job
 from .stable_master import instability
 from .stale_entries import ResetPlan
 
@@ -35,11 +35,6 @@ LONGEST_FIRST_WAIT_S = 25.0
 """A Sentinel that an earlier run has reset needs one INFO. If two are not enough, something else is wrong."""
 
 Views = Mapping[Address, Mapping[str, SentinelView]]
-
-
-def as_pattern(master_name: str) -> str:
-    """The pattern that matches this name alone. ``SENTINEL RESET`` takes a glob."""
-    return re.sub(r"([*?\[\]\\])", r"\\\1", master_name)
 
 
 def reset_one_by_one(job: Job, plans: Sequence[ResetPlan]) -> None:

@@ -9,9 +9,9 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._checks.result import joined
+from .._client.connection import as_pattern
+from .._client.job import Job
 from .._client.polling import polling_loop
-from .._membership.job import Job
-from .._membership.reset import as_pattern
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.notes import warning

@@ -12,8 +12,8 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
 from .._checks.node_state import is_loading
+from .._client.job import Job
 from .._client.lock import take_lock
-from .._membership.job import Job
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import ReplyError, ServerError, failure
 from .._model.hold import PLACEHOLDER_AUTH, hold_of, is_held

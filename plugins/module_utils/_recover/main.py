@@ -14,8 +14,8 @@ from typing import Any
 
 from .._checks.node_state import is_loading
 from .._checks.result import joined
+from .._client.job import Job, refusal_of
 from .._client.views import NO_SUCH_MASTER
-from .._membership.job import Job, refusal_of
 from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.errors import FailoverError, ServerError, failure

@@ -15,17 +15,16 @@ from typing import Any
 from .._checks.markers import own_priority
 from .._checks.node_state import is_loading, node_state
 from .._checks.result import joined
-from .._client.connection import KILL_CLIENTS, raise_first_error
+from .._client.connection import KILL_CLIENTS, NO_FILE, raise_first_error
 from .._client.demotion import closing_blocked_workers
+from .._client.job import Job
 from .._client.polling import polling_loop
-from .._membership.job import Job
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
 from .._model.hold import is_held, is_kept
 from .._model.identity import holds_data
 from .._model.notes import UNWRITABLE_REMEDY
 from .._model.snapshot import NodeView, Snapshot
-from .._move.commands.config_files import NO_FILE
 from .advice import Advice
 from .announce import announce
 from .choice import Choice, choose, endangered, with_master

@@ -14,8 +14,8 @@ from dataclasses import replace
 
 from .._checks.node_state import is_loading
 from .._checks.result import joined
+from .._client.job import Job
 from .._client.polling import polling_loop
-from .._membership.job import Job
 from .._model.address import Address
 from .._model.errors import ServerError, failure
 from .._model.hold import is_held, is_kept

@@ -11,13 +11,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ..._checks.commands import may
-from ..._client.connection import Client
+from ..._client.connection import NO_FILE, Client
 from ..._model.address import Address
 from ..._model.errors import LinkError, ReplyError, ServerError
 from ..._model.notes import ROLE_NOT_SAVED, warning
 from ..context import Run
 
-NO_FILE = "without a config file"
 NOT_REWRITTEN = "rewrite_config is false, so this run has rewritten no node's configuration file: a node that restarts takes the role that its file has"
 
 

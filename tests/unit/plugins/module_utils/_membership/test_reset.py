@@ -7,8 +7,8 @@
 from itertools import combinations
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import as_pattern
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.forget import forget
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.reset import as_pattern
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.stale_entries import Selection
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from unit.membership_model import INFO_PERIOD_S, A, B, C, Model, Node

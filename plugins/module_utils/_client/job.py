@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""One change of membership: its connections, what it has changed so far, and its result.
+"""One change of membership, or one recovery: its connections, what it has changed so far, and its result.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -17,14 +17,14 @@ from .._checks.access import access_check
 from .._checks.diagnosis import diagnose
 from .._checks.node_state import is_loading
 from .._checks.result import joined, refuse
-from .._client.clock import Clock
-from .._client.pool import ConnectionPool
-from .._client.views import text_and_code
 from .._model.address import Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
 from .._model.notes import warning
 from .._model.snapshot import NodeView, SentinelView, Snapshot
-from .stale_entries import StaleEntry
+from .clock import Clock
+from .connection import NO_FILE
+from .pool import ConnectionPool
+from .views import text_and_code
 
 
 class ProgressLine(NamedTuple):
@@ -103,8 +103,9 @@ class Job:
         """Record a change before it is sent: a command whose reply is lost may have run."""
         self._changes[subject] = (self._changes.get(subject, (str(before), ""))[0], str(after))
 
-    def record_forgotten(self, master_name: str, entries: Iterable[StaleEntry]) -> None:
-        rows = [{"master_name": master_name, "kind": it.kind, "address": str(it.address)} for it in entries]
+    def record_forgotten(self, master_name: str, entries: Iterable[tuple[str, Address]]) -> None:
+        """Record the kind and the address of each server that the Sentinels no longer list."""
+        rows = [{"master_name": master_name, "kind": kind, "address": str(address)} for kind, address in entries]
         self._forgotten += [row for row in rows if row not in self._forgotten]
 
     def require_writable(self, nodes: Iterable[NodeView]) -> None:
@@ -139,7 +140,7 @@ class Job:
             try:
                 self.pool.node(address).query("CONFIG", "REWRITE")
             except ReplyError as error:
-                if "without a config file" not in error.message:
+                if NO_FILE not in error.message:
                     raise
                 self.note(f"{address} has no configuration file: it loses its role when it restarts")
 
