@@ -127,6 +127,9 @@ def choose(evidence: Evidence, request: RecoverRequest, lost: Collection[Address
     able = candidates(evidence)
     if request.target is not None:
         able = [node for node in evidence.loaded if node.address == request.target and not why_unfit(evidence, node)]
+    if request.keep_diverged:
+        # A mark may come from an accept_loss that the operator has taken back.
+        lost = [node.address for node in evidence.nodes if node.address in lost and is_loading(node)]
     choices = (with_master(evidence, node, lost) for node in able)
     return min(choices, key=lambda choice: _rank(evidence.snapshot, choice, request, lost), default=None)
 

@@ -673,3 +673,32 @@ def test_sentinel_cannot_overwrite_the_chosen_node_of_a_killed_run():
         model.recover(target=B, accept_loss=True)
     model.follow(1, 0)
     assert model.keys() == split_brain().keys()
+
+
+def test_keep_diverged_takes_back_what_a_killed_run_has_given_up():
+    model = split_brain()
+    model.kill(1)
+    model.start(1, False, "append-only")
+    model.follow(1, 1)
+    model.node(1).settings |= {"min-replicas-to-write": "2000000000", "replica-priority": "1000000100"}
+    assert model.recover(target=A, keep_diverged=True)["kept"] == [B]
+    assert model.keys() == split_brain().keys()
+
+
+def test_a_node_that_is_kept_is_never_marked_as_given_up():
+    model = split_brain()
+    model.follow(1, None)
+    model.recover(target=B, keep_diverged=True)
+    assert not [order for order in model.orders if "replica-priority 1000000100" in order]
+
+
+def test_a_plan_ends_no_hold_while_the_master_is_dead():
+    model = dead_master()
+    model.node(1).settings |= HELD
+    assert model.recover(plan_only=True)["held"] == [B, C]
+
+
+def test_a_refusal_ends_the_hold_of_a_replica_whose_writes_the_master_has():
+    model = split_brain()
+    model.node(2).settings |= HELD
+    assert model.recover()["held"] == [B]
