@@ -33,6 +33,7 @@ class Plan:
         steps: What happens before the operator arrives.
         same_keys: Whether all writes change ten keys. Otherwise each makes a key.
         loads_slowly: Whether a node needs seconds for its files. Only from Redis 7.0 on does it answer meanwhile.
+        reading_s: How long the operator reads a refusal. Within 25 s Sentinel demotes a second master.
         watch_s: How long after the operator's last command the writes are counted.
     """
 
@@ -44,6 +45,7 @@ class Plan:
     same_keys: bool = False
     loads_slowly: bool = False
     down_after_ms: int = 5000
+    reading_s: float = 0.0
     watch_s: float = 40.0
 
     def __str__(self) -> str:
@@ -141,4 +143,5 @@ def plan_of(seed: int, servers: Sequence[str] = SERVERS) -> Plan:
         down_after_ms=30_000
         if kind is master_stalls or (random.random() < 0.25 and kind is not files_are_reset)
         else 5000,
+        reading_s=random.choice((2, 25)),
     )

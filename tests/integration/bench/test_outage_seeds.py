@@ -22,7 +22,7 @@ DOWN_AFTER_MS = 300_000
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize(("seed", "is_control"), [*((seed, False) for seed in SEEDS), (1, True)])
 def test_only_the_operator_restores_writes_and_none_is_lost(seed: int, is_control: bool, tmp_path: Path) -> None:
-    plan = replace(plan_of(seed, [find_server().name]), down_after_ms=DOWN_AFTER_MS, watch_s=3)
+    plan = replace(plan_of(seed, [find_server().name]), down_after_ms=DOWN_AFTER_MS, reading_s=0, watch_s=3)
     assert plan.kind == SEEDS[seed]
     verdict = try_plan(plan, tmp_path, is_control=is_control)
     assert verdict.findings == [], said(plan, verdict)
