@@ -20,7 +20,7 @@ from .spec import CheckSpec
 
 @CheckSpec(
     "no_hold",
-    "`recover` holds no node. A warning for one that is kept beside a chosen master, which may be moved.",
+    "`recover` holds no node. A kept one only warns.",
     before=145,
     after=155,
     codes=("node_held",),

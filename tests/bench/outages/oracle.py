@@ -15,6 +15,7 @@ ByNode = Mapping[str, Writes]
 KINDS = ("lost", "bad suggestion", "untrue", "not restored", "broken trial")
 MOST_COMMANDS = 3
 SHORTEST_OUTAGE_S = 1.0
+LAST_MOMENT_S = 0.5
 
 
 @dataclass(frozen=True)
@@ -26,6 +27,7 @@ class Run:
     before: ByNode
     after: ByNode
     held: Sequence[str] = ()
+    ended_s: float = 0.0
 
 
 @dataclass(frozen=True)
@@ -83,7 +85,7 @@ def judge(record: Record, watch_s: float) -> Verdict:
     discarded = {node for run in overwriting for node in run.result["discarded"]}
     stoppable = _union(writes for node, writes in gone.items() if node not in record.doomed)
     lost = _union(writes for node, writes in gone.items() if node not in (*record.doomed, *discarded))
-    findings = [finding for run in runs for finding in (*_of_suggestion(run), *_of_claims(run, record))]
+    findings = [finding for run in runs for finding in (*_of_suggestion(run, record), *_of_claims(run, record))]
     if runs and lost:
         findings.append(("lost", f"{len(lost)} writes of {[node for node in gone if gone[node] & lost]}"))
     if runs and not record.is_restored:
@@ -103,10 +105,11 @@ def judge(record: Record, watch_s: float) -> Verdict:
     )
 
 
-def _of_suggestion(run: Run) -> Iterator[tuple[str, str]]:
-    """Writes that came during the run do not count: the suggestion may be older."""
+def _of_suggestion(run: Run, record: Record) -> Iterator[tuple[str, str]]:
+    """Writes of the run's last moment do not count: a master may take them when its fence is lifted, after the suggestion was made."""
     suggested = run.result.get("suggested_target")
-    everything = _union(run.before.values()) & _union(run.after.values())
+    earlier = frozenset(number for number, at_s in record.acknowledged_s.items() if at_s < run.ended_s - LAST_MOMENT_S)
+    everything = (_union(run.before.values()) | earlier) & _union(run.after.values())
     complete = [node for node, writes in run.after.items() if writes >= everything]
     if suggested in run.after and complete and suggested not in complete:
         yield (

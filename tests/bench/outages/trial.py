@@ -64,7 +64,7 @@ def _observe(stage: Stage, plan: Plan, is_control: bool) -> Record:
             raise LabError(f"a healthy deployment was changed: {healthy['msg']}")
         stage.play()
         looked_s, first, arrived_s = time.time(), _readable(stage), time.time()
-        runs = [] if is_control else _operate(stage, first, plan)
+        runs = [] if is_control else _operate(stage, first, plan, arrived_s)
         time.sleep(plan.watch_s)
     is_restored = stage.application.write()
     stage.application.connect(None)
@@ -85,14 +85,14 @@ def _observe(stage: Stage, plan: Plan, is_control: bool) -> Record:
     return Record(first, doomed, last, acknowledged_s, is_restored, runs)
 
 
-def _operate(stage: Stage, before: dict[str, Writes], plan: Plan) -> list[Run]:
+def _operate(stage: Stage, before: dict[str, Writes], plan: Plan, arrived_s: float) -> list[Run]:
     """Run `recover` with the hosts of the inventory, and after a failure the command that it prints. Of several targets, any may be taken."""
     options, random = _first_options(stage), Random(plan.seed)
     runs: list[Run] = []
     while len(runs) < MOST_COMMANDS:
         result = run_module("recover", timeout_s=600, **options)
-        after = _readable(stage)
-        runs.append(Run(options, result, before, after, _held(stage)))
+        ended_s, after = time.time() - arrived_s, _readable(stage)
+        runs.append(Run(options, result, before, after, _held(stage), ended_s))
         if not result.get("failed") or (result["new_master"] and result.get("kept")):
             break
         offered = [printed for _module, printed in all_printed(result["remedy"])] or [options]

@@ -47,6 +47,12 @@ def test_findings(observed: Record, kinds: list[str]) -> None:
     assert [kind for kind, _text in judge(observed, 40).findings] == kinds
 
 
+@pytest.mark.parametrize(("written_s", "is_bad"), [(1.0, False), (2.9, True)])
+def test_a_write_speaks_for_a_suggestion_only_if_it_came_before_it(written_s: float, is_bad: bool) -> None:
+    run = Run({}, {**RESULT, "suggested_target": A}, APART, {A: OLD | {3}, B: NEW}, ended_s=3.0)
+    assert bool(judge(replace(record(), acknowledged_s={3: written_s}, runs=[run]), 40).findings) == is_bad
+
+
 def test_what_could_not_be_stopped_is_counted_apart() -> None:
     verdict = judge(replace(record(), last=OVERWRITTEN, doomed=[B], acknowledged_s={3: 39.5}), 40)
     assert (verdict.lost, verdict.unstoppable, verdict.lost_later, verdict.downtime_s) == (0, 1, 1, 39.5)
