@@ -8,10 +8,14 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.plugins.action import ActionBase
+from ansible.release import __version__
 
 from ..module_utils._input.secrets import printable
 from ..plugin_utils._action.terminal import Terminal
 from ..plugin_utils._common.display import quiet
+
+_FAILS_AS_JSON = tuple(map(int, __version__.split(".")[:2])) < (2, 19)
+"""Whether Ansible prints a failure only as one line of JSON, from which no command can be copied."""
 
 
 class ActionModule(ActionBase):
@@ -26,11 +30,14 @@ class ActionModule(ActionBase):
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         lines = [printable(str(line)) for line in self._task.args.get("lines") or ()]
+        failure = printable(str(self._task.args.get("failure") or ""))
+        if _FAILS_AS_JSON and "\n" in failure:
+            lines += failure.splitlines()
         if lines:
             Terminal(self._display, self._task, self._templar, task_vars or {}).show_lines(lines)
         if warning := printable(str(self._task.args.get("warning") or "")):
             self._display.warning(warning)
-        if failure := printable(str(self._task.args.get("failure") or "")):
+        if failure:
             cause = {key: self._task.args[key] for key in ("error", "remedy") if key in self._task.args}
             return {**result, **cause, "changed": False, "failed": True, "msg": failure}
         return quiet({**result, "changed": False, "msg": lines}, self._display.verbosity)

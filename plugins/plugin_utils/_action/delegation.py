@@ -74,7 +74,9 @@ class DelegatingAction(ActionBase):
         finally:
             self._is_placed = False
         result = self._explained(self._with_commands_for_this_run(result, task_vars), task_vars)
-        self._show_remedy(result)
+        # The role recover ends with the remedy of each master.
+        if _role(task_vars) != "recover":
+            self._show_remedy(result)
         return result
 
     def _with_commands_for_this_run(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:

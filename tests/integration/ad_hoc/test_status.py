@@ -78,6 +78,9 @@ def test_the_command_for_a_dead_master_is_printed_once_and_its_line_can_be_paste
         _code, output = workspace.type(f"ansible-playbook redis_ha.sentinel.status -e sentinels={sentinels}")
         (line,) = [it for it in output.splitlines() if "redis_ha.sentinel.recover" in it]
         code, output = workspace.type(line)
+        assert code == 2, "a minority of Sentinels needs accept_loss, which only recover itself offers"
+        (offer,) = [row for row in output.splitlines() if row.lstrip().startswith("ansible-playbook")]
+        code, output = workspace.type(offer)
         assert code == 0, output
         assert broken.reported(sick.sentinels[0]) == state.master.address
         assert broken.keys_of(state.master) == state.keys

@@ -58,7 +58,7 @@ def test_the_record_is_whole_and_has_no_foreign_value(deployment, workspace):
 
 @pytest.fixture
 def staging(workspace):
-    """A deployment whose variables are in a group, in a vault. Each of its hosts notes in the file `ran` that it has run a module."""
+    """A deployment whose variables are in a group, the password in a vault. Each of its hosts notes in the file `ran` that it has run a module."""
     with Deployment(
         "redis-7.0",
         host=tuple(HOSTS.values()),
@@ -71,23 +71,24 @@ def staging(workspace):
         variables = {
             "redis_ha_sentinels": f"stg3:{deployment.sentinels[2].port}",
             "redis_ha_master_name": "mymaster",
-            "redis_ha_redis_password": PASSWORD,
             "ansible_connection": "local",
             "ansible_python_interpreter": str(folder / "python"),
         }
         files = {
             "inventory/hosts": "[staging]\n" + "".join(f"{name} ansible_host={host}\n" for name, host in HOSTS.items()),
-            "inventory/group_vars/staging.json": json.dumps(variables),
+            "inventory/group_vars/staging/plain.json": json.dumps(variables),
+            "inventory/group_vars/staging/vault.yml": f"redis_ha_redis_password: {PASSWORD}\n",
             "vault-password": "open sesame\n",
             "python": f'#!/bin/sh\ntouch {folder}/ran\nexec {workspace.python} "$@"\n',
             "hook.yml": "- assert:\n    that: ticket is defined\n",
         }
-        (folder / "inventory/group_vars").mkdir(parents=True)
+        (folder / "inventory/group_vars/staging").mkdir(parents=True)
         for name, text in files.items():
             (folder / name).write_text(text)
         (folder / "python").chmod(0o700)
         succeed(
-            workspace, "ansible-vault encrypt --vault-password-file vault-password inventory/group_vars/staging.json"
+            workspace,
+            "ansible-vault encrypt --vault-password-file vault-password inventory/group_vars/staging/vault.yml",
         )
         yield deployment
 
