@@ -181,6 +181,13 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
         asked(MIXED, health=[{"item": "shop", "checks": [{"name": "quorum", "status": "critical", "detail": "none"}]}]),
         "The pre-check failed: shop: quorum: none",
     ),
+    "a node is held": (
+        asked(
+            MIXED,
+            health=[{"item": "shop", "checks": [{"name": "no_hold", "status": "warning", "detail": "A is held"}]}],
+        ),
+        "A is held",
+    ),
     "a check that could not be made": (
         asked(MIXED, health=[{"item": "shop", "msg": "no Sentinel"}]),
         "The pre-check failed: shop: no Sentinel",
