@@ -19,6 +19,7 @@ from bench.light_writers import LightWriters
 from lab import Deployment
 from lab.modules import RunningModule, run_module
 from lab.pages import command_of_a_page, with_addresses
+from lab.prompt import at_the_prompt
 from lab.spares import Spares, listed
 from lab.tripwire import Tripwire
 
@@ -228,3 +229,19 @@ def test_a_move_that_was_killed_halfway_is_finished(command, delivered, deployme
     for name in NAMES:
         with moved_master(deployment, new, name).client() as client:
             assert written[name].lost(client) == 0
+
+
+@pytest.mark.exhaustive
+def test_a_master_that_comes_to_the_old_host_during_the_prompt_is_not_moved(deployment, spares, workspace):
+    new = {name: spares.node(NEW) for name in NAMES}
+    spares.sentinel(NEW)
+
+    def move_to(host):
+        asked = {"sentinels": deployment.sentinel_addresses, "master_name": "jobs", "target": host}
+        deployment.wait_for(lambda: not run_module("failover", **asked)["error"], 60, f"the move to {host}")
+
+    move_to(B)
+    with at_the_prompt(workspace, "redis_ha.sentinel.replace_host", words(deployment, new)) as run:
+        move_to(OLD)
+    assert (run.status, f"move jobs from {OLD}" in run.after) == (2, True), run.after
+    assert {node.command("ROLE")[0] for node in new.values()} == {"master"}, "no new server was attached"
