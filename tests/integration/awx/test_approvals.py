@@ -157,8 +157,9 @@ def test_a_master_that_moves_during_the_prompt_stays(
 ) -> None:
     confirmed, other = deployment.replicas()
     connection: dict[str, Any] = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+    history = workspace.folder / "history"
     asked = {
-        "failover": {"prefer": confirmed.host},
+        "failover": {"prefer": confirmed.host, "history_file": str(history)},
         "drain": {"drain_hosts": f"{deployment.master().host},{other.host}"},
         "move_back": {"move_back_targets": f"mymaster={confirmed.address}"},
     }[playbook]
@@ -166,4 +167,7 @@ def test_a_master_that_moves_during_the_prompt_stays(
         assert run_module("failover", **connection, target=other.address)["outcome"] == "switched"
         deployment.wait_ready()
     assert (run.status, deployment.master()) == (2, other), run.after
-    assert ("expected_master" if playbook == "failover" else f"move mymaster from {other.address}") in run.after
+    if playbook == "failover":
+        assert json.loads(history.read_text())["error"] == "expected_master_mismatch"
+    else:
+        assert f"move mymaster from {other.address}" in run.after
