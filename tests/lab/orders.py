@@ -51,17 +51,24 @@ Command = list[str]
 
 def commands_of(message: bytes) -> list[Command]:
     """Return the commands of a message, as a server reads them."""
-    commands, rest = [], message
-    while rest:
-        head, _end, rest = rest.partition(b"\r\n")
+    return _split(message)[0]
+
+
+def _split(message: bytes) -> tuple[list[Command], bytes]:
+    """Return the complete commands of a message, and the rest. redis-py sends a long argument in a write of its own."""
+    commands: list[Command] = []
+    while b"\r\n" in message:
+        head, _end, rest = message.partition(b"\r\n")
         words = []
         for _number in range(int(head[1:])):
-            length, _end, rest = rest.partition(b"\r\n")
-            size = int(length[1:])
+            length, end, rest = rest.partition(b"\r\n")
+            if not end or len(rest) < (size := int(length[1:])) + 2:
+                return commands, message
             words.append(rest[:size].decode(errors="replace"))
             rest = rest[size + 2 :]
         commands.append(words)
-    return commands
+        message = rest
+    return commands, message
 
 
 def changes(commands: Sequence[Command]) -> list[Command]:
@@ -88,11 +95,13 @@ class Transactions:
 
     def __init__(self) -> None:
         self._queued: dict[object, list[Command]] = {}
+        self._unfinished: dict[object, bytes] = {}
 
     def run_by(self, connection: object, message: bytes) -> list[Command]:
         """Return the commands that run when this message arrives."""
         running = []
-        for command in commands_of(message):
+        commands, self._unfinished[connection] = _split(self._unfinished.get(connection, b"") + message)
+        for command in commands:
             name = command[0].upper()
             if name == "MULTI":
                 self._queued[connection] = []

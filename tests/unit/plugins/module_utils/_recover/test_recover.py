@@ -702,3 +702,32 @@ def test_a_refusal_ends_the_hold_of_a_replica_whose_writes_the_master_has():
     model = split_brain()
     model.node(2).settings |= HELD
     assert model.recover()["held"] == [B]
+
+
+def test_a_master_that_loads_is_held_before_another_is_promoted():
+    model, users = loading_master(), []
+    once(model, "NO ONE", lambda: users.append(model.node(0).settings["masteruser"]))
+    model.recover()
+    assert users == [HELD["masteruser"]]
+
+
+def test_a_late_master_is_judged_only_after_its_demotion():
+    model = loading_master()
+    model.events.append((model.time_s + 5, lambda: once(model, "REPLICAOF", lambda: model.write(0, "by a script"))))
+    assert (model.recover()["kept"], model.keys()[0]) == ([A], {"first", "by a script"})
+
+
+def test_an_empty_node_with_a_link_does_not_vouch_for_a_stale_one():
+    model = dead_master()
+    model.node(2).keys = set()
+    restart_as_replica(model, 1)
+    assert model.recover()["error"] == "loss_not_accepted"
+
+
+def test_a_restarted_master_that_works_needs_no_accept_loss_for_silent_nodes():
+    model = dead_master()
+    model.kill(2)
+    model.kill(1)
+    model.start(0, True, "append-only")
+    model.start(1, False, "empty")
+    assert model.recover()["outcome"] == "switched"
