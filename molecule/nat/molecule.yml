@@ -6,4 +6,4 @@
 ansible:
   playbooks:
     prepare: ${MOLECULE_SCENARIO_DIRECTORY}/prepare.yml
-    cleanup: ${MOLECULE_SCENARIO_DIRECTORY}/cleanup.yml
+    cleanup: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/cleanup_networks.yml

@@ -41,9 +41,9 @@ from lab.leftovers import Swept, folder_of_this_run, remove_folders_of_dead_runs
 
 ROOT = Path(__file__).resolve().parents[2]
 IN_PARALLEL = ("--workers=3", "--continue-on-failure")
-MAIN = ("default", "partition", "on_sentinel_host")
+MAIN = ("default", "partition", "on_sentinel_host", "site")
 """The scenarios of `make test`: only hosts of their own can show what they show. `default` makes what the others share."""
-LONGEST = ("rolling_maintenance", "partition", "failover", "passwords", "precheck_refuses")
+LONGEST = ("site", "rolling_maintenance", "partition", "failover", "passwords", "precheck_refuses")
 """These scenarios start first because they take longest. They mostly wait, so the others run beside them."""
 _END_S = 20
 _SHOWN_LINES = 40
@@ -121,6 +121,8 @@ def main(words: Sequence[str]) -> int:
     before = traces(used=True)
     run = Run()
     wanted = _wanted(words)
+    # The scenario `site` selects its tests by this.
+    os.environ.setdefault("LAB_MARKERS", "" if words else "not exhaustive")
     try:
         code = _do(_words_for(wanted) if wanted else words, run)
     except (EngineUnusableError, TroubleError) as trouble:

@@ -121,6 +121,7 @@ ensure_test_tools() {
   grep -q libatomic.so.1 <(PATH=$PATH:/sbin:/usr/sbin ldconfig -p) || browser+=(libatomic1)
   [ "${#node[@]}" -eq 0 ] || install_or_skip 'tests with clients of Node.js' "${node[@]}"
   [ "${#browser[@]}" -eq 0 ] || install_or_skip 'tests that look at reports in a browser' "${browser[@]}"
+  command -v ssh >/dev/null || install_or_skip 'the scenario with SSH' openssh-client
   if ! docker version >/dev/null 2>&1 && ! { command -v dockerd && command -v docker && command -v mmdebstrap && command -v ip; } >/dev/null; then
     install_engine
   fi

@@ -63,10 +63,8 @@ class Site:
         python.chmod(0o755)
         self.write(f"host_vars/{host}", {"ansible_python_interpreter": str(python)})
 
-    def epoch(self):
-        reply = self.staging.sentinels[0].command("SENTINEL", "MASTER", "mymaster")
-        fields = reply if isinstance(reply, dict) else dict(zip(reply[::2], reply[1::2], strict=True))
-        return int(fields["config-epoch"])
+    def promotions(self):
+        return sum(node.log_text().count("MASTER MODE enabled") for node in self.staging.nodes())
 
 
 @pytest.fixture(scope="module")
@@ -226,11 +224,11 @@ def test_without_a_delegate_that_answers_the_run_is_refused_with_a_report(site):
 @exhaustive
 @pytest.mark.parametrize("last_words", ['"checks"', '"outcome": "switched"'], ids=["pre-check", "move"])
 def test_if_the_delegate_dies_the_next_goes_on_and_the_master_moves_once(site, last_words):
-    old, epoch = site.master_host, site.epoch()
+    old, promotions = site.master_host, site.promotions()
     site.write("dying-stg1", last_words)
     status, _output = site.run("failover --limit staging -e redis_ha_delegate_to=staging")
     assert (site.workspace.folder / "dead-stg1").exists()
-    assert (status, site.epoch()) == (0, epoch + 1)
+    assert (status, site.promotions()) == (0, promotions + 1)
     assert site.master_host != old
 
 

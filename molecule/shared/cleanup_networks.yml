@@ -3,10 +3,10 @@
 
 ---
 - name: Remove the hosts
-  import_playbook: ../shared/cleanup.yml
+  import_playbook: cleanup.yml
 
 - name: Remove their network
-  hosts: nat[0]
+  hosts: all[0]
   tasks:
     - name: Remove the network
       community.docker.docker_network:
