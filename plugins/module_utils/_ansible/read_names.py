@@ -17,7 +17,7 @@ from .._client.options import ConnectionOptions
 from .._client.pool import ConnectionPool
 from .._client.snapshots import ask_sentinels, watched_masters
 from .._input.addresses import Entry
-from .._input.inventory_names import Evidence, InventoryNames, is_address
+from .._input.inventory_names import Evidence, InventoryNames, entries_in, is_address
 from .._input.lists import trimmed
 from .._model.address import DEFAULT_SENTINEL_PORT, Address
 from .._model.errors import FailoverError, LinkError, ServerError
@@ -39,12 +39,34 @@ def with_addresses(
     with closing(connect(connection_options(found))) as pool:
         evidence = Evidence(functools.partial(_sentinel_answers, pool), functools.partial(_is_known, pool))
         found["sentinels"] = names.replaced(found["sentinels"], evidence)
+    if any(entry.host in names.hosts for entry in entries_in(found["sentinels"])):
+        with closing(connect(connection_options(found))) as pool:
+            found["sentinels"] = _as_announced(pool, found["sentinels"], names, trimmed(found.get("master_name")))
     with closing(connect(connection_options(found))) as pool:
         listed = functools.cache(lambda: _hosts_of_servers(pool, trimmed(found.get("master_name"))))
         evidence = Evidence(lambda it: bool(_spellings(pool, it.host) & listed()), functools.partial(_is_known, pool))
         for option in (found.keys() & NAMING_OPTIONS) - {"sentinels"}:
             found[option] = names.replaced(found[option], evidence)
     return found
+
+
+def _as_announced(pool: ConnectionPool, sentinels: Any, names: InventoryNames, master_name: str) -> Any:
+    """Name each Sentinel as the others list it, if DNS leads to its loopback or to the network of SSH. It would seem to be a further one."""
+    try:
+        of_each = ask_sentinels(pool, [master_name] if master_name else watched_masters(pool))
+    except FailoverError:
+        return sentinels
+    views = [view for views in of_each.values() for view in views if view.reachable]
+    peers = {spelling for view in views for peer in view.peers for spelling in _spellings(pool, peer.address.host)}
+    working = {address for view in views for address in names.hosts.get(view.address.host, ())}
+
+    def is_announced(entry: Entry) -> bool:
+        # A name that works is never given up for an address that does not, as with a certificate for the name.
+        return bool(_spellings(pool, entry.host) & peers) and (
+            entry.host not in working or _sentinel_error(pool, entry) is None
+        )
+
+    return names.replaced(sentinels, Evidence(is_announced, lambda _host: True))
 
 
 def _is_known(pool: ConnectionPool, host: str) -> bool:
@@ -54,13 +76,15 @@ def _is_known(pool: ConnectionPool, host: str) -> bool:
 
 def _sentinel_answers(pool: ConnectionPool, entry: Entry) -> bool:
     """An error is an answer, too, except that of the network."""
-    if not _is_known(pool, entry.host):
-        return False
+    return _is_known(pool, entry.host) and getattr(_sentinel_error(pool, entry), "code", "") != LinkError.code
+
+
+def _sentinel_error(pool: ConnectionPool, entry: Entry) -> ServerError | None:
     try:
         pool.sentinel(Address(entry.host, entry.port or DEFAULT_SENTINEL_PORT)).query("INFO", "server")
     except ServerError as error:
-        return getattr(error, "code", "") != LinkError.code
-    return True
+        return error
+    return None
 
 
 def _spellings(pool: ConnectionPool, host: str) -> set[str]:

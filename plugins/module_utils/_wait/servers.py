@@ -142,6 +142,9 @@ def _unseen_by(snapshot: Snapshot, view: SentinelView, expected: Expected) -> li
     """The expected servers that a Sentinel does not list, or does not see up."""
     up = [entry.address for entry in view.replicas if entry.is_linked]
     others = [entry.address for entry in view.peers if not entry.down]
+    # A Sentinel may have been asked at another address than it announces, such as its loopback.
+    run_ids = {entry.run_id for entry in view.peers if entry.run_id and not entry.down}
+    others += [other.address for other in snapshot.sentinels if other.run_id in run_ids]
     replicas = [address for address in expected.nodes if not snapshot.same(address, snapshot.master_address)]
     sentinels = [address for address in expected.sentinels if not snapshot.same(address, view.address)]
     return [address for address in replicas if not _among(snapshot, address, up)] + [

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.read_names import with_addresses
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._input.inventory_names import Evidence, InventoryNames
-from unit.builders import L0, NAME, OM, S
+from unit.builders import L0, L1, NAME, OM, S
 from unit.fake_connection import FakePool
 from unit.world import World
 
@@ -72,3 +72,20 @@ def test_the_sentinels_tell_which_address_is_meant(master_name):
     given = {"sentinels": [f"watch:{L0.port}"], "avoid": ["old"], "target": "next", "master_name": master_name}
     found = options(names, {"next": S.host, "old": "203.0.113.9"}, **given)
     assert (found["sentinels"], found["avoid"], found["target"]) == ([str(L0)], [OM.host], "next")
+
+
+def test_a_sentinel_is_named_as_the_others_list_it_if_dns_leads_to_another_network():
+    class Pool(FakePool):
+        def resolve(self, host):
+            return "127.0.1.1" if host == "own" else host
+
+        def sentinel(self, address):
+            return super().sentinel(L0 if address.host == "own" else address)
+
+    world = World()
+    params = {
+        **{name: rules.get("default") for name, rules in CONNECTION.items()},
+        "sentinels": [f"own:{L0.port}", str(L1)],
+    }
+    found = with_addresses(params, InventoryNames({"own": [L0.host]}), lambda given: Pool(world, given.sentinels))
+    assert found["sentinels"] == [str(L0), str(L1)]
