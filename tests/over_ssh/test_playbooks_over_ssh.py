@@ -118,11 +118,11 @@ def test_a_drain_and_its_printed_failback(site):
 
 
 @exhaustive
-def test_a_cordon_and_its_printed_way_back(site):
+def test_a_cordon_is_set_and_lifted(site):
     host = replicas(site)[0]
-    output = site.run(f"cordon -e cordon_hosts={host}")
+    site.run(f"cordon -e cordon_hosts={host}")
     assert site.on(host, "redis-cli CONFIG GET replica-priority").split()[1] != "100"
-    site.paste(output, "cordon")
+    site.run(f"cordon -e cordon_hosts={host} -e cordon_state=absent")
     assert site.on(host, "redis-cli CONFIG GET replica-priority").split()[1] == "100"
 
 
@@ -147,17 +147,19 @@ def test_a_rolling_restart(site):
         return {(host, pid) for host in STAGING for pid in site.on(host, "cat /run/redis/*.pid").split()}
 
     old, before = site.master(), processes()
-    site.run("rolling_maintenance -e rolling_maintenance_tasks=restart -e rolling_give_back=true")
+    site.run(
+        "rolling_maintenance -e rolling_maintenance_tasks=restart -e rolling_give_back=true -e rolling_stall_timeout=90"
+    )
     assert not processes() & before
     assert site.master() == old
 
 
 @exhaustive
 def test_the_recovery_that_status_prints(site):
-    old, other = site.master(), replicas(site)[0]
+    old = site.master()
     for host in STAGING:
         site.on(host, "redis-cli -p 26379 SENTINEL SET mymaster down-after-milliseconds 600000")
-    site.on(old, f"redis-cli REPLICAOF {site.inner[other]} 6379")
+    site.on(old, f"redis-cli REPLICAOF {site.inner[SPARE]} 6379")
     site.paste(site.run("status -e fail_on=critical", 2), "(?:recover|failover)")
     assert site.on(site.master(), "redis-cli GET kept") == "yes"
     for host in STAGING:

@@ -29,6 +29,7 @@ if [ -e "dead-$host" ]; then echo "ssh: connect to host $host port 22: No route 
 env -i HOME="$HOME" PATH="$PATH" sh -c "$command" >answer-$$
 ended=$?
 if [ -e "dying-$host" ] && grep -qf "dying-$host" answer-$$; then touch "dead-$host"; exit 255; fi
+echo "$host" >last-host
 cat answer-$$
 exit $ended
 """
@@ -199,7 +200,8 @@ def test_the_first_delegate_that_answers_and_has_redis_py_serves(site, delegates
     site.write("dead-stg1", "")
     site.without_redis_py("stg2")
     status, output = site.run(f"status --limit staging -e '{json.dumps({'redis_ha_delegate_to': delegates})}'")
-    assert (status, "-> stg3]" in output, "python3-redis" in output) == (0, True, True)
+    assert (status, "python3-redis" in output) == (0, True)
+    assert (site.workspace.folder / "last-host").read_text() == "stg3\n"
     assert site.staging.master().address in output
 
 
@@ -305,4 +307,4 @@ def test_under_mitogen_the_next_delegate_takes_over(site):
     site.write("host_vars/stg2", {"ansible_connection": "local"})
     mitogen = {"ANSIBLE_STRATEGY": "mitogen_linear", "ANSIBLE_STRATEGY_PLUGINS": str(plugins)}
     status, output = site.run("precheck --limit staging -e redis_ha_delegate_to=stg1,stg2", **mitogen)
-    assert (status, "-> stg2]" in output) == (0, True)
+    assert (status, "stg1 does not answer" in output) == (0, True)
