@@ -57,7 +57,7 @@ def first_write_s(deployment: Deployment, state: str, collections: Path) -> floa
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--server", default="redis-7.0")
-    parser.add_argument("--runs", type=int, default=3)
+    parser.add_argument("--runs", type=int, default=15)
     parser.add_argument("--against", default="4227e575", metavar="COMMIT")
     options = parser.parse_args()
     with Deployment(options.server) as healthy:
