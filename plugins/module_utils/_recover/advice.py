@@ -129,9 +129,23 @@ class Advice:
             )
 
     def _why_stale(self, master: NodeView) -> str:
+        """:meth:`why_silent_may_be_newer`, unless that node is the master already."""
+        return "" if is_established(self.evidence.snapshot, master) else self.why_silent_may_be_newer(master)
+
+    def safe_start(self) -> str:
+        """How to start the silent nodes so that nothing overwrites them. Empty if there are none, or no node shows how they log in."""
+        if not (self.members.silent and self.evidence.nodes):
+            return ""
+        silent = joined(node.address for node in self.members.silent)
+        return (
+            f"To start {silent} without losing newer data there, first append {held_start(self.evidence.nodes[0])}"
+            " to the configuration file. Then rerun."
+        )
+
+    def why_silent_may_be_newer(self, master: NodeView) -> str:
         """Why a silent node may have far more than this one, and not just the last moments."""
         evidence = self.evidence
-        if not self.members.silent or is_established(evidence.snapshot, master):
+        if not self.members.silent:
             return ""
         if not holds_data(master):
             return "has no keys"
@@ -147,8 +161,7 @@ class Advice:
             yield failure(
                 "loss_not_accepted",
                 f"{'; '.join(stale)}, and newer data may be on {silent}, from which there is no answer",
-                remedy=f"If you can, start {silent}, and rerun. So that nothing overwrites a node, first append "
-                f"{held_start(choice.master)} to its configuration file. Otherwise accept_loss gives up their writes.",
+                remedy=f"{self.safe_start()} Otherwise accept_loss gives up their writes.",
             )
 
     def _unapproved(self, choice: Choice) -> FailoverError | None:
@@ -166,9 +179,10 @@ class Advice:
         return None
 
     def _offered(self, choice: Choice) -> list[NodeView]:
-        """The chosen node, or all candidates alike if nothing speaks for one."""
-        is_open = choice.certainty == "unknown" and self.request.target is None
-        return candidates(self.evidence) if is_open else [choice.master]
+        """The target or the proved node. Otherwise all candidates, and first the one that is likely the best."""
+        if not choice.contested or self.request.target is not None:
+            return [choice.master]
+        return sorted(candidates(self.evidence), key=lambda node: not (choice.likely and node is choice.master))
 
     def _ways_on(self, choice: Choice) -> list[str]:
         master, offered = choice.master, self._offered(choice)

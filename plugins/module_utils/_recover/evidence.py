@@ -126,11 +126,11 @@ class Evidence:
             return ""
         if self._is_in_use(holder) and not other.is_master and not found.only_there:
             return f"it is the working master, and has every compared key of {other.address}"
-        may_have_deleted = self._is_in_use(other) and has_run(other, DELETING_COMMANDS)
+        may_have_deleted = has_run(other, DELETING_COMMANDS)
         against = found.only_there + found.different + found.unknown
         if may_have_deleted or found.only_here < max(1, LOPSIDED * against):
             return ""
-        return f"it has {counted(found.only_here, 'key')} that {other.address} lacks, which may be newer in {against or 'none'}"
+        return f"it has {counted(found.only_here, 'key')} that {other.address} lacks or has deleted, against {against} that only that node has or that differ"
 
     def _is_in_use(self, node: NodeView) -> bool:
         """Whether the reported master has taken writes of clients. One that was promoted also counts those that it got as a replica."""

@@ -129,7 +129,8 @@ class _Run:
         if choice is not None and not self._triage.unrelated():
             is_suggested = choice.certainty == "likely" and advice.request.target is None
             suggested = str(choice.master.address) if is_suggested else None
-            found.update(certainty=choice.certainty, suggested_target=suggested)
+            is_partial = not choice.contested and (choice.lacking or advice.why_silent_may_be_newer(choice.master))
+            found.update(certainty="unknown" if is_partial else choice.certainty, suggested_target=suggested)
 
     def _without_sentinels(self) -> FailoverError:
         if unrelated := self._triage.unrelated():
@@ -158,7 +159,11 @@ class _Run:
         for row in rows:
             row["held"] = None if row["role"] == "silent" else row["address"] in _texts(held)
         self._found["table"][: len(rows)] = map(line_of, rows)
-        said = f". Held, and so safe from being overwritten until recover ends that: {joined(held)}" if held else ""
+        said = (
+            f". Held, and so safe from being overwritten but also from replicating, until you run recover again: {joined(held)}"
+            if held
+            else ""
+        )
         return said + (f". Not held, and in danger of being overwritten: {joined(exposed)}" if exposed else "")
 
     def _how_to_hold(self) -> str:
@@ -178,7 +183,8 @@ class _Run:
         if not self._found["nodes"]:
             self._tabulate(triage.advice, None)
         messages = [error.message.rstrip(".") + self._protect(error.code in ("master_heard", "interrupted"))]
-        remedies = [self._how_to_hold(), error.remedy]
+        start = "" if error.code == "master_heard" else triage.advice.safe_start()
+        remedies = [self._how_to_hold(), error.remedy, "" if start in error.remedy else start]
         if (starved := self._starved_by_holds()) and error.code != starved.code:
             messages, remedies = [starved.message, *messages], [starved.remedy, *remedies]
         return FailoverError(error.code, ". Also, ".join(messages), Remedy(*remedies))
@@ -220,8 +226,13 @@ class _Run:
 
     def _unchanged(self, choice: Choice) -> str:
         members, master, kept = self._triage.members, choice.master, list(choice.lacking)
-        if starved := self._triage.advice.too_few_replicas(master, kept):
-            raise starved
+        advice, doubt = self._triage.advice, ""
+        if why := advice.why_silent_may_be_newer(master):
+            doubt = f"{master.address} {why}, so a silent node may have newer data, which it loses when it returns"
+            self._job.note(warning(f"{doubt}. {advice.safe_start()}"))
+        if starved := advice.too_few_replicas(master, kept):
+            self._found["silent"] = silent_rows(members, master)
+            raise FailoverError(starved.code, f"{starved.message}. {doubt}".strip(), starved.remedy)
         self._conclude(Outcome.UNCHANGED, master, (), kept)
         apart = f"; the notes say why the run ignores {joined(members.strangers)}" if members.strangers else ""
         apart += f"; {self._too_late()}" if self._too_late() else ""
@@ -231,7 +242,7 @@ class _Run:
         text = (
             f"{self._name} needs no recovery: {master.address} is its only master, and the Sentinels report it{apart}."
         )
-        return Remedy(text, self._about_kept(master, kept))
+        return Remedy(text, doubt and f"{doubt}. {advice.safe_start()}", self._about_kept(master, kept))
 
     def _planned(self, choice: Choice) -> str:
         triage, master, snapshot = self._triage, choice.master, self._triage.evidence.snapshot

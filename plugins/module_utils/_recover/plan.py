@@ -19,6 +19,7 @@ from .._checks.node_state import is_loading, node_state
 from .._checks.result import critical, joined, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._model.address import Address
+from .._model.command_line import Remedy
 from .._model.condition import Condition
 from .._model.errors import FailoverError, failure
 from .._model.hold import hold_of, is_held, is_kept
@@ -50,7 +51,11 @@ def is_needed(snapshot: Snapshot, choice: Choice, request: RecoverRequest) -> bo
 
 def no_sentinel(snapshot: Snapshot) -> FailoverError:
     """The refusal if no Sentinel answers and knows the master."""
-    return refuse(critical([*check_sentinels_reachable(snapshot, 1), *check_master_known(snapshot)]))
+    error = refuse(critical([*check_sentinels_reachable(snapshot, 1), *check_master_known(snapshot)]))
+    if error.code != "sentinel_unreachable":
+        return error
+    first = "No node is protected yet. If the Sentinels are down, rerun with nodes=HOST:PORT,... of every data node before you start any server."
+    return FailoverError(error.code, error.message, Remedy(first, "Then, for each Sentinel:", error.remedy))
 
 
 def why_failing_over(snapshot: Snapshot) -> str:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import copy
 import functools
+import re
 from collections import Counter
 
 import pytest
@@ -459,6 +460,7 @@ def test_a_kept_node_neither_wins_nor_blocks_the_next_recovery():
     model.kill(0, replicas_wait=True)
     result = model.recover()
     assert (result["outcome"], result["kept"], model.masters()) == ("switched", [B], [2])
+    assert result["certainty"] == "unknown"
     model.kill(2, replicas_wait=True)
     assert model.recover()["error"] == "target_needed"
 
@@ -642,6 +644,7 @@ def test_without_sentinels_only_linked_nodes_are_held():
     model = split_brain()
     model.cut_off.update(SENTINELS)
     assert ending(model.recover()) == ("refused", "sentinel_unreachable", False)
+    assert "nodes=" in model.recover()["remedy"]
     model.nodes[NOWHERE] = Node("f" * 40, "e" * 40, keys={"theirs"})
     for nodes, error in (((*NODES, NOWHERE), "foreign_node"), (NODES, "sentinel_unreachable")):
         result = model.recover(nodes=nodes)
@@ -731,3 +734,30 @@ def test_a_restarted_master_that_works_needs_no_accept_loss_for_silent_nodes():
     model.start(0, True, "append-only")
     model.start(1, False, "empty")
     assert model.recover()["outcome"] == "switched"
+
+
+@pytest.mark.parametrize(
+    ("commands", "suggested", "offered"), [({"slaveof"}, B, [B, A]), ({"slaveof", "del"}, None, [A, B])]
+)
+def test_more_keys_are_no_evidence_against_a_master_that_deletes_and_every_candidate_is_offered(
+    commands, suggested, offered
+):
+    model = split_brain()
+    model.node(0).commands |= commands
+    result = model.recover()
+    assert (result["suggested_target"], re.findall(r"target=(\S+)", result["remedy"])) == (suggested, offered)
+
+
+@pytest.mark.parametrize("replicas_needed", ["0", "1"])
+def test_a_stale_node_that_sentinel_has_promoted_brings_the_safe_start_of_the_others(replicas_needed):
+    model = dead_master()
+    model.kill(2)
+    restart_as_replica(model, 1)
+    model.promote(1)
+    model.node(1).settings["min-replicas-to-write"] = replicas_needed
+    for sentinel in model.sentinels.values():
+        sentinel.master, sentinel.replicas = NODES[1], [NODES[0], NODES[2]]
+    result = model.recover()
+    assert (result["certainty"], [row["address"] for row in result["silent"]]) == ("unknown", [A, C])
+    assert HELD["masteruser"] in result["msg"]
+    assert result["notes"][0].startswith("warning")
