@@ -15,7 +15,7 @@ from .._model.condition import Condition
 from .._model.errors import ErrorKind
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .context import CheckContext
-from .node_state import heard_by, node_state
+from .node_state import has_only_its_files, heard_by, node_state
 from .result import CRITICAL, WARNING, Check, counted, finding, ok
 from .spec import CheckSpec
 
@@ -66,6 +66,7 @@ FORGET = "run redis_ha.sentinel.forget with its address in servers"
 
 _REACH_IT = "Make it reachable; behind NAT or a container network set address_map."
 _START_IT = f"Start it. If it is gone for good, let the Sentinels forget it: {FORGET}."
+_MAY_BE_NEWER = "It may have newer data than the master, which has restarted. Start it held, as docs/recover.md shows, or it loses them."
 
 FORGET_REPLACED = (
     "Let the Sentinels forget the old run ids of those that came back: run redis_ha.sentinel.forget, without servers."
@@ -107,7 +108,9 @@ def node_check(snapshot: Snapshot, node: NodeView) -> Check:
         )
     if node.error_kind in (ErrorKind.OTHER_SERVICE, ErrorKind.NO_REPLY):
         return check
-    return replace(check, remedy=_REACH_IT if heard_by(snapshot, node.address) else _START_IT)
+    master = snapshot.node(snapshot.master_address)
+    start = _MAY_BE_NEWER if master is not None and has_only_its_files(master) else _START_IT
+    return replace(check, remedy=_REACH_IT if heard_by(snapshot, node.address) else start)
 
 
 @CheckSpec(

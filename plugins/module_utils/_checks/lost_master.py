@@ -14,7 +14,7 @@ from .._model.identity import own_nodes
 from .._model.request import Request
 from .._model.snapshot import NodeView, Snapshot
 from .eligibility import assess_replicas
-from .node_state import is_loading
+from .node_state import has_only_its_files, is_loading
 from .result import joined
 
 
@@ -24,16 +24,6 @@ def is_stalled(snapshot: Snapshot, address: Address | None) -> bool:
     entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
     is_down = any("s_down" in entry.flags and snapshot.same(entry.address, address) for entry in entries)
     return node is not None and node.error_kind == ErrorKind.NO_REPLY and not is_down
-
-
-def has_only_its_files(node: NodeView) -> bool:
-    """Whether a node has had no replication link since it started. Its data may be of any age."""
-    own = node.replication
-    if own is None:
-        return False
-    has_new_backlog = not own.backlog_active or own.backlog_first_offset == own.second_offset
-    has_had_link = own.link_up or 0 <= own.link_down_s <= (node.uptime_s or 0)
-    return node.was_never_followed and has_new_backlog and not has_had_link
 
 
 def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:

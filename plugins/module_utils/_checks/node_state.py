@@ -97,6 +97,16 @@ def is_loading(node: NodeView) -> bool:
     return node.info.get("loading", "0") != "0"
 
 
+def has_only_its_files(node: NodeView) -> bool:
+    """Whether a node has had no replication link since it started. Its data may be of any age."""
+    own = node.replication
+    if own is None:
+        return False
+    has_new_backlog = not own.backlog_active or own.backlog_first_offset == own.second_offset
+    has_had_link = own.link_up or 0 <= own.link_down_s <= (node.uptime_s or 0)
+    return node.was_never_followed and has_new_backlog and not has_had_link
+
+
 def why_cannot_save(node: NodeView) -> str:
     """Why a node answers writes and PING with ``-MISCONF``, or would as a master. Empty if it does not."""
     if node.info.get("aof_enabled") == "1" and node.info.get("aof_last_write_status", "ok") != "ok":

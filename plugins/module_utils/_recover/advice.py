@@ -12,8 +12,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from .._checks.access import FORGET
-from .._checks.lost_master import has_only_its_files
-from .._checks.node_state import is_loading
+from .._checks.node_state import has_only_its_files, is_loading
 from .._checks.result import joined
 from .._model.address import Address
 from .._model.command_line import Remedy, Shell

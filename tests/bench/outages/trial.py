@@ -86,7 +86,7 @@ def _observe(stage: Stage, plan: Plan, is_control: bool) -> Record:
 
 
 def _operate(stage: Stage, before: dict[str, Writes], plan: Plan, arrived_s: float) -> list[Run]:
-    """Run `recover` with the hosts of the inventory, and after a failure the command that it prints. Of several targets, any may be taken."""
+    """Run `recover` with the hosts of the inventory, and after a failure the command that it prints. Unless it suggests a target, any may be taken."""
     options, random = _first_options(stage), Random(plan.seed)
     runs: list[Run] = []
     while len(runs) < MOST_COMMANDS:
@@ -96,6 +96,7 @@ def _operate(stage: Stage, before: dict[str, Writes], plan: Plan, arrived_s: flo
         if not result.get("failed") or (result["new_master"] and result.get("kept")):
             break
         offered = [printed for _module, printed in all_printed(result["remedy"])] or [options]
+        offered = offered[:1] if result.get("suggested_target") else offered
         options = random.choice([printed for printed in offered if printed.keys() == offered[0].keys()])
         time.sleep(plan.reading_s)
         before = _readable(stage)

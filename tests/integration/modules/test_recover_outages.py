@@ -583,3 +583,27 @@ def test_the_marks_of_a_killed_run_of_an_earlier_release_are_read() -> None:
         result = recover(deployment)
         assert result["outcome"] == "switched", result
         assert_whole(deployment, b, keys)
+
+
+@exhaustive
+def test_beside_a_stale_master_the_silent_nodes_are_started_held() -> None:
+    with acting(node_config=APPEND_ONLY) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "first", [b, c])
+        c.stop()
+        keys |= write(deployment, a, "second", [b], count=100)
+        stop(b, a)
+        c.start()
+        for sentinel in deployment.sentinels:
+            sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 5000, "failover-timeout", 10_000)
+        deployment.wait_for(lambda: set(map(reported, deployment.sentinels)) == {c.address}, 120, "the promotion")
+        result = recover(deployment)
+        assert (result["outcome"], result["certainty"]) == ("unchanged", "unknown"), result
+        checks = run_module("health_check", **arguments(deployment))["checks"]
+        remedies = [check["remedy"] for check in checks if check["name"] == "known_replicas"]
+        assert ["recover.md" in remedy for remedy in remedies] == [True, True], checks
+        configure(a, add=re.findall(r"`(master\w+ \S+)`", result["msg"]))
+        a.start()
+        wait_until_turned_away(deployment, a)
+        assert follow(recover(deployment)["remedy"])["outcome"] == "switched"
+        assert_serves(deployment, a, keys)
