@@ -57,7 +57,7 @@ _STALLED_NODE = (
 
 DEAD_MASTER = (
     "If it is dead, do not start it yet: the replicas would copy what it had saved, and lose every newer write. Sentinel itself moves a dead master, some "
-    "seconds after down-after-milliseconds. If it does not, docs/troubleshooting.md says what to do."
+    "seconds after down-after-milliseconds. If it does not, docs/recover.md says what to do."
 )
 """What to do about a master that does not answer. It would come back as a master, with old data or none."""
 

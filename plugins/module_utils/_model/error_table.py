@@ -59,12 +59,12 @@ SECTIONS = (
         "Options and library",
         "refused",
         {
-            "option_invalid": Row("The value of an option cannot be used.", "Correct it."),
+            "option_invalid": Row("An option's value is invalid.", "Correct it."),
             "library_missing": Row(
                 "The module's Python cannot import redis-py.", "Install it, or set `ansible_python_interpreter`."
             ),
             "library_too_old": Row("redis-py is [too old](compatibility.md).", "Upgrade it."),
-            "name_unknown": Row("A variable or a waived check has an unknown name.", "Use the name that `msg` offers."),
+            "name_unknown": Row("A variable or waived check is unknown.", "Use the name that `msg` offers."),
             "name_misplaced": Row(
                 "`module_defaults` set an option that the roles do not use.", "Set the variable that `msg` names."
             ),
@@ -87,7 +87,7 @@ SECTIONS = (
                 "A Sentinel does not answer.", "Start it, or fix the network; behind NAT set `address_map`."
             ),
             "sentinel_auth": Row(
-                "A Sentinel refuses the login, or requires one.", "Set `sentinel_username` and `sentinel_password`."
+                "A Sentinel refuses or requires a login.", "Set `sentinel_username` and `sentinel_password`."
             ),
             "sentinel_clients": Row("A Sentinel takes no more connections.", "Raise its `maxclients`."),
             "sentinel_tls": Row(
@@ -124,7 +124,7 @@ SECTIONS = (
                 "Start Sentinels, fix their network, or correct the quorum.",
             ),
             "master_seen": Row(
-                "A Sentinel sees the master down. [Do not start a dead master](troubleshooting.md).",
+                "A Sentinel sees the master down. If it is dead, see [Recover](recover.md).",
                 "Fix that Sentinel's network or `auth-pass`.",
             ),
             "sentinels_apart": Row(
@@ -132,7 +132,7 @@ SECTIONS = (
             ),
             "no_replica": Row("Sentinel lists no replica.", "Attach one, or set `replica-announced yes`."),
             "no_failover": Row(
-                "The new master of a failover is down, and too few Sentinels are free to replace it. [No node takes writes](troubleshooting.md).",
+                "The new master of a failover is down, and too few Sentinels are free to replace it. [No node takes writes](recover.md).",
                 "Follow `remedy`.",
             ),
         },
@@ -142,13 +142,11 @@ SECTIONS = (
         "refused",
         {
             "node_unreachable": Row(
-                "A node does not answer. [Do not start a dead master](troubleshooting.md).",
+                "A node does not answer. Before you start a dead master, [run `recover`](recover.md).",
                 "Fix the network; behind NAT set `address_map`.",
                 _LOOK_AT_NODE,
             ),
-            "node_auth": Row(
-                "A node refuses the login, or requires one.", "Set `redis_username` and `redis_password`."
-            ),
+            "node_auth": Row("A node refuses or requires a login.", "Set `redis_username` and `redis_password`."),
             "node_clients": Row("A node has no room for the run's three connections.", "Raise its `maxclients`."),
             "node_tls": Row("The [TLS handshake](connecting.md#tls) with a node failed.", "Check CA and certificates."),
             "node_not_permitted": Row("A [permission](permissions.md) is missing on a node.", _PERMIT),
@@ -157,11 +155,11 @@ SECTIONS = (
                 "Enable them, or set `renamed_commands` and `sentinel rename-command`.",
             ),
             "master_is_replica": Row(
-                "The reported master is a replica. It may have [restarted without its data](troubleshooting.md#recover).",
+                "The reported master is a replica. It may have [restarted without its data](recover.md).",
                 "If not, run again once the node that it follows answers.",
             ),
             "master_loading": Row(
-                "The master has restarted. The replicas will copy its older data.",
+                "The master has restarted, and the replicas will copy its files.",
                 "Follow `remedy` at once.",
             ),
             "last_copy": Row(
@@ -193,7 +191,7 @@ SECTIONS = (
                 "Upgrade it. `strategy: plain` with `accept_loss` moves it, and loses writes.",
             ),
             "node_failover_in_progress": Row(
-                "The master is running the command `FAILOVER`.", "Wait for it to end, or send `FAILOVER ABORT`."
+                "The master is running `FAILOVER`.", "Wait for it to end, or send `FAILOVER ABORT`."
             ),
             "replica_writable": Row("The master would take writes after its demotion.", "Set `replica-read-only yes`."),
             "min_replicas": Row(
@@ -239,7 +237,7 @@ SECTIONS = (
                 "Fix the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
             ),
             "target_link_down": Row(
-                "Its link to the master is down.",
+                "Its replication link is down.",
                 "Fix its replication: check `masterauth`, the network and its log.",
             ),
             "target_is_master": Row(
@@ -251,9 +249,9 @@ SECTIONS = (
                 "Let it follow the master.",
             ),
             "target_loading": Row("It is loading.", "Wait."),
-            "target_syncing": Row("It is in a full synchronization.", "Wait."),
+            "target_syncing": Row("It is in a full sync.", "Wait."),
             "target_too_small": Row(
-                "The master's data do not fit into it.", "Raise its `maxmemory` to at least the master's."
+                "It cannot hold the master's data.", "Raise its `maxmemory` to at least the master's."
             ),
             "target_refuses_writes": Row(
                 "It would refuse writes: it cannot save, or is nearly full with `noeviction`.",
@@ -284,12 +282,12 @@ SECTIONS = (
                 "With `failover`, use `strategy: fenced`. Or set `accept_loss`.",
             ),
             "master_not_down": Row(
-                "`strategy: plain` was asked for, and the master may be alive.",
+                "With `strategy: plain`, the master may be alive.",
                 "Wait: Sentinel moves a dead master itself.",
             ),
             "strategy_unavailable": Row("No usable Sentinel knows `COORDINATED`.", "Use `strategy: fenced`."),
             "news_closed": Row(
-                "`promotion: program` was asked for, and the module cannot publish hellos.",
+                "With `promotion: program`, the module cannot publish hellos.",
                 "Fix what `msg` names, or use `promotion: auto`.",
                 "Fix the error, or leave promotion at auto: then Sentinel promotes, and the write pause is longer.",
             ),
@@ -311,7 +309,7 @@ SECTIONS = (
                 " connection by itself after tcp-keepalive (300 s unless it is set; never if it is 0)."
                 " To close it at once, send CLIENT KILL ID {connection} to the master.",
             ),
-            "repair_failed": Row("A setting that an interrupted run left could not be restored.", _SET_BY_HAND),
+            "repair_failed": Row("An interrupted run's setting could not be restored.", _SET_BY_HAND),
             "steering_failed": Row("A `replica-priority` could not be raised.", _LOOK_AT_NODE),
             "steering_not_shown": Row(
                 "No Sentinel showed the raised priorities, or a healthy target, in time.",
@@ -326,9 +324,12 @@ SECTIONS = (
             ),
             "too_late": Row(
                 "It is past `not_after`.",
-                "Nothing was moved. Run again in the next window, or with a later `not_after`.",
+                "Run again with a later `not_after`.",
+                "Nothing was moved. Run again in the next window, or with a later not_after.",
             ),
-            "interrupted": Row("The run was cancelled.", "Nothing was moved. Run again when you are ready."),
+            "interrupted": Row(
+                "The run was cancelled.", "Run again.", "Nothing was moved. Run again when you are ready."
+            ),
             "master_changed": Row("The master changed meanwhile.", "Check with `topology_info` and run again."),
             "master_silent": Row(
                 "The master may have just died. A failed failover would delay Sentinel's own.",
@@ -364,19 +365,23 @@ SECTIONS = (
                 "Nothing was moved; writes were paused for {stood_ms} ms. Find out what slows this replica, or raise catch_up_timeout.",
             ),
             "late_writes": Row(
-                "A replica that Sentinel could promote lacked acknowledged writes. Nothing was lost.",
+                "A promotable replica lacked acknowledged writes. Nothing was lost.",
                 "Check for stalls of this host, or run at a quieter time.",
                 "Nothing was lost. The write pause ended too early: check for stalls of this host, raise down-after-milliseconds, or rerun at a quieter time.",
             ),
             "demotion_refused": Row(
-                "The master refused to become a replica.", "Nothing was moved; writes continue. Check this node."
+                "The master refused to become a replica.",
+                "Check the master.",
+                "Nothing was moved; writes continue. Check this node.",
             ),
             "demotion_not_sent": Row(
                 "The command never reached the master.",
                 "Run again.",
                 "Nothing was moved; writes continue when the pause ends.",
             ),
-            "demotion_lost": Row("The command was lost.", "Nothing was moved; writes continue. Run again."),
+            "demotion_lost": Row(
+                "The command was lost.", "Run again.", "Nothing was moved; writes continue. Run again."
+            ),
             "rival_failover": Row(
                 "A Sentinel began a concurrent failover, and has promoted no replica.",
                 "Check with `topology_info`, and run again.",
@@ -389,7 +394,9 @@ SECTIONS = (
                 " failover-timeout.",
             ),
             "joined_failover_failed": Row(
-                "Somebody else's failover moved nothing.", "Nothing was moved. Run again to move the master."
+                "Somebody else's failover moved nothing.",
+                "Run again.",
+                "Nothing was moved. Run again to move the master.",
             ),
         },
     ),
@@ -398,11 +405,11 @@ SECTIONS = (
         "incomplete",
         {
             "left_to_do": Row(
-                "The master was moved, but a Sentinel or replica has not followed, or a file was not rewritten.",
+                "After the move, a Sentinel or replica has not followed, or a file was not rewritten.",
                 "Fix what `msg` names. A slow replica needs only time.",
                 "Fix the reported problems. If a replica is only slow, wait for it. Check with topology_info.",
             ),
-            "repair_left": Row("As above, after the master was moved.", _SET_BY_HAND, code="repair_failed"),
+            "repair_left": Row("As above, after the move.", _SET_BY_HAND, code="repair_failed"),
             "master_elsewhere": Row(
                 "The master was moved, but not, or not verifiably, where it should be.",
                 "Run again without `expected_master`.",
@@ -419,7 +426,7 @@ SECTIONS = (
                 "Find out who began it. Rerun if the master is misplaced.",
             ),
             "writes_lost": Row(
-                "The master is back in its role, but [has copied a replica that was behind](protocol.md#if-the-pause-ends-too-early), has restarted,"
+                "The reinstated master [has copied a replica that was behind](protocol.md#if-the-pause-ends-too-early), has restarted,"
                 " or does not say what it has.",
                 "Check its data: writes may be missing.",
                 "The master was not moved, and writes continue. Check its data: the last writes before the demotion may be missing, or all data if a node has"
@@ -451,9 +458,9 @@ SECTIONS = (
             "program_failed_halfway": Row(
                 "As above, during the move.", _REPORT, _REPORT_IN_FULL, code="program_failed"
             ),
-            "delegate_lost": Row("The host that ran the module was lost.", "Run it again."),
+            "delegate_lost": Row("The module's host was lost.", "Run it again."),
             "fence_left": Row(
-                "Contact was lost with a node that still refuses writes ([repair by hand](troubleshooting.md#repair-by-hand)).",
+                "An unreachable node still refuses writes ([repair by hand](troubleshooting.md#repair-by-hand)).",
                 "Run again as soon as it answers.",
                 "Run again as soon as this node is reachable: the run restores min-replicas-to-write. By hand: CONFIG SET {settings}",
             ),
@@ -476,7 +483,7 @@ SECTIONS = (
                 "Run again: that finishes the move.",
                 "Run again: the run finishes the move. Otherwise {if_left_alone}.",
             ),
-            "give_back_failed": Row("Another name for `roll_back_failed`. No module returns it.", "The same."),
+            "give_back_failed": Row("The former name of `roll_back_failed`.", "The same."),
             "promotion_timeout": Row(
                 "No Sentinel reports a new master within `timeout`.",
                 "Run again: that joins or finishes the failover.",
@@ -497,7 +504,8 @@ SECTIONS = (
             ),
             "joined_failover_unfinished": Row(
                 "Somebody else's failover outlasted `timeout`.",
-                "That failover may still end. Check with `topology_info` and run again.",
+                "Check with `topology_info` and run again.",
+                "That failover may still end. Check with topology_info and run again.",
             ),
         },
     ),
@@ -559,7 +567,7 @@ SECTIONS = (
         "recover",
         "",
         {
-            "target_needed": Row("No node that may be promoted provably has every write.", "Choose a `target`."),
+            "target_needed": Row("No promotable node provably has every write.", "Choose a `target`."),
             "target_unfit": Row(
                 "`target` is silent, loading, or in use.",
                 "Name another. `failover` moves a working master.",
@@ -585,7 +593,7 @@ SECTIONS = (
                 "A replica is not in sync within `timeout`.", "Rerun with a `timeout` that allows a full sync."
             ),
             "servers_stalled": Row(
-                "Servers are not back, with no progress for `stall_timeout`.",
+                "Missing servers made no progress for `stall_timeout`.",
                 "Follow the remedy of each server in `missing`.",
             ),
             "servers_timeout": Row("Servers are not back within `timeout`.", "Rerun with a longer `timeout`."),
@@ -607,9 +615,9 @@ SECTIONS = (
         "",
         {
             "precheck_failed": Row(
-                "A [check](checks.md) failed. Nothing was moved.", "Fix it, or add it to `precheck_waivers`."
+                "A [check](checks.md) prevented the move.", "Fix it, or add it to `precheck_waivers`."
             ),
-            "not_confirmed": Row("Not confirmed. Nothing was moved.", "Run again, or leave out `confirm`."),
+            "not_confirmed": Row("The plan was not confirmed.", "Run again, or leave out `confirm`."),
             "plan_changed": Row("The run differs from the approved plan.", "Start again, and approve the new plan."),
             "vetoed": Row("`failover_before_tasks` failed. Nothing was moved.", "Read their messages."),
             "module_failed": Row(
@@ -617,11 +625,9 @@ SECTIONS = (
                 "Check with `topology_info` where the master is, then run it again.",
             ),
             "postcheck_failed": Row(
-                "The master was moved, and a check failed.", "Fix it, then run `health_check` with `phase=after`."
+                "A check failed after the move.", "Fix it, then run `health_check` with `phase=after`."
             ),
-            "after_tasks_failed": Row(
-                "The master was moved, and `failover_after_tasks` failed.", "Do by hand what is left."
-            ),
+            "after_tasks_failed": Row("`failover_after_tasks` failed after the move.", "Do by hand what is left."),
             "drill_failed": Row(
                 "A drill failed, and no other code fits.", "If the master may still be stopped, run the start command."
             ),

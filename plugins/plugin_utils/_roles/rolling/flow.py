@@ -138,13 +138,13 @@ def stop(seen: Batch) -> dict[str, str]:
         ("look", step(seen)["refusal"]),
         ("lost", ", ".join(seen.lost)),
         ("before", _task_failures(seen, "before")),
-        ("cordon", seen.cordon.failure("nodes")),
+        ("cordon", seen.cordon.failure(final_key="nodes")),
         ("drain", _left_masters(seen.drain)),
         ("maintenance", _task_failures(seen, "maintenance")),
-        ("wait", seen.wait.failure("settled")),
+        ("wait", seen.wait.failure(final_key="settled")),
         ("postcheck", _postcheck_failures(seen)),
         ("after", _task_failures(seen, "after")),
-        ("uncordon", seen.uncordon.failure("nodes")),
+        ("uncordon", seen.uncordon.failure(final_key="nodes")),
     ]
     return next(({"stage": stage, "msg": text} for stage, text in found if text), {"stage": "", "msg": ""})
 
@@ -161,7 +161,7 @@ def _task_failures(seen: Batch, stage: str) -> str:
 def _left_masters(drain: Drain) -> str:
     """Which masters could not be moved, and why."""
     left = [f"{move.name}: {move.outcome}: {move.msg}" for move in drain.masters if move.is_left]
-    return "; ".join(left) or drain.failure("masters")
+    return "; ".join(left) or drain.failure(final_key="masters")
 
 
 def conclude(seen: Batch) -> dict[str, Any]:

@@ -167,7 +167,7 @@ CASES = [
         ),
         "If the master runs, fix the network between it and the Sentinels. If it is dead, do not start it yet: the replicas would copy what it had saved, "
         "and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, "
-        "docs/troubleshooting.md says "
+        "docs/recover.md says "
         "what to do.",
     ),
     Case(
