@@ -23,7 +23,7 @@ HOLD_FORMAT = 1
 PLACEHOLDER_AUTH = "redis_ha.sentinel:hold"
 """The ``masterauth`` of a held node that had none. Without one a replica does not log in, and ignores its ``masteruser``."""
 
-_MARKER = re.compile(rf"{re.escape(HOLD_PREFIX)}{HOLD_FORMAT}:([0-9]*):(.*)", re.DOTALL)
+_MARKER = re.compile(rf"{re.escape(HOLD_PREFIX)}{HOLD_FORMAT}:(?:([0-9]+)(u?))?:(.*)", re.DOTALL)
 
 
 @dataclass(frozen=True)
@@ -32,21 +32,23 @@ class Hold:
 
     Attributes:
         user: The node's own ``masteruser``; empty if it had none.
-        priority: Its own ``replica-priority``, if it is kept beside a chosen master. It then has priority 0, so that Sentinel never promotes it.
+        priority: Its own ``replica-priority``, if it has priority 0 so that Sentinel never promotes it.
+        is_undecided: Whether it has that only because a master works beside it, which nobody has chosen yet. Stored as ``u`` after the priority.
     """
 
     user: str = ""
     priority: int | None = None
+    is_undecided: bool = False
 
     @property
     def is_kept(self) -> bool:
         """Whether a master was chosen, and this node keeps its own data beside it."""
-        return self.priority is not None
+        return self.priority is not None and not self.is_undecided
 
     @property
     def marker(self) -> str:
         """The ``masteruser`` of the held node."""
-        priority = "" if self.priority is None else self.priority
+        priority = "" if self.priority is None else f"{self.priority}{'u' if self.is_undecided else ''}"
         return f"{HOLD_PREFIX}{HOLD_FORMAT}:{priority}:{self.user}"
 
 
@@ -66,4 +68,4 @@ def hold_of(node: NodeView) -> Hold | None:
     found = _MARKER.fullmatch(node.config.get("masteruser", ""))
     if found is None:
         return None
-    return Hold(found[2], int(found[1]) if found[1] else None)
+    return Hold(found[3], int(found[1]) if found[1] else None, bool(found[2]))

@@ -24,7 +24,7 @@ from .._model.snapshot import NodeView
 from .choice import Choice, RecoverRequest, candidates, is_barred
 from .evidence import Evidence
 from .history import replication_of
-from .members import Members, is_established
+from .members import Members, is_established, is_reported
 from .plan import is_needed
 from .settings import MIN_REPLICAS, own_hold, replicas_needed
 
@@ -119,7 +119,11 @@ class Advice:
         snapshot, wanted = self.evidence.snapshot, self.request.min_sentinels
         count = f"{len(snapshot.monitoring_sentinels)} of {len(snapshot.present_sentinels)} Sentinels answer"
         if wanted is not None and len(snapshot.monitoring_sentinels) < wanted:
-            yield failure("sentinels_missing", f"{count}, and min_sentinels is {wanted}", remedy="Start the others.")
+            yield failure(
+                "sentinels_missing",
+                f"{count}, and min_sentinels is {wanted}",
+                remedy="Make the others answer, or lower min_sentinels.",
+            )
         if self._is_minority and not (wanted and self.request.accept_loss):
             yield failure(
                 "sentinels_missing",
@@ -148,6 +152,9 @@ class Advice:
             return ""
         if not holds_data(master):
             return "has no keys"
+        is_master_silent = any(is_reported(evidence.snapshot, node) for node in self.members.silent)
+        if is_master_silent and own_hold(master).priority is not None:
+            return "was held while the master went on"
         covered = [node for node in evidence.loaded if holds_data(node) and evidence.covers(master, node)]
         return "has had no link to a master since it started" if all(map(has_only_its_files, covered)) else ""
 

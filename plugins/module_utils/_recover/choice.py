@@ -19,8 +19,8 @@ from .._model.identity import holds_data
 from .._model.replies import Position
 from .._model.snapshot import NodeView, Snapshot
 from .evidence import Evidence
-from .history import replication_of, was_promoted
-from .members import followed, follows, follows_itself, is_linked, is_reported, loads_a_transfer
+from .history import WRITING_COMMANDS, has_run, replication_of, was_promoted
+from .members import followed, follows, follows_itself, is_established, is_linked, is_reported, loads_a_transfer
 from .settings import is_marked, usual_priority
 
 
@@ -234,3 +234,24 @@ def _newest(evidence: Evidence, nodes: Sequence[NodeView]) -> list[NodeView]:
         if not any(evidence.covers(other, node) for other in newest):
             newest = [*(other for other in newest if not evidence.covers(node, other)), node]
     return newest
+
+
+def outrunning_master(evidence: Evidence, choice: Choice) -> NodeView | None:
+    """The reported master, if held nodes fall behind it: it is likely the best, or takes writes while nothing speaks for another node."""
+    master = next((node for node in evidence.loaded if is_established(evidence.snapshot, node)), None)
+    if choice.certainty == "unknown":
+        return master if master is not None and has_run(master, WRITING_COMMANDS) else None
+    return master if master is choice.master else None
+
+
+def spare_copies(evidence: Evidence, master: NodeView, held: Sequence[NodeView]) -> list[NodeView]:
+    """The held replicas that may copy this master after all: it has each of their compared keys, and a node that stays held has all their writes."""
+    staying = _newest(evidence, held)
+    return [
+        node
+        for node in held
+        if node not in staying
+        and evidence.master_of(node) is master
+        and (found := evidence.compared.comparison.between(master.address, node.address))
+        and not found.only_there
+    ]

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
+from .._checks.markers import own_priority
 from .._checks.node_state import is_loading
 from .._client.job import Job
 from .._client.lock import take_lock
@@ -21,7 +22,7 @@ from .._model.notes import warning
 from .._model.replies import parse_role
 from .._model.snapshot import NodeView
 from .evidence import Evidence
-from .settings import REWRITE, Order, holding, postponing_syncs, releasing
+from .settings import REWRITE, Order, holding, keeping, postponing_syncs, releasing
 
 
 def takes_settings(node: NodeView) -> bool:
@@ -51,12 +52,14 @@ class Holds:
 
     Attributes:
         held: The nodes that were held when they were last seen.
+        made: The nodes that this run has put a hold on.
         failed: The nodes that could not be held, each with the reason.
     """
 
     def __init__(self, job: Job) -> None:
         self._job = job
         self.held: set[Address] = set()
+        self.made: set[Address] = set()
         self.failed: dict[Address, str] = {}
         self._done: set[tuple[str, bool]] = set()
 
@@ -101,6 +104,7 @@ class Holds:
         role = parse_role(client.query_many([*orders, ("ROLE",)])[-1])
         self.held.add(address)
         if not is_held(node):
+            self.made.add(address)
             self._job.record(f"{address} hold", "none", "held")
         if role.master is not None and role.link in ("handshake", "sync"):
             # It may have logged in already. Only a change of its master ends that attempt.
@@ -108,6 +112,17 @@ class Holds:
             client.query_many([away, back])
         self._done.add((node.run_id, is_source))
         self.save(address, "its hold")
+
+    def bar(self, node: NodeView) -> None:
+        """Keep Sentinel from promoting a held node on which nobody has decided.
+
+        Raises:
+            ServerError: The node cannot be asked.
+        """
+        if hold_of(node) is not None and own_priority(node):
+            self._job.record(f"{node.address} replica-priority", own_priority(node), 0)
+            self._job.pool.node(node.address).query_many(keeping(node, is_undecided=True))
+            self.save(node.address, "its hold")
 
     def releasing(self, node: NodeView) -> list[Order]:
         """The commands that end the hold of a node, if it has one. Call :meth:`released` when they have run.

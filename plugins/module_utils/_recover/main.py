@@ -148,12 +148,15 @@ class _Run:
         """Leave the deployment safe without a recovery. Return what there is to say about holds."""
         triage = self._triage
         find = triage.endangered_beside_a_living_master if is_master_alive else triage.endangered
+        spare: list[NodeView] = []
         with suppress(FailoverError):
             triage.protect(find())
+            spare = triage.protect_new_writes()
         with suppress(FailoverError):
             triage.lift_fences()
         held = sorted(triage.holds.held)
-        exposed = [node.address for node in find() if node.address not in held or node.address in triage.holds.failed]
+        safe = triage.holds.held - triage.holds.failed.keys()
+        exposed = [node.address for node in find() if node.address not in safe and node not in spare]
         self._found["endangered"] = _texts(exposed)
         rows = self._found["nodes"]
         for row in rows:
@@ -186,7 +189,7 @@ class _Run:
         start = "" if error.code == "master_heard" else triage.advice.safe_start()
         remedies = [self._how_to_hold(), error.remedy, "" if start in error.remedy else start]
         if (starved := self._starved_by_holds()) and error.code != starved.code:
-            messages, remedies = [starved.message, *messages], [starved.remedy, *remedies]
+            messages, remedies = [starved.message, *messages], [*remedies, starved.remedy]
         return FailoverError(error.code, ". Also, ".join(messages), Remedy(*remedies))
 
     def _starved_by_holds(self) -> FailoverError | None:
@@ -194,7 +197,11 @@ class _Run:
         masters = [
             node for node in triage.evidence.nodes if node.is_master and is_reported(triage.evidence.snapshot, node)
         ]
-        return triage.advice.too_few_replicas(masters[0], triage.holds.held) if masters and triage.holds.held else None
+        error = triage.advice.too_few_replicas(masters[0], triage.holds.held) if masters and triage.holds.held else None
+        if error is None:
+            return None
+        caveat = f"Only if {masters[0].address} is to stay the master, since no held node gets what it takes:"
+        return FailoverError(error.code, error.message, Remedy(caveat, error.remedy))
 
     def _conclude(
         self, outcome: Outcome, master: NodeView, overwritten: Iterable[Address], kept: Iterable[Address]

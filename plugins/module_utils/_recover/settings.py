@@ -42,7 +42,7 @@ def replicas_needed(node: NodeView) -> int:
 def usual_priority(node: NodeView) -> int | None:
     """The ``replica-priority`` of a node without what a run has done to it; ``None`` if it is not known."""
     hold, priority = hold_of(node), own_priority(node)
-    if hold is not None and hold.is_kept:
+    if hold is not None and hold.priority is not None:
         return hold.priority
     return None if priority is None else without_override(priority)
 
@@ -103,9 +103,9 @@ def holding(node: NodeView) -> list[Order]:
     return [_set("masteruser", own_hold(node).marker), *placeholder]
 
 
-def keeping(node: NodeView) -> list[Order]:
+def keeping(node: NodeView, is_undecided: bool = False) -> list[Order]:
     """Keep Sentinel from promoting a held node."""
-    return [_set("masteruser", Hold(own_hold(node).user, usual_priority(node)).marker), _set(PRIORITY, 0)]
+    return [_set("masteruser", Hold(own_hold(node).user, usual_priority(node), is_undecided).marker), _set(PRIORITY, 0)]
 
 
 def releasing(node: NodeView, has_placeholder: bool) -> list[Order]:
@@ -113,7 +113,7 @@ def releasing(node: NodeView, has_placeholder: bool) -> list[Order]:
     hold = own_hold(node)
     return [
         *(_serving_syncs(node) if postpones_syncs(node) else []),
-        *([_set(PRIORITY, hold.priority)] if hold.is_kept else []),
+        *([_set(PRIORITY, hold.priority)] if hold.priority is not None else []),
         *([_set("masterauth", "")] if has_placeholder else []),
         _set("masteruser", hold.user),
     ]

@@ -23,11 +23,11 @@ from .._model.identity import holds_data
 from .._model.notes import warning
 from .._model.snapshot import NodeView
 from .advice import Advice
-from .choice import Choice, RecoverRequest, choose, endangered, given_up, why_unfit
+from .choice import Choice, RecoverRequest, choose, endangered, given_up, outrunning_master, spare_copies, why_unfit
 from .compare import compare
 from .evidence import Compared, Evidence
 from .holds import Holds, lock, takes_settings
-from .members import followed, groups_of, has_copied, is_reported, members_of
+from .members import followed, groups_of, has_copied, is_linked, is_reported, members_of
 from .plan import require_judgeable, require_own_nodes, why_failing_over, why_stalled, why_still_alive
 from .settings import fencing, is_fenced, postpones_syncs, unfencing
 from .survey import ask_again, has_one_loaded, survey
@@ -156,6 +156,38 @@ class Triage:
                 self.holds.release(node)
         if has_sent or needless:
             self.refresh()
+
+    def protect_new_writes(self) -> list[NodeView]:
+        """Keep the holds from endangering what a working master takes from now on. Return the replicas that were released to copy it.
+
+        Raises:
+            RefusedError: Another run is at work.
+        """
+        evidence = self.evidence
+        choice = choose(evidence, replace(self.request, target=None), given_up(evidence))
+        master = outrunning_master(evidence, choice) if choice else None
+        held = [node for node in evidence.loaded if is_held(node) and not is_kept(node) and node is not master]
+        if master is None or not held or self.job.check_mode:
+            return []
+        lock(self.job, evidence.nodes)
+        may_release = choice and choice.likely and self.request.target is None and not self.holds.failed
+        spare = [
+            node for node in spare_copies(evidence, master, held) if may_release and node.address in self.holds.made
+        ]
+        for node in held:
+            try:
+                (self.holds.release if node in spare else self.holds.bar)(node)
+            except ServerError as error:
+                self.job.note(
+                    warning(f"{node.address} is held, and Sentinel may promote it with its old data: {error.message}")
+                )
+        if not spare and not any(is_linked(node) and evidence.master_of(node) is master for node in evidence.nodes):
+            self.job.note(
+                warning(
+                    f"until you decide, no replica gets the writes of {master.address}, and Sentinel cannot replace it"
+                )
+            )
+        return spare
 
     def _is_needlessly_held(self, node: NodeView) -> bool:
         evidence = self.evidence

@@ -227,7 +227,8 @@ def test_a_master_that_loads_its_append_only_file_is_waited_for(spec: str) -> No
             replica.command("REPLICAOF", a.host, a.port)
         load_slowly(deployment, a)
         refused = recover(deployment)
-        assert (refused["suggested_target"], refused["held"]) == (a.address, addresses(b, c)), refused
+        assert (refused["suggested_target"], len(refused["held"])) == (a.address, 1), refused
+        assert keys_of(deployment.process(refused["held"][0])) == old
         assert_serves(deployment, a, keys)
         assert recover(deployment, target=a.address, accept_loss=True)["outcome"] == "switched"
         assert_whole(deployment, a, keys)
@@ -444,7 +445,7 @@ def test_a_master_without_enough_replicas_is_no_success(cause: str) -> None:
             assert "min-replicas-to-write" in result["msg"].split(". ")[0]
         with pytest.raises(redis.ResponseError, match="NOREPLICAS"):
             master.command("SET", "key", 1)
-        paste(re.findall(r"redis-cli .*? min-replicas-to-write \d+", result["remedy"])[0])
+        paste(re.findall(r"redis-cli -h \S+ -p \d+ CONFIG SET min-replicas-to-write \d+", result["remedy"])[0])
         assert master.command("SET", "key", 1)
 
 
@@ -607,3 +608,23 @@ def test_beside_a_stale_master_the_silent_nodes_are_started_held() -> None:
         wait_until_turned_away(deployment, a)
         assert follow(recover(deployment)["remedy"])["outcome"] == "switched"
         assert_serves(deployment, a, keys)
+
+
+@exhaustive
+@on_every_version
+def test_after_a_refusal_sentinel_replaces_the_master_by_a_replica_with_its_new_writes(spec: str) -> None:
+    with acting(spec, node_config=APPEND_ONLY, failover_timeout_ms=20_000) as deployment:
+        a, b, c = deployment.nodes()
+        old = write(deployment, a, "first", [b, c])
+        configure(a, add=SLOW_SYNC)
+        a.restart()
+        keys = old | write(deployment, a, "second")
+        (held,) = map(deployment.process, recover(deployment)["held"])
+        free = b if held is c else c
+        set_all(a, ["repl-diskless-sync-delay 0"])
+        keys |= write(deployment, a, "third", [free])
+        a.kill()
+        for sentinel in deployment.sentinels:
+            sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 5000)
+        deployment.wait_for(lambda: set(map(reported, deployment.sentinels)) == {free.address}, 120, "the failover")
+        assert (keys_of(free), keys_of(held)) == (keys, old)

@@ -20,6 +20,7 @@ def node_with(masteruser: str) -> NodeView:
     [
         ("redis_ha.sentinel:hold:1::", Hold()),
         ("redis_ha.sentinel:hold:1:0:", Hold("", 0)),
+        ("redis_ha.sentinel:hold:1:100u:", Hold("", 100, is_undecided=True)),
         ("redis_ha.sentinel:hold:1:100:a:b%", Hold("a:b%", 100)),
     ],
 )

@@ -20,6 +20,7 @@ from lab.mishaps import break_down, recover_and_judge
 
 A, B, C = map(str, NODES)
 HELD = {**USUAL, "masteruser": "redis_ha.sentinel:hold:1::", "masterauth": "redis_ha.sentinel:hold"}
+BARRED = {**HELD, "masteruser": "redis_ha.sentinel:hold:1:100u:", "replica-priority": "0"}
 
 
 def broken(seed):
@@ -206,7 +207,7 @@ def test_a_write_before_the_fence_is_not_discarded():
     once(model, "CONFIG SET", lambda: model.write(1, "late"))
     assert ending(model.recover()) == ("refused", "target_needed", True)
     assert (model.masters(), model.keys()[1]) == ([0, 1], {"late"})
-    assert [node.settings for node in model.nodes.values()] == [USUAL, HELD, USUAL]
+    assert [node.settings for node in model.nodes.values()] == [USUAL, BARRED, USUAL]
 
 
 def test_a_write_that_slips_through_the_fence_is_not_discarded():
@@ -214,7 +215,7 @@ def test_a_write_that_slips_through_the_fence_is_not_discarded():
     once(model, "REPLICAOF", lambda: model.write(1, "late"))
     assert ending(model.recover()) == ("aborted", "target_needed", True)
     assert (model.masters(), model.keys()[1]) == ([0, 1], {"late"})
-    assert [node.settings for node in model.nodes.values()] == [USUAL, HELD, USUAL]
+    assert [node.settings for node in model.nodes.values()] == [USUAL, BARRED, USUAL]
 
 
 def test_a_write_before_the_fence_may_change_the_choice():
@@ -448,6 +449,7 @@ def test_keep_diverged_wins_and_the_choice_can_be_reversed():
     for target, kept in ((B, [A, C]), (A, [B])):
         result = model.recover(target=target, keep_diverged=True, accept_loss=True)
         assert (result["outcome"], result["kept"], result["held"], result["discarded"]) == ("switched", kept, kept, [])
+        assert [row["address"] for row in result["nodes"] if "target" in row["detail"]] == [target]
         model.sleep(60)
         assert (model.keys(), model.reported()) == (keys, {target})
         assert [str(at) for at, node in model.nodes.items() if node.settings["replica-priority"] == "0"] == kept
@@ -637,7 +639,11 @@ def test_a_master_that_holds_leave_without_replicas_says_so_first():
         result = model.recover(**options)
         assert result["failed"]
         assert "min-replicas-to-write" in result["msg"].split(". ")[0]
-        assert result["remedy"].commands[0].line == "redis-cli -h 10.0.0.1 -p 6379 CONFIG SET min-replicas-to-write 1"
+        # While another node is the better choice, opening this master is the last way on.
+        assert (
+            result["remedy"].commands[-1 if result["suggested_target"] else 0].line
+            == "redis-cli -h 10.0.0.1 -p 6379 CONFIG SET min-replicas-to-write 1"
+        )
 
 
 def test_without_sentinels_only_linked_nodes_are_held():
@@ -761,3 +767,35 @@ def test_a_stale_node_that_sentinel_has_promoted_brings_the_safe_start_of_the_ot
     assert (result["certainty"], [row["address"] for row in result["silent"]]) == ("unknown", [A, C])
     assert HELD["masteruser"] in result["msg"]
     assert result["notes"][0].startswith("warning")
+
+
+def restarted_master_in_use(keys, command):
+    """A has restarted from its append-only file and taken a write. Its replicas have not copied it yet."""
+    model = Model()
+    model.write(0, "first")
+    model.kill(0, replicas_wait=True)
+    model.start(0, True, "append-only")
+    model.node(0).keys, model.node(0).commands = keys, {command}
+    return model
+
+
+def test_a_master_that_is_likely_the_best_keeps_a_replica():
+    model = restarted_master_in_use({"first", "new"}, "set")
+    result = model.recover()
+    model.sleep(1)
+    assert (result["suggested_target"], result["held"], result["endangered"]) == (A, [B], [])
+    assert (model.keys()[1], model.node(1).settings, model.keys()[2]) == ({"first"}, BARRED, {"first", "new"})
+    assert ending(model.recover()) == ("refused", "target_needed", False)
+    model.recover(target=A, accept_loss=True)
+    assert model.node(1).settings == USUAL
+
+
+def test_nodes_that_were_held_beside_a_working_master_do_not_replace_it_unasked():
+    model = restarted_master_in_use({"new"}, "del")
+    result = model.recover()
+    assert (model.node(1).settings, model.node(2).settings) == (BARRED, BARRED)
+    assert result["notes"][0].startswith("warning")
+    model.kill(0, replicas_wait=True)
+    assert model.recover()["error"] == "loss_not_accepted"
+    assert model.recover(accept_loss=True)["outcome"] == "switched"
+    assert (model.node(1).settings, model.node(2).settings) == (USUAL, USUAL)
