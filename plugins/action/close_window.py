@@ -94,7 +94,8 @@ class ActionModule(WindowAction):
         views = (self.said.get("topology") or {}).get("masters") or {}
         seen += [Move(name, "unchanged", old_master=view.get("master") or "") for name, view in views.items()]
         others = [it for run, it in pending.load(self.history).items() if run != self.run_id]
-        return [it.settle(seen, self.servers(seen)) for it in others]
+        recorded = pending.recorded_moves(self.history) if others else []
+        return [other.settle(seen, self.servers(seen), recorded) for other in others]
 
     def _failback(self, verdict: Verdict) -> str:
         is_single = self._has_one_master and len(origins(verdict.to_undo)) == 1

@@ -17,11 +17,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
+from ...module_utils._input.times import time_s
 from ...module_utils._model.formats import HISTORY_FORMAT, require_format
 from .._common.files import replace_file
 from .._records.move import BEGUN, Move, completed, read_move
-from .history import Author
-from .history_file import full_path
+from .history import Author, read_history
+from .history_file import full_path, read_text
 
 _ENDING = ".pending"
 
@@ -49,18 +50,21 @@ class Pending:
         kept = [move for move in self.moves if move.name not in names]
         return replace(self, moves=(*kept, *(move for move in known if move.outcome != "unchanged")))
 
-    def settle(self, seen: Sequence[Move], servers: Iterable[str]) -> tuple[list[Move], Pending]:
+    def settle(
+        self, seen: Sequence[Move], servers: Iterable[str], recorded: Sequence[Move] = ()
+    ) -> tuple[list[Move], Pending]:
         """The moves that a later run can put on record, and what stays pending.
 
         Args:
             seen: What the later run has done with each master. Its ``old_master`` is where it found the master.
             servers: The Sentinels and nodes that the later run knows.
+            recorded: The moves in the history. The first after the interruption knows best where that left the master.
         """
         is_ours = bool(set(self.servers) & set(servers))
         first = {move.name: move for move in reversed(seen)} if is_ours else {}
         found, left = [], []
         for move in self.moves:
-            later = first.get(move.name)
+            later = next((other for other in recorded if self._follows(other, move)), first.get(move.name))
             if move.outcome != BEGUN:
                 found.append(move)
             elif later and (made := completed(move, later.old_master)):
@@ -69,6 +73,22 @@ class Pending:
                 # The move may be half done.
                 left.append(move)
         return (found, replace(self, moves=tuple(left))) if is_ours else ([], self)
+
+    def _follows(self, other: Move, begun: Move) -> bool:
+        """Whether a recorded move is a later one of the same master."""
+        is_later = (time_s(other.started_at) or 0.0) > (
+            time_s(begun.started_at) or 0.0
+        ) + 1.0  # An intent has whole seconds.
+        return other.moved and other.name == begun.name and other.old_master in self.servers and is_later
+
+
+def recorded_moves(history_file: str) -> list[Move]:
+    """The moves in the history; none if it cannot be read, or is a pipe."""
+    try:
+        text = read_text(history_file) if os.path.isfile(full_path(history_file)) else ""
+    except ValueError:
+        return []
+    return [read_move(line, str(line.get("master_name") or "")) for line in read_history(text).moves]
 
 
 def this_process() -> str:

@@ -1,0 +1,35 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What an interrupted run is credited with, if the master has moved again since."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move, intent
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending import Pending, recorded_moves
+
+SERVERS = ("a:1", "b:1", "c:1")
+
+
+@pytest.mark.parametrize(
+    ("old_master", "hour", "credited"),
+    [("a:1", 11, []), ("b:1", 11, ["b:1"]), ("a:1", 9, ["c:1"]), ("other:1", 11, ["c:1"])],
+    ids=["not moved", "moved", "an earlier move", "another deployment"],
+)
+def test_the_next_recorded_move_tells_where_the_master_was_left(tmp_path, old_master, hour, credited):
+    line = {
+        "format": 1,
+        "master_name": "m",
+        "changed": True,
+        "outcome": "switched",
+        "old_master": old_master,
+        "new_master": "c:1",
+    }
+    history = tmp_path / "moves"
+    history.write_text(json.dumps({**line, "started_at": f"2026-01-01T{hour:02}:00:00.637Z"}))
+    interrupted = Pending("run", None, SERVERS, "host:1", (intent("m", "a:1", "2026-01-01T10:00:00Z"),))
+    found, left = interrupted.settle([Move("m", "refused", old_master="c:1")], SERVERS, recorded_moves(str(history)))
+    assert ([move.new_master for move in found], left.moves) == (credited, ())
