@@ -10,3 +10,6 @@ bugfixes:
   - status playbook - follows ``--limit`` and ``redis_ha_delegate_to``. With a limit it used to succeed without looking.
   - playbooks - a hook that is delegated to another host no longer uses the path of the controller's Python.
   - roles - ``vault_sentinel_password``, and names that resemble a variable of a role that does not run, are no longer refused.
+  - drill role - works with a delegate, and names the error of a stop command that fails.
+  - rolling role - no longer waits in vain for a Sentinel whose name leads to another address than it announces.
+  - history - an interrupted run is not credited with a move that followed a later, recorded one.

@@ -136,6 +136,10 @@ def _failure_message(run: DrillRun) -> str:
     cause, stop, start = run.cause, run.stop, run.start
     # Ansible calls a task unreachable, not failed, if it cannot reach the host, and then it gives no cause.
     text = (cause.msg or start.msg or stop.reason).strip()
+    if stop.failed:
+        # The watch fails later, and knows only that the master has not stopped.
+        printed = str(stop.raw.get("stderr") or stop.raw.get("module_stderr") or stop.reason).strip().rstrip(".")
+        text += f" The stop command failed: {printed}. It runs with become, unless drill_become is false."
     if stop and (not start or start.failed or start.unreachable):
         # With ansible-core 2.16 the role goes on without the host, and the cause is then the check afterwards.
         if start.unreachable and (why := start.msg.strip()) not in text:

@@ -30,7 +30,8 @@
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       vars:
-        ansible_async_dir: "{{ __drill_folder.path }}"
+        # Ansible evaluates this with the variables of the delegate.
+        ansible_async_dir: "{{ hostvars[inventory_hostname].__drill_folder.path }}"
       ignore_unreachable: true
       async: "{{ (__drill_options.stop_timeout + __drill_options.timeout + 120) | int }}"
       poll: 0
@@ -91,28 +92,30 @@
           delay: 5
           when: __drill_stop is not skipped
       always:
-        - name: Collect the timing of the failover
-          ansible.builtin.async_status:
-            jid: "{{ __drill_job.ansible_job_id }}"
-          delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-          become: false
-          vars:
-            ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
-            ansible_async_dir: "{{ __drill_folder.path }}"
-          register: __drill_watch
-          until: __drill_watch is finished
-          retries: 30
-          delay: 1
-          when: __drill_job.ansible_job_id is defined
-
-        - name: Remove the temporary directory
-          ansible.builtin.file:
-            path: "{{ __drill_folder.path }}"
-            state: absent
-          delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-          become: false
-          vars:
-            ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
+        - name: End the watch
+          block:
+            - name: Collect the timing of the failover
+              ansible.builtin.async_status:
+                jid: "{{ __drill_job.ansible_job_id }}"
+              delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+              become: false
+              vars:
+                ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
+                ansible_async_dir: "{{ hostvars[inventory_hostname].__drill_folder.path }}"
+              register: __drill_watch
+              until: __drill_watch is finished
+              retries: 30
+              delay: 1
+              when: __drill_job.ansible_job_id is defined
+          always:
+            - name: Remove the temporary directory
+              ansible.builtin.file:
+                path: "{{ __drill_folder.path }}"
+                state: absent
+              delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+              become: false
+              vars:
+                ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
 
 - name: Wait for the replicas
   ansible.builtin.import_role:

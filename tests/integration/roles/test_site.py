@@ -308,3 +308,13 @@ def test_under_mitogen_the_next_delegate_takes_over(site):
     mitogen = {"ANSIBLE_STRATEGY": "mitogen_linear", "ANSIBLE_STRATEGY_PLUGINS": str(plugins)}
     status, output = site.run("precheck --limit staging -e redis_ha_delegate_to=stg1,stg2", **mitogen)
     assert (status, "stg1 does not answer" in output) == (0, True)
+
+
+@exhaustive
+def test_a_drill_watches_from_another_host_and_says_why_its_stop_command_failed(site):
+    commands = {"drill_stop_command": "sh -c 'echo no such unit >&2; exit 1'", "drill_start_command": "true"}
+    site.write("drill.yml", {**commands, "drill": True, "drill_become": False, "drill_stop_timeout": 2})
+    status, output = site.run(f"drill --limit staging -e expected_master={site.staging.master().address} -e @drill.yml")
+    assert (status, "master_not_stopped" in output) == (2, True)
+    assert "no such unit" in next(site.workspace.reports.glob("*.md")).read_text()
+    assert not list(site.workspace.temporary.glob("redis_ha_drill_*"))
