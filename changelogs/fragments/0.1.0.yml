@@ -4,7 +4,7 @@
 ---
 release_summary: >-
   First release. It moves a Redis or Valkey master under Sentinel to a replica without losing an acknowledged write, with checks before and
-  after and a report.
+  after and a report. If you have installed an earlier commit, follow the upgrade steps in ``docs/compatibility.md``.
 add object.playbook:
   - name: status
     description: Show every master, its replicas and its Sentinels
@@ -30,3 +30,7 @@ add object.playbook:
     description: Check, move or drain many deployments, with one report
   - name: fleet_report
     description: Merge the results of AWX job slices into one report
+  - name: cordon
+    description: Keep the nodes on some hosts from being promoted
+  - name: forget
+    description: Let the Sentinels forget replicas and Sentinels that are gone

@@ -10,3 +10,5 @@ known_issues:
   - >-
     failover - on Redis 6.0 to 6.2.5, and on a master with vector sets, a run that is killed during the write pause leaves writes refused until
     the next run.
+  - failover, drain - while ioredis or Lettuce is in use, writes pause for 50 ms longer.
+  - failover, drain - one refused command can stop a stream listener of Spring, a lock of Redisson or a busy job worker. See ``docs/clients.md``.
