@@ -133,7 +133,9 @@ error:
   type: str
   sample: target_lagging
 remedy:
-  description: How to fix the error. Null on success.
+  description:
+    - How to fix the error. Null on success.
+    - If it has commands, the controller lists them in the key C(remedy_commands), ready to paste.
   returned: always
   type: str
   sample: Wait until it has caught up, or raise max_lag_bytes.

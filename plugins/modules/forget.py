@@ -106,6 +106,12 @@ remedy:
   returned: always
   type: str
   sample: Stop it first.
+remedy_commands:
+  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  returned: when the remedy has commands
+  type: list
+  elements: str
+  sample: ["ansible localhost -m redis_ha.sentinel.recover -a 'sentinels=192.0.2.11:26379 master_name=mymaster'"]
 """
 
 from typing import Any

@@ -19,6 +19,7 @@ description:
   - Refuses a variable that is set but undefined, a value that cannot be read, and a near miss of a valid name, for which it suggests that name.
   - In a playbook of this collection that changes something, it refuses each extra variable that is an option of another playbook.
   - A variable of something else is not refused if the variable C(redis_ha_other_variables) lists its name.
+  - A run is refused unless it has the extra variables that C(redis_ha_required_variables) names. A printed command that runs hooks sets it.
   - Shows the request in one line.
   - Says whether the role runs in check mode, by the command line or by the keyword C(check_mode) of the task, its role, its block or its play.
 extends_documentation_fragment:

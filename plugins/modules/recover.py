@@ -305,7 +305,9 @@ error:
   type: str
   sample: target_needed
 remedy:
-  description: How to fix the error. Null on success.
+  description:
+    - How to fix the error. Null on success.
+    - If it has commands, the controller lists them in the key C(remedy_commands), ready to paste.
   returned: always
   type: str
   sample: Fix it, and rerun.

@@ -63,7 +63,7 @@ def _has_ttls(node: NodeView) -> bool:
 
 @CheckSpec(
     CLOCKS,
-    "Every replica's clock is within a second of the master's. Otherwise keys would expire too early or too late, and another replica is preferred.",
+    "Every replica's clock is within a second of the master's. Otherwise keys would expire too early or too late.",
     before=370,
     statuses=(WARNING,),
 )

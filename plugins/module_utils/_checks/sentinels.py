@@ -115,7 +115,7 @@ def _why_missing(view: SentinelView) -> Check:
 
 @CheckSpec(
     "sentinels_agree",
-    "All Sentinels report one master with one configuration epoch. Different epochs heal within seconds; two masters of one epoch never do.",
+    "All Sentinels report one master with one configuration epoch.",
     before=20,
     after=20,
     codes=("master_unknown", "sentinels_disagree"),
@@ -215,7 +215,7 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
 
 @CheckSpec(
     "master_seen",
-    "Every Sentinel reaches the master. One that alone sees it down is cut off, or has a wrong `auth-pass`.",
+    "Every Sentinel reaches the master.",
     before=30,
     after=30,
     codes=("master_seen",),
@@ -365,7 +365,7 @@ def _dead_peers(snapshot: Snapshot) -> list[Check]:
 
 @CheckSpec(
     "sentinel_ids",
-    "Sentinels have unique run ids. Copying `sentinel.conf` duplicates one.",
+    "Sentinels have unique run ids.",
     before=110,
     after=110,
     codes=("sentinel_ids",),

@@ -142,7 +142,7 @@ SECTIONS = (
         "refused",
         {
             "node_unreachable": Row(
-                "A node does not answer. Before you start a dead master, [run `recover`](recover.md).",
+                "A node does not answer. [Run `recover`](recover.md) before starting a dead master.",
                 "Fix the network; behind NAT set `address_map`.",
                 _LOOK_AT_NODE,
             ),
