@@ -62,6 +62,7 @@ class _Run:
             except FailoverError as error:
                 raise self._protected(error) from error
         finally:
+            self._amend_rows()
             self._found["held"] = _texts(sorted(triage.holds.held))
 
     def _note_old_master(self) -> None:
@@ -122,6 +123,7 @@ class _Run:
     def _tabulate(self, advice: Advice, choice: Choice | None) -> None:
         found = self._found
         found["nodes"] = rows_of(advice, choice)
+        self._amend_rows()
         found["table"] = [
             *map(line_of, found["nodes"]),
             *(lines_of(found["comparison"]) if found["comparison"] else ()),
@@ -131,6 +133,14 @@ class _Run:
             suggested = str(choice.master.address) if is_suggested else None
             is_partial = not choice.contested and (choice.lacking or advice.why_silent_may_be_newer(choice.master))
             found.update(certainty="unknown" if is_partial else choice.certainty, suggested_target=suggested)
+
+    def _amend_rows(self) -> None:
+        """A node that was overwritten during the run looks covered, and is not."""
+        rows = self._found["nodes"]
+        for row in rows:
+            if row["address"] in _texts(self._triage.overwritten):
+                row.update(covered=False, detail="was overwritten before it could be held")
+        self._found["table"][: len(rows)] = map(line_of, rows)
 
     def _without_sentinels(self) -> FailoverError:
         if unrelated := self._triage.unrelated():
@@ -161,7 +171,6 @@ class _Run:
         rows = self._found["nodes"]
         for row in rows:
             row["held"] = None if row["role"] == "silent" else row["address"] in _texts(held)
-        self._found["table"][: len(rows)] = map(line_of, rows)
         said = (
             f". Held, and so safe from being overwritten but also from replicating, until you run recover again: {joined(held)}"
             if held

@@ -543,6 +543,7 @@ def test_a_hold_that_comes_too_late_is_reported():
     result = model.recover()
     assert [note.split()[:2] for note in result["notes"]] == [["warning:", B]]
     assert B in result["lossless_reason"]
+    assert [row["covered"] for row in result["nodes"]] == [True, False, True]
 
 
 @pytest.mark.parametrize("doubt", [None, "repointed", "held", "master booted first", "master booted later"])
