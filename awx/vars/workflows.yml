@@ -29,7 +29,8 @@ awx_setup_workflows:
 
   # Check mode would hold no node, and Sentinel could overwrite the newest data while the approval waits.
   - name: Sentinel recovery
-    inventory: "{{ awx_setup_name }}"
+    # A site's own list of job templates may lack these two.
+    inventory: "{{ awx_setup_name if ['Sentinel hold and plan', 'Sentinel recover'] is subset(awx_setup_job_templates | map(attribute='name')) else '' }}"
     survey: recover
     nodes:
       - identifier: plan
