@@ -32,7 +32,7 @@ from .._common.results import Result
 from .._common.text import listed
 from .._common.variables import REQUIRED_VARIABLES
 from .._guard import catalog
-from .._guard.resolver import is_secret
+from .._guard.resolver import OptionError, is_secret
 from .._guard.selection import SELECTION
 from .._guard.variables import evaluate
 from .._roles.commands import NOT_INHERITED, Invocation, Names
@@ -70,10 +70,20 @@ _PLACEMENT = ("delegate_to", "python_interpreter")
 
 
 def written(write: Callable[[], _Written], fallback: _Written, display: Any) -> _Written:
-    """What ``write`` returns; after any fault, ``fallback`` and a warning. A master may have moved, so result, report and history must follow."""
+    """What ``write`` returns; after a fault, ``fallback`` and a warning. A master may have moved, so result, report and history must follow."""
     try:
         return write()
-    except Exception as error:  # noqa: BLE001
+    except (
+        AnsibleError,
+        ArithmeticError,
+        AttributeError,
+        LookupError,
+        OptionError,
+        OSError,
+        RuntimeError,
+        TypeError,
+        ValueError,
+    ) as error:
         # The message may quote a variable.
         display.warning(f"The commands to paste could not be made of this run's variables ({type(error).__name__}).")
         return fallback
@@ -189,7 +199,10 @@ class InvocationReader:
 
     def _host_vars(self, host: str) -> Result:
         hostvars = self.variables.get("hostvars", {})
-        found: Result = hostvars[host] if host in hostvars else {}  # noqa: SIM401
+        # For an unknown host, ``get`` would return an undefined value instead of the default.
+        if host not in hostvars:
+            return {}
+        found: Result = hostvars[host]
         return found
 
     def _value(self, name: str) -> Any:

@@ -244,8 +244,8 @@ def needed(playbook, fleet_role):
 def test_each_option_that_a_playbook_does_not_follow_is_refused(workspace, playbook, fleet_role):
     everything = catalog.role_variables() | catalog.MODULE_OPTIONS | {*catalog.short_names().values(), *DRY_RUN}
     foreign = everything - catalog.followed(playbook, fleet_role) - RESERVED_BY_ANSIBLE.keys() - set(MASTER_NAME)
-    # Released playbooks run with a site's own variable of this name.
-    foreign -= {"nodes"}
+    # Released playbooks run with a site's own variables of these names.
+    foreign -= {"nodes", *(name for name in foreign if name.startswith(("cordon_", "forget_", "recover_")))}
     rules = {name: rules for role in catalog.ROLES for name, rules in catalog.specs(role).items()}
     # These are the short names of other playbooks' variables.
     rules |= {short: rules[name] for name, short in catalog.short_names().items() if name in rules}
@@ -294,8 +294,19 @@ def test_the_tasks_of_a_role_read_each_of_its_options_and_none_past_the_guard(ro
         role, set()
     )
     read = set(re.findall(rf"__{role}_(?:options|of_the_run)\.(\w+)", templates))
+    if f"__{role}_guard.move" in templates:
+        read |= set(catalog.ROLES[role].move.values())
+    if any("tasks_from: approve" in path.read_text() for path in files):
+        read.add("confirm")
+    if role == "rolling":
+        steps = (CHECKOUT / "plugins/plugin_utils/_roles/rolling/steps.py").read_text()
+        read |= set(re.findall(r"\w+", " ".join(re.findall(r'self\._?options[(\[](".*?")[)\]]', steps))))
+        # The filter task_files finds the hooks, as for the role failover.
+        by_plugins |= {"before_tasks", "after_tasks"}
     assert read - by_plugins == options - READ_LATE - by_plugins - {"align"}
-    assert set(re.findall(rf"(?<![\w.]){role}_(\w+)", templates)) & options == options & READ_LATE
+    # The actions read where their modules run. Two roles also pass that on to their checks.
+    in_templates = READ_LATE if role in ("failover", "drill") else READ_LATE - {"delegate_to", "python_interpreter"}
+    assert set(re.findall(rf"(?<![\w.]){role}_(\w+)", templates)) & options == options & in_templates
 
 
 # ---- text ----------------------------------------------------------------------------------------------------------
