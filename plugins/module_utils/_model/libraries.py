@@ -108,19 +108,20 @@ def parse_library_rules(entries: Iterable[str]) -> list[LibraryRule]:
     Raises:
         ValueError: An entry is malformed, or names an unknown library. The message has the remedy.
     """
-    rules = sorted(dict.fromkeys(map(_library_rule, entries)), key=lambda rule: rule.is_default)
+    parsed = (_library_rule(entry, position) for position, entry in enumerate(entries, 1))
+    rules = sorted(dict.fromkeys(parsed), key=lambda rule: rule.is_default)
     if len({(rule.network, rule.user) for rule in rules}) < len(rules):
         raise ValueError(f"two libraries are named for the same connections. Tell them apart with {_SELECTORS}")
     return rules
 
 
-def _library_rule(entry: str) -> LibraryRule:
+def _library_rule(entry: str, position: int) -> LibraryRule:
     selector, equals, name = (part.strip() for part in entry.rpartition("="))
     kind, _colon, value = selector.partition(":")
     library = name.lower()
     if library not in (*LIBRARIES, OTHER):
         known = ", ".join(sorted(LIBRARIES))
-        raise ValueError(f"an entry names no known library. Use one of {known}, or '{OTHER}' for any other")
+        raise ValueError(f"entry {position} names no known library. Use one of {known}, or '{OTHER}' for any other")
     if not equals:
         return LibraryRule(library)
     if kind == "user" and value:
@@ -128,7 +129,9 @@ def _library_rule(entry: str) -> LibraryRule:
     if kind == "host":
         with contextlib.suppress(ValueError):
             return LibraryRule(library, network=ip_network(value.strip("[]"), strict=False))
-    raise ValueError(f"an entry is malformed. Write LIBRARY, {_SELECTORS}; ADDRESS is an IP address or a network")
+    raise ValueError(
+        f"entry {position} is malformed. Write LIBRARY, {_SELECTORS}; ADDRESS is an IP address or a network"
+    )
 
 
 def with_libraries(rows: Sequence[ClientRow], entries: Sequence[str]) -> Sequence[ClientRow]:

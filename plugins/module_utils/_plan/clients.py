@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from .._model.libraries import ACTIVE_S, Closed, Library, library_name, library_of
+from .._model.libraries import ACTIVE_S, Closed, Library, library_name, library_of, parse_library_rules
 from .._model.notes import warning
 from .._model.refusals import may_write
 from .._model.release import Release
@@ -24,6 +24,8 @@ MOST_GROUPS = 50
 LONGEST_NAME = 80
 OTHER_HOSTS = "other hosts"
 _UNNAMED = Library("depends on the library: name it with client_libraries")
+_RESENDS = "usually no error outside transactions: resends after a reconnect delay that adds to the pause"
+_REFUSED = "every write can fail until the move is over, with NOREPLICAS or READONLY"
 _NOT_YET_AT_WORK = frozenset({"NULL", "auth", "ping", "info", "role", "replconf", "psync", "quit"})
 """The last commands of what may be a health check, or a Sentinel or a replica that is connecting."""
 _OF_REDISSONS_LOCK = frozenset({"hexists", "hincrby", "pexpire", "wait"})
@@ -58,13 +60,21 @@ def group_key(row: ClientRow) -> tuple[str, str, str]:
     return row.host, row.user[:LONGEST_NAME], f"{library_name(row)} {row.library_version}".strip()[:LONGEST_NAME]
 
 
-def client_groups(rows: Iterable[ClientRow], release: Release | None) -> tuple[ClientGroup, ...]:
-    """The table of who is connected, the largest group first. Without ``release`` the move has no fence, and nothing is forecast."""
+def client_groups(
+    rows: Iterable[ClientRow], release: Release | None, fence_refuses: bool = False
+) -> tuple[ClientGroup, ...]:
+    """The table of who is connected, the largest group first. Without ``release`` the move has no fence, and nothing is forecast.
+
+    ``fence_refuses`` is for a fence by settings: no write waits, so no library bounds the number of errors.
+    """
     grouped: dict[tuple[str, str, str], list[ClientRow]] = {}
     for row in rows:
         grouped.setdefault(group_key(row), []).append(row)
     ranked = sorted(grouped.items(), key=lambda item: (-len(item[1]), item[0]))
-    groups = [_group(*key, its, _effect(its, release) if release else "") for key, its in ranked[:MOST_GROUPS]]
+    groups = [
+        _group(*key, members, _effect(members, release, fence_refuses) if release else "")
+        for key, members in ranked[:MOST_GROUPS]
+    ]
     if rest := [row for _key, its in ranked[MOST_GROUPS:] for row in its]:
         groups.append(_group(OTHER_HOSTS, "", "", rest, ""))
     return tuple(groups)
@@ -75,12 +85,14 @@ def _group(host: str, user: str, library: str, rows: Sequence[ClientRow], effect
     return ClientGroup(host, user, library, len(rows), blocked, subscribed, effect)
 
 
-def _effect(rows: Sequence[ClientRow], release: Release) -> str:
+def _effect(rows: Sequence[ClientRow], release: Release, fence_refuses: bool) -> str:
     library = library_of(rows[0]) if rows[0].library else _UNNAMED
+    if fence_refuses:
+        library = replace(library, sees=_REFUSED)
     others = [row for row in rows if not row.is_blocked and not row.is_subscriber]
     is_closed_early = release.closes_resenders and not release.resenders_left and library.closed != Closed.LAST
     in_use = any(row.idle_s <= ACTIVE_S for row in others)
-    sees = "usually no error outside transactions: the library resends" if is_closed_early else library.sees
+    sees = _RESENDS if is_closed_early else library.sees
     blocked = "blocking reads are closed" if release.closes_blocked else "blocking reads fail with UNBLOCKED"
     if release.workers_left:
         blocked = "too many to close: most blocking reads fail with UNBLOCKED"
@@ -115,6 +127,18 @@ def with_arrivals(
     return tuple(
         replace(group, reached_new_master=reached.get((group.host, group.user, group.library))) for group in groups
     )
+
+
+def unmatched_entry_warnings(master: NodeView | None, entries: Sequence[str]) -> Iterator[str]:
+    """A warning for each ``host:`` or ``user:`` entry of ``client_libraries`` that matches no listed connection."""
+    connected = {(row.host, row.user) for row in rows_of(master)}
+    for position, entry in enumerate(entries, 1):
+        (rule,) = parse_library_rules([entry])
+        if not rule.is_default and not any(rule.matches(host, user) for host, user in connected):
+            yield warning(
+                f"entry {position} of client_libraries matches no listed connection of the master."
+                " Check its host or user: a client that is taken for another library can apply a write twice"
+            )
 
 
 def framework_notes(master: NodeView | None, rows: Sequence[ClientRow]) -> Iterator[str]:

@@ -38,7 +38,7 @@ from .._model.release import ClosingCost, Release, plan_release, release_warning
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .candidate import Move
-from .clients import client_groups, framework_notes, rows_of
+from .clients import client_groups, framework_notes, rows_of, unmatched_entry_warnings
 from .fence import FenceKind, fence_budget_ms, fence_kind, lease_ms
 from .plan import Action, Plan, PriorityOverride, Repair, self_recovery_within_ms
 from .write_pause import COORDINATED_WRITE_PAUSE_MS, PLAIN_WRITE_PAUSE_MS, clients_pause_ms, promotion_pause_ms
@@ -81,6 +81,7 @@ def _with_clients(move: Move, plan: Plan) -> Plan:
     """The plan with who is connected to the master, and how they are released."""
     master = move.snapshot.node(move.old_master)
     rows = with_libraries(rows_of(master), move.request.client_libraries)
+    plan = replace(plan, notes=(*plan.notes, *unmatched_entry_warnings(master, move.request.client_libraries)))
     if plan.strategy != Strategy.FENCED:
         return replace(plan, clients=client_groups(rows, None))
     pause_ms = min(plan.lease_ms, plan.fence_budget_ms) if plan.fence == FenceKind.PAUSE else 0
@@ -91,7 +92,7 @@ def _with_clients(move: Move, plan: Plan) -> Plan:
     return replace(
         plan,
         release=release,
-        clients=client_groups(rows, release),
+        clients=client_groups(rows, release, fence_refuses=plan.fence == FenceKind.MIN_REPLICAS),
         write_pause_ms=plan.write_pause_ms + clients_pause_ms(rows, release),
         notes=(*plan.notes, *release_warnings(release), *framework_notes(master, rows)),
     )

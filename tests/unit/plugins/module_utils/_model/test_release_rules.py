@@ -97,3 +97,9 @@ def test_a_malformed_rule_is_refused_with_the_forms(entries: list[str]) -> None:
 def test_an_unknown_library_is_refused_with_the_known_ones() -> None:
     with pytest.raises(ValueError, match=r"ioredis.*lettuce"):
         parse_library_rules(["letuce"])
+
+
+@pytest.mark.parametrize("entry", ["user:app=letuce", "usr:app=lettuce"])
+def test_a_bad_entry_is_named_by_its_position(entry: str) -> None:
+    with pytest.raises(ValueError, match="entry 2 "):
+        parse_library_rules(["ioredis", entry])

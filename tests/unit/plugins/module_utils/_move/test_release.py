@@ -186,6 +186,24 @@ def test_a_named_library_is_treated_like_one_that_the_server_shows() -> None:
     assert [group["library"] for group in result["clients"]] == ["ioredis", "jedis", "other"]
 
 
+@pytest.mark.parametrize("modern", [True, False])
+@pytest.mark.parametrize("library", ["", "redis-py", "jedis", "go-redis", "ioredis", "lettuce"])
+def test_the_forecast_follows_the_kind_of_fence(library: str, modern: bool) -> None:
+    effect = run(world_with(client(library), modern=modern), check_mode=True)["clients"][0]["effect"]
+    assert ("NOREPLICAS" in effect) == (not modern)
+    assert ("reconnect delay" in effect) == (modern and library in ("ioredis", "lettuce"))
+
+
+@pytest.mark.parametrize(
+    ("selector", "warns"),
+    [("user:ap", True), ("user:app", False), ("host:10.7.0.2", True), ("host:10.7.0.0/24", False)],
+)
+def test_the_plan_warns_of_an_entry_that_matches_no_connection(selector: str, warns: bool) -> None:
+    planned = run(world_with(client()), check_mode=True, client_libraries=("ioredis", f"{selector}=redis-py"))
+    notes = [note for note in planned["notes"] if "client_libraries" in note]
+    assert [note.startswith("warning: entry 2 ") for note in notes] == [True] * warns
+
+
 def test_late_closes_nothing_with_the_demotion() -> None:
     world = world_with(WORKER, client("ioredis"))
     result = switched(world, disconnect_clients="late")
