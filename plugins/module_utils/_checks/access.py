@@ -66,7 +66,10 @@ FORGET = "run redis_ha.sentinel.forget with its address in servers"
 
 _REACH_IT = "Make it reachable; behind NAT or a container network set address_map."
 _START_IT = f"Start it. If it is gone for good, let the Sentinels forget it: {FORGET}."
-_MAY_BE_NEWER = "It may have newer data than the master, which has restarted. Start it held, as docs/recover.md shows, or it loses them."
+_MAY_BE_NEWER = (
+    "Do not start it yet: it may have newer data than the master, which has restarted. "
+    "Start it held, as docs/recover.md shows, or it loses them."
+)
 
 FORGET_REPLACED = (
     "Let the Sentinels forget the old run ids of those that came back: run redis_ha.sentinel.forget, without servers."

@@ -118,11 +118,11 @@ class Evidence:
     def _look_alike(self, holder: NodeView, other: NodeView) -> bool:
         found = self.compared.comparison.between(holder.address, other.address)
         is_alike = found is not None and found == Difference(same=found.same)
-        return is_alike and key_count(holder) >= key_count(other) and not self.covers(other, holder)
+        return is_alike and key_count(holder) >= key_count(other) and not self.covers(holder=other, other=holder)
 
     def _why_better(self, holder: NodeView, other: NodeView) -> str:
         found = self.compared.comparison.between(holder.address, other.address)
-        if found is None or self.covers(other, holder):
+        if found is None or self.covers(holder=other, other=holder):
             return ""
         if self._is_in_use(holder) and not other.is_master and not found.only_there:
             return f"it is the working master, and has every compared key of {other.address}"

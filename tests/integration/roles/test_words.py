@@ -304,8 +304,10 @@ def test_the_tasks_of_a_role_read_each_of_its_options_and_none_past_the_guard(ro
         # The filter task_files finds the hooks, as for the role failover.
         by_plugins |= {"before_tasks", "after_tasks"}
     assert read - by_plugins == options - READ_LATE - by_plugins - {"align"}
-    # The actions read where their modules run. Two roles also pass that on to their checks.
-    in_templates = READ_LATE if role in ("failover", "drill") else READ_LATE - {"delegate_to", "python_interpreter"}
+    # The actions read where their modules run. Three roles also pass that on to other roles.
+    in_templates = (
+        READ_LATE if role in ("failover", "drill", "rolling") else READ_LATE - {"delegate_to", "python_interpreter"}
+    )
     assert set(re.findall(rf"(?<![\w.]){role}_(\w+)", templates)) & options == options & in_templates
 
 

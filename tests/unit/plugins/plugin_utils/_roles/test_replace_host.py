@@ -4,7 +4,7 @@
 
 """The verdict on the replacement of a host says what was done, and never more."""
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failback import origins
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.commands import origins
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.replace_host import outcome
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
 
