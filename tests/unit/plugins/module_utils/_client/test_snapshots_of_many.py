@@ -80,6 +80,16 @@ def answer_as_node(follower: Address | None, command: Sequence[object]) -> Any:
     return f"redis_version:7.0.15\r\nrun_id:\r\nrole:master\r\nmaster_repl_offset:7{attached}"
 
 
+def answer_as_replica(master: Address, command: Sequence[object]) -> Any:
+    """Answers as a replica whose link is up."""
+    if command == ("ROLE",):
+        return ["slave", master.host, master.port, "connected", 7]
+    if command != ("INFO",):
+        return answer_as_node(None, command)
+    link = f"master_host:{master.host}\r\nmaster_port:{master.port}\r\nmaster_link_status:up"
+    return f"redis_version:7.0.15\r\nrun_id:\r\nrole:slave\r\n{link}\r\nslave_repl_offset:7\r\nmaster_repl_offset:7"
+
+
 class ManyMastersPool(ScriptedFleet):
     """A pool with the Sentinels that are given. Every other address is a healthy node."""
 
@@ -91,6 +101,8 @@ class ManyMastersPool(ScriptedFleet):
     def answer(self, address: Address) -> Answer | None:
         if address in self.servers or address in self.dead:
             return self.servers.get(address)
+        if address.port % 10:
+            return partial(answer_as_replica, Address("10.0.0.1", address.port // 10 * 10))
         return partial(answer_as_node, self.attached.get(address))
 
 
