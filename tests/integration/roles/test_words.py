@@ -308,7 +308,7 @@ def test_the_tasks_of_a_role_read_each_of_its_options_and_none_past_the_guard(ro
     in_templates = (
         READ_LATE if role in ("failover", "drill", "rolling") else READ_LATE - {"delegate_to", "python_interpreter"}
     )
-    assert set(re.findall(rf"(?<![\w.]){role}_(\w+)", templates)) & options == options & in_templates
+    assert set(re.findall(rf"(?<![\w.])(?<!decide\('){role}_(\w+)", templates)) & options == options & in_templates
 
 
 # ---- text ----------------------------------------------------------------------------------------------------------
