@@ -39,6 +39,7 @@ build_ignore:
   - tests/integration
   - tests/lab
   - tests/output
+  - tests/over_ssh
   - tests/releases
   - tests/slow
   - tests/tools
