@@ -113,7 +113,7 @@ class Holds:
         self._done.add((node.run_id, is_source))
         self.save(address, "its hold")
 
-    def bar(self, node: NodeView) -> None:
+    def prevent_promotion(self, node: NodeView) -> None:
         """Keep Sentinel from promoting a held node on which nobody has decided.
 
         Raises:

@@ -176,7 +176,7 @@ class Triage:
         ]
         for node in held:
             try:
-                (self.holds.release if node in spare else self.holds.bar)(node)
+                (self.holds.release if node in spare else self.holds.prevent_promotion)(node)
             except ServerError as error:
                 self.job.note(
                     warning(f"{node.address} is held, and Sentinel may promote it with its old data: {error.message}")
