@@ -267,7 +267,13 @@ def test_a_replica_that_was_away_and_came_back_empty_does_not_overwrite_the_old_
         away.command("SET", "late", "x" * 1_000_000)
 
     moments = {"fence": come_back, **({"agree": write} if is_written_to else {})}
-    result = run_with(moments, options(copying, promotion="sentinel"))
+
+    def move_if_passed_over():
+        """A Sentinel lists a dead replica as connected until it notices, and during each attempt to reconnect. The run is then refused."""
+        result = run_with(moments, options(copying, promotion="sentinel"))
+        return None if (result["phase"], result["error"]) == ("check", "node_unreachable") else result
+
+    result = copying.wait_for(move_if_passed_over, 3, "the Sentinels to list the replica as disconnected")
     assert (result["error"], result["lossless"]) == ("new_master_restarted", False), str(result)
     assert (away.command("ROLE")[0], away.command("EXISTS", "early")) == ("master", 0)
     assert old.command("GET", "early") == "acknowledged"
