@@ -14,6 +14,7 @@ from __future__ import annotations
 import csv
 import json
 import os
+import re
 import shlex
 import socket
 import subprocess
@@ -374,10 +375,17 @@ def disturbed(lab: Lab, case: Case, options: Mapping[str, Any], places: Mapping[
     return result
 
 
-def again(lab: Lab, options: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
+def repoint_as_advised(lab: Lab, node: str, refusal: Mapping[str, Any]) -> None:
+    """Send the node the commands that a refusal with ``target_chained`` prints."""
+    if advised := re.search(r"send it (REPLICAOF \S+ \d+) and (CONFIG REWRITE)", refusal["msg"]):
+        lab.by_node(node).replies(*advised.groups())
+
+
+def again(lab: Lab, options: Mapping[str, Any], sibling: Host) -> tuple[dict[str, Any], list[str]]:
     """Repeat the run as long as its result asks for that. Return the last result, and the errors of the runs before it.
 
     A run is refused until the Sentinels see each other again. If it joins a failover that Sentinel has begun, the master may end up elsewhere.
+    If Sentinel has promoted the sibling meanwhile, the target may follow the old master for a whole failover-timeout. The refusal's remedy ends that.
     """
     errors: list[str] = []
     deadline_s = time.monotonic() + AGAIN_S
@@ -389,6 +397,8 @@ def again(lab: Lab, options: Mapping[str, Any]) -> tuple[dict[str, Any], list[st
         if not once_more or time.monotonic() > deadline_s:
             return result, errors
         errors.append(str(result["error"]))
+        if result["error"] == "target_chained" and set(lab.named().values()) == {sibling.node}:
+            repoint_as_advised(lab, options["target"], result)
         time.sleep(RETRY_S)
 
 
@@ -477,7 +487,7 @@ def cut_and_mend(lab: Lab, writers: Writers, case: Case) -> dict[str, Any]:
     wrong = [f"first run: {text}" for text in contradictions(lab, first, old)]
     lab.fix()
     wait_until_nothing_is_on_its_way(lab)
-    second, errors = again(lab, options)
+    second, errors = again(lab, options, sibling)
     if second["outcome"] not in ("switched", "unchanged"):
         if any(entry["kind"] == "+odown" for result in (first, second) for entry in result["timeline"]):
             raise NeverCameError(f"Sentinel called the master down before the cut was fixed: {second.get('msg')}")
