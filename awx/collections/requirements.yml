@@ -4,4 +4,4 @@
 ---
 collections:
   - name: redis_ha.sentinel
-    version: ">=0.1.0"
+    version: ">=1.0.0"

@@ -6,7 +6,7 @@ DOCUMENTATION:
   name: check_lines
   author:
     - The redis_ha.sentinel authors (@redis-ha)
-  version_added: 0.1.0
+  version_added: 1.0.0
   short_description: '[INTERNAL] Checks as lines that a person can read'
   description:
     - Turns the checks that M(redis_ha.sentinel.health_check) returns into lines, what failed first, each with what to do about it.

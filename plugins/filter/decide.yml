@@ -6,7 +6,7 @@ DOCUMENTATION:
   name: decide
   author:
     - The redis_ha.sentinel authors (@redis-ha)
-  version_added: 0.1.0
+  version_added: 1.0.0
   short_description: '[INTERNAL] What a role does next, and its result'
   description:
     - Takes the options of a role and the results of its tasks so far. The task files read their conditions and messages from the answer.

@@ -6,7 +6,7 @@ DOCUMENTATION:
   name: history_lines
   author:
     - The redis_ha.sentinel authors (@redis-ha)
-  version_added: 0.1.0
+  version_added: 1.0.0
   short_description: '[INTERNAL] A history of moves as a table that a person can read'
   description:
     - Turns the file that the role P(redis_ha.sentinel.failover#role) writes, one JSON object a line, into a table, the newest move first.

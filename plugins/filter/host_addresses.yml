@@ -6,7 +6,7 @@ DOCUMENTATION:
   name: host_addresses
   author:
     - The redis_ha.sentinel authors (@redis-ha)
-  version_added: 0.1.0
+  version_added: 1.0.0
   short_description: '[INTERNAL] The addresses of each host of the inventory'
   description:
     - Serves the roles that have to know on which host of the inventory a server stands. Takes the variables of all hosts.

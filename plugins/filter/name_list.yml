@@ -6,7 +6,7 @@ DOCUMENTATION:
   name: name_list
   author:
     - The redis_ha.sentinel authors (@redis-ha)
-  version_added: 0.1.0
+  version_added: 1.0.0
   short_description: '[INTERNAL] A list of names, also from a text separated by commas'
   description:
     - A survey knows no lists. A text separated by commas is one, too.

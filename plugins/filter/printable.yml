@@ -6,7 +6,7 @@ DOCUMENTATION:
   name: printable
   author:
     - The redis_ha.sentinel authors (@redis-ha)
-  version_added: 0.1.0
+  version_added: 1.0.0
   short_description: '[INTERNAL] A value as text that cannot control a terminal'
   description:
     - Each control character but the tab and the line feed becomes a question mark.

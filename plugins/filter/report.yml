@@ -6,7 +6,7 @@ DOCUMENTATION:
   name: report
   author:
     - The redis_ha.sentinel authors (@redis-ha)
-  version_added: 0.1.0
+  version_added: 1.0.0
   short_description: The report on one failover, as HTML and as Markdown
   description:
     - Turns what M(redis_ha.sentinel.failover) returned into a report that a change ticket can carry.

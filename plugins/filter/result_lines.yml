@@ -6,7 +6,7 @@ DOCUMENTATION:
   name: result_lines
   author:
     - The redis_ha.sentinel authors (@redis-ha)
-  version_added: 0.1.0
+  version_added: 1.0.0
   short_description: '[INTERNAL] The result of a move as lines that a person can read'
   description:
     - Turns the result or the plan of a module into lines, the headline first.

@@ -6,7 +6,7 @@ DOCUMENTATION:
   name: switch
   author:
     - The redis_ha.sentinel authors (@redis-ha)
-  version_added: 0.1.0
+  version_added: 1.0.0
   short_description: '[INTERNAL] A value as true or false, as validation reads it'
   description:
     - Ansible's validation takes V(y) and V(t) for true, and its filter C(bool) takes them for false.

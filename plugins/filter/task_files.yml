@@ -6,7 +6,7 @@ DOCUMENTATION:
   name: task_files
   author:
     - The redis_ha.sentinel authors (@redis-ha)
-  version_added: 0.1.0
+  version_added: 1.0.0
   short_description: '[INTERNAL] Find the task files of hooks'
   description:
     - Looks beside the play, in the current directory, and beside the playbook on the command line, but never in the collection.

@@ -6,7 +6,7 @@ DOCUMENTATION:
   name: topology_lines
   author:
     - The redis_ha.sentinel authors (@redis-ha)
-  version_added: 0.1.0
+  version_added: 1.0.0
   short_description: '[INTERNAL] A topology as a table that a person can read'
   description:
     - Turns the masters that M(redis_ha.sentinel.topology_info) returns into lines, a table of the nodes and one of the Sentinels for each.

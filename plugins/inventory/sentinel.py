@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: sentinel
 short_description: Hosts and groups of Redis and Valkey deployments, as Sentinel sees them
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Builds an inventory from the given Sentinels and every Sentinel and node that they know. Each server is queried once for all masters.
   - The configuration file's name must end in C(sentinel.yml) or C(sentinel.yaml), for example C(redis_ha_sentinel.yml) or C(fleet.sentinel.yml).

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: connection_options
 short_description: '[INTERNAL] The options of the connection, from the variables of the roles'
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Reads C(redis_ha_sentinels), C(redis_ha_tls) and the other variables of the connection, for C(module_defaults).
   - Leaves out a variable that is not set or is empty, so that the module reads the environment or takes its default.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: delegate
 short_description: '[INTERNAL] The host on which the next module of a role runs'
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Chooses among the hosts of C(redis_ha_delegate_to), or of the role's own variable. Hosts that are maintained, or have failed in this run, come last.
 author:

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: master
 short_description: The address of the current master, as a majority of the Sentinels reports it
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Queries the named Sentinels, and the other Sentinels that they know, which node is the master. Returns the address that a majority of all of them names.
   - Fails if no majority reports the same master, and lists each Sentinel's reply. A Sentinel that cannot be queried counts as disagreeing.

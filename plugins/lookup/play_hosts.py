@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: play_hosts
 short_description: '[INTERNAL] The hosts whose variables a playbook uses'
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Names C(localhost), or with C(--limit) one host of the selected deployment. That host gets the variables of C(localhost) that it lacks.
   - Fails if the limit matches no host. Ansible would skip the play, and report success.

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: variable
 short_description: '[INTERNAL] A variable of a role, by whichever name it was given'
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - The playbooks define the variables of the roles with it, so that hooks and templates can read an option that was given by its short name.
 author:

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: cordon
 short_description: Keep the Redis or Valkey nodes on some hosts from being promoted
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - M(redis_ha.sentinel.failover) and M(redis_ha.sentinel.drain) do not promote a cordoned replica, even if it is the target or the master is dead.
     Sentinel promotes one only if no other replica is left.

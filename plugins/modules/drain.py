@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: drain
 short_description: Move every Redis or Valkey master away from some hosts without losing a write
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Moves every master on the given hosts to a replica on another host, several in parallel. Each move has the same checks and guarantees as
     M(redis_ha.sentinel.failover).
@@ -76,7 +76,7 @@ EXAMPLES = r"""
 - name: Move every master away from a host that is about to be patched, in a play with serial 1
   redis_ha.sentinel.drain:
     sentinels: ["192.0.2.11:26379", "192.0.2.12:26379"]
-    hosts: ["{{ hostvars[inventory_hostname].ansible_host | default(inventory_hostname) }}"]
+    hosts: ["{{ inventory_hostname }}"]
   delegate_to: localhost
   become: false
   register: drained

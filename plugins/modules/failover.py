@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: failover
 short_description: Move a Redis or Valkey master under Sentinel without losing a write
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Performs a switchover. Moves the master of a Redis or Valkey Sentinel deployment to a replica, verifies the result, and reports what happened.
   - With the strategy V(fenced), no write that the old master acknowledged is lost, and writes pause only briefly.
@@ -84,7 +84,7 @@ EXAMPLES = r"""
   redis_ha.sentinel.failover:
     sentinels: ["192.0.2.11:26379", "192.0.2.12:26379"]
     master_name: mymaster
-    avoid: ["{{ hostvars[inventory_hostname].ansible_host | default(inventory_hostname) }}"]
+    avoid: ["{{ inventory_hostname }}"]
   delegate_to: localhost
   become: false
 

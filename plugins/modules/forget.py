@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: forget
 short_description: Remove stale replicas and Sentinels from the Sentinels' lists
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Sentinel never forgets a server by itself. This module sends C(SENTINEL RESET) to each Sentinel that lists a stale entry, one at a time,
     and continues when that Sentinel has rediscovered all running replicas and Sentinels.

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: guard
 short_description: '[INTERNAL] Read the options of a role, and refuse what the run would not follow'
-version_added: 0.1.0
+version_added: 1.0.0
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 description:

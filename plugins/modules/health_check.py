@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: health_check
 short_description: Check a Redis or Valkey deployment under Sentinel before or after its master is moved
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Queries every Sentinel and every node, and runs a list of named checks. Each returns its finding and a remedy.
   - Does not fail if the deployment is unhealthy. Test RV(healthy) instead.

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: locate_hosts
 short_description: '[INTERNAL] Find out which hosts of the inventory belong to a deployment'
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - The playbooks use it if the inventory does not show that a host of C(--limit) is a node or a Sentinel. It asks only Sentinels.
   - Without O(addresses) it contacts no server, and shows only that its host can run the modules.

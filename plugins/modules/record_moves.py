@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: record_moves
 short_description: '[INTERNAL] Store moves before the end of a maintenance window'
-version_added: 0.1.0
+version_added: 1.0.0
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: recover
 short_description: Make the node with the newest data the only master when Sentinel cannot
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Use it when no node takes writes, several do, or the Sentinels report the wrong one. It changes nothing on a healthy deployment.
   - Chooses by replication history, or by a comparison that proves the data equal. It then demotes the other masters, promotes that node, and points the

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: replace_host_info
 short_description: Plan the replacement of a host
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Lists the nodes and Sentinels that are still on the old host, and the server on the new host that replaces each node.
   - Fails if M(redis_ha.sentinel.replica) would refuse a new server, if the Sentinels could not be reset, or if quorum and majority

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: replica
 short_description: Attach a server to the current master, or remove a replica
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - With O(state=present), makes a running server a replica of the current master, saves its role, and waits until it is in sync and
     every Sentinel lists it. Until then it has the worst priority for promotion.

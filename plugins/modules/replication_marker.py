@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: replication_marker
 short_description: Verify replication by writing a key on the master and reading it on every replica
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Writes one short-lived key on the master that the Sentinels report, and polls every replica until the key arrives.
   - This shows that the master accepts writes and that they reach every replica.

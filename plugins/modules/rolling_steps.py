@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: rolling_steps
 short_description: '[INTERNAL] Run the steps before or after the maintenance of some hosts'
-version_added: 0.1.0
+version_added: 1.0.0
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:

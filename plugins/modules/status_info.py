@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: status_info
 short_description: Show the status of every Redis or Valkey master under Sentinel
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Runs the pre-move checks of M(redis_ha.sentinel.health_check) for each master, and finds the replica that would be promoted.
   - One run covers all masters. It queries the servers once, and does not retry on transient problems.

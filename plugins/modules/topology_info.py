@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: topology_info
 short_description: Gather what every Sentinel and node of a Redis or Valkey deployment reports
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Queries the named Sentinels, the other Sentinels that they know, and every node. Returns what each of them reports.
   - The result shows any disagreement. This module does not evaluate health; use M(redis_ha.sentinel.health_check) for that.

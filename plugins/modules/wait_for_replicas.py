@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: wait_for_replicas
 short_description: Wait until every replica follows the master, and show the progress
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Waits until the Sentinels agree on one master, no failover is in progress, and every replica follows that master with its link up and
     little lag.

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: wait_for_servers
 short_description: Wait until every server of many masters is back, in sync, and seen by every Sentinel
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Waits until every node of the masters answers and follows its master with little lag, and every Sentinel answers, agrees with the others, and sees
     all of them.

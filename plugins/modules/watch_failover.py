@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: watch_failover
 short_description: Watch an automatic Sentinel failover, and time each phase
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Polls every node and every Sentinel many times a second, until the master has stopped responding, Sentinel has promoted a replica, and all other replicas
     follow it.

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: write_fleet_report
 short_description: '[INTERNAL] Write one report on many deployments'
-version_added: 0.1.0
+version_added: 1.0.0
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 description:

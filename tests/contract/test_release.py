@@ -138,6 +138,15 @@ def _tell_nothing(checkout: Path) -> None:
     git(checkout, "commit", "--quiet", "--message", "Nothing to tell")
 
 
+def test_a_version_whose_notes_are_written_needs_no_fragment(checkout: Path) -> None:
+    _tell_nothing(checkout)
+    version = yaml.safe_load((checkout / "galaxy.yml").read_text())["version"]
+    notes = (checkout / "CHANGELOG.md").read_text()
+    release(checkout, version, THERE, take_it)
+    assert git(checkout, "tag", "--points-at", "HEAD~1") == version
+    assert (checkout / "CHANGELOG.md").read_text() == notes
+
+
 def _spoil_a_fragment(checkout: Path) -> None:
     (checkout / "changelogs/fragments/spoilt.yml").write_text("---\nno_such_section:\n  - It is new.\n")
     git(checkout, "add", "--all")

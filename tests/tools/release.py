@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make a release of what is committed: `make release VERSION=0.1.0 REPOSITORY=https://...`.
+"""Make a release of what is committed: `make release VERSION=1.0.0 REPOSITORY=https://...`.
 
 It writes the version and the addresses of repository, issues and documentation into galaxy.yml, the name of the archive into the pages, the
 fragments into the release notes, and the links for docs.ansible.com into docs/docsite/links.yml. Then it lets the archive be judged, commits, sets a
@@ -105,14 +105,20 @@ class Addresses:
         }
 
 
+def has_notes(checkout: Path, version: str) -> bool:
+    """Whether the release notes of this version are written already. They need no address, so they may come before the tag."""
+    notes = checkout / "changelogs/changelog.yaml"
+    return notes.exists() and version in yaml.safe_load(notes.read_text())["releases"]
+
+
 def require_ready(checkout: Path, version: str, addresses: Addresses) -> None:
-    """Check that version and addresses are valid, all is committed, the changelog has fragments, and the version is new.
+    """Check that version and addresses are valid, all is committed, there are release notes, and the version is new.
 
     Raises:
         NotReleasedError: One of these is not so.
     """
     if not VERSION.fullmatch(version):
-        raise NotReleasedError(f"VERSION is {version!r}, but must be three numbers, for example 0.1.0")
+        raise NotReleasedError(f"VERSION is {version!r}, but must be three numbers, for example 1.0.0")
     for name, address in addresses.fields(version).items():
         if not ADDRESS.fullmatch(address):
             raise NotReleasedError(f"{name.upper()} is {address!r}, but must be an https address")
@@ -120,7 +126,7 @@ def require_ready(checkout: Path, version: str, addresses: Addresses) -> None:
         raise NotReleasedError(f"there is a tag {version}: take the next version")
     if changed := run(["git", "status", "--porcelain"], checkout):
         raise NotReleasedError(f"commit this first, or undo it:\n{changed}")
-    if not list((checkout / "changelogs/fragments").glob("*.yml")):
+    if not list((checkout / "changelogs/fragments").glob("*.yml")) and not has_notes(checkout, version):
         raise NotReleasedError("nothing is in changelogs/fragments: nothing has changed since the last release")
 
 

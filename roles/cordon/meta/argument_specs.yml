@@ -5,7 +5,7 @@
 argument_specs:
   main:
     short_description: Keep the nodes on some hosts from being promoted
-    version_added: 0.1.0
+    version_added: 1.0.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:

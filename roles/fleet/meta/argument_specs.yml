@@ -5,7 +5,7 @@
 argument_specs:
   main:
     short_description: Run a role on many deployments in one play, with a combined report
-    version_added: 0.1.0
+    version_added: 1.0.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:

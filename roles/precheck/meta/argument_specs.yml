@@ -5,7 +5,7 @@
 argument_specs:
   main:
     short_description: Check whether a deployment under Sentinel would survive a failover
-    version_added: 0.1.0
+    version_added: 1.0.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:

@@ -11,7 +11,7 @@ argument_specs:
       - Sets the facts C(report_files), the path of each file by its format, and C(report_headline), what happened in one sentence.
     author:
       - The redis_ha.sentinel authors
-    version_added: 0.1.0
+    version_added: 1.0.0
     options:
       report_result:
         description:
@@ -83,7 +83,7 @@ argument_specs:
       - Sets the facts C(report_files) and C(report_headline), like the report on one failover, and shows a line for each master.
     author:
       - The redis_ha.sentinel authors
-    version_added: 0.1.0
+    version_added: 1.0.0
     options:
       report_fleet_entries:
         description:
