@@ -15,13 +15,14 @@ from typing import Any
 import pytest
 
 from bench.light_writers import LightWriters
-from lab import Deployment
+from lab import Deployment, find_server
 from lab.jobs import survey_answers
 from lab.maintenance import RESTART, Away, Restarter, look_often, service_managers
 from lab.modules import CHECKOUT, run_module
 from lab.pages import command_of_a_page, with_addresses
 from lab.playbooks import PlaybookRun, Workspace
 from lab.priorities import priority
+from lab.web import Answer, Asked, WebServer
 
 COMMAND = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart"
 PLAYBOOKS = CHECKOUT / "playbooks"
@@ -388,3 +389,37 @@ def test_a_hook_of_one_host_runs_in_its_place_and_its_failure_stops_the_whole_ba
     assert hooks == ["before", "maintenance", "maintenance", "after", "failure", "failure"], run.stdout
     stopped = run.artifacts["redis_ha_rolling"]
     assert (run.status, stopped["stage"], stopped["left"]) == ("failed", "after", ["redis-4", "redis-5"])
+
+
+@pytest.mark.exhaustive
+@pytest.mark.timeout(900)
+def test_a_last_replica_that_skips_writes_is_upgraded_with_the_waiver_of_the_upgrade_steps(
+    workspace: Workspace, tmp_path: Path
+) -> None:
+    newer = find_server("redis-7.0")
+    with Deployment("redis-6.0", sentinel_server=newer, replicas=1, host=HOSTS[:3], down_after_ms=20_000) as mixed:
+        look_often(mixed.sentinels)
+        old, upgraded = mixed.nodes()
+        for node in (old, upgraded):
+            # From 7.0 on, a replica no longer connects from the address that it listens on.
+            node.config_path.write_text(f"{node.config_path.read_text()}\nreplica-announce-ip {node.host}\n")
+        upgraded.restart(newer)
+        mixed.wait_ready(60)
+        # A ping between the catch-up and the demotion would force a full sync, which the old version cannot read.
+        old.command("CONFIG", "SET", "repl-ping-replica-period", 3600)
+        assert run_module("failover", sentinels=mixed.sentinel_addresses, master_name="mymaster")["lossless"]
+        mixed.wait_ready(60)
+        upgraded.command("SET", "session", "kept", "EX", 900)
+
+        def upgrade(_asked: Asked) -> Answer:
+            old.restart(newer)
+            old.come_back_empty()
+            # The user that Redis 6.0 has written into the file gets no channels from 7.0, and Sentinel needs one.
+            old.command("ACL", "SETUSER", "default", "allchannels")
+            return 200, b""
+
+        given = {"rolling_hosts": "redis-1", "rolling_min_replicas": 0, "waivers": "takeover_data"}
+        with WebServer(upgrade) as upgrader:
+            run = roll(workspace, mixed, upgrader.url, tmp_path / "state", **given)
+        assert run.succeeded, run.stdout
+        assert (mixed.master(), old.command("GET", "session")) == (upgraded, "kept")
