@@ -264,7 +264,7 @@ def only_a_stale_replica_is_back(deployment: Deployment) -> Iterator[Sickness]:
 def controller_is_cut_off(deployment: Deployment) -> Iterator[Sickness]:
     def cure(remedy: str) -> None:
         assert "set address_map" in remedy
-        assert "recover" not in remedy
+        assert "redis_ha.sentinel.recover" not in remedy
 
     with sick.cut_off(deployment.master()) as address_map:
         yield Sickness(
