@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from ..plugin_utils._action.move import MoveAction
 from ..plugin_utils._action.progress import DrainFormatter
 
@@ -19,7 +17,3 @@ class ActionModule(MoveAction):
     def formatter(self) -> DrainFormatter:
         """The object that turns the entries of the module into lines."""
         return DrainFormatter()
-
-    def ended(self, result: dict[str, Any]) -> str:
-        """The message of the result, which sums up all moves."""
-        return str(result.get("msg") or "with an unknown outcome")

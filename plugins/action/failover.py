@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..plugin_utils._action.move_once import MoveOnceAction
+from ..plugin_utils._action.move import MoveOnceAction
 from ..plugin_utils._action.progress import MoveFormatter
 from ..plugin_utils._common.text import address
 

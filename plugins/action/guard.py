@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import importlib
 import os
-import pkgutil
 import re
 import time
 from typing import Any
@@ -30,24 +29,15 @@ from ..plugin_utils._guard.variables import Variables
 
 ALL_MODULES = "group/redis_ha.sentinel.all"
 """The key of ``module_defaults`` for all modules of this collection. The roles set it, too, which replaces what the play has set."""
-FILTERS = "ansible_collections.redis_ha.sentinel.plugins.filter"
+FILTERS = "ansible_collections.redis_ha.sentinel.plugins.filter.main"
 BEGAN = "__redis_ha_began_s"
 """The variable by which a role that runs others says when it began itself."""
 SHOW_THE_REQUEST = ("failover", "drain")
 
 
-def load_filters() -> None:
-    """Load all filters of this collection, and what they import.
-
-    Ansible starts a process for each task, and what is imported there is lost when it ends. Modules that are imported here, in the parent
-    process, are imported only once.
-    """
-    for found in pkgutil.iter_modules(importlib.import_module(FILTERS).__path__):
-        importlib.import_module(f"{FILTERS}.{found.name}")
-
-
-# These lines run when Ansible loads the plugin, before it starts the process of the task. Every role begins with this plugin.
-load_filters()
+# Ansible forks for each task, and what a task imports or caches is lost when it ends. These lines run once, in the parent process,
+# when Ansible loads this plugin, with which every role begins.
+importlib.import_module(FILTERS)
 all_names()
 defaults()
 own_templates()
@@ -56,7 +46,6 @@ own_templates()
 class ActionModule(ModuleAction):
     """Reads and checks the variables. Only an action plugin can tell extra variables from others."""
 
-    TRANSFERS_FILES = False
     _requires_connection = False
     _VALID_ARGS = frozenset({"role", "connection", "request", "waivers", "playbook"})
 

@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._action.membership import MembershipAction
+from ..plugin_utils._action.live import LiveAction
 
 
-class ActionModule(MembershipAction):
+class ActionModule(LiveAction):
     """Shows the table of nodes and the steps of recover."""
 
     module_name = "redis_ha.sentinel.recover"

@@ -20,8 +20,6 @@ from ..plugin_utils._terminal.status import status_lines
 class ActionModule(ModuleAction):
     """Runs the module, which does the work."""
 
-    TRANSFERS_FILES = False
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run the module, and show the table."""
         result: dict[str, Any] = super().run(tmp, task_vars)

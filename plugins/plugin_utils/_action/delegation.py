@@ -98,7 +98,7 @@ class DelegatingAction(ActionBase):
     def _show_remedy(self, result: Mapping[str, Any]) -> None:
         """Ansible prints a failure as JSON, from which no command can be copied. Checks and masters are shown with their own remedies."""
         if result.get("remedy_commands") and not result.keys() & {"checks", "masters"} and not self._task.no_log:
-            show(self._display, "\n".join(remedy_lines(result)))
+            show(self._display, "\n".join(remedy_lines(result["remedy"], result["remedy_commands"])))
 
     def warn_without_spare(self, task_vars: dict[str, Any]) -> None:
         """Warn if several delegates are named, and only the one in use can run a module."""

@@ -23,6 +23,7 @@ _MODULES = Path(__file__).resolve().parents[2] / "modules"
 class ModuleAction(NamingAction):
     """Runs a module of this collection."""
 
+    TRANSFERS_FILES = False
     _launched = ""
 
     def run_module(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:

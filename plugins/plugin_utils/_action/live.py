@@ -20,8 +20,7 @@ from ansible import constants
 from ...module_utils._client.progress_file import ENTRIES_FILE
 from .._common.display import quiet
 from .installed import ModuleAction
-from .progress import ProgressFormatter
-from .progress_printer import ProgressPrinter
+from .progress import LineFormatter, ProgressFormatter, ProgressPrinter
 from .terminal import Terminal
 
 ONLY_EVENTS = "__redis_ha_only_events"
@@ -31,23 +30,17 @@ ONLY_EVENTS = "__redis_ha_only_events"
 class LiveAction(ModuleAction):
     """Runs a module and prints its steps. A module itself cannot print while it runs."""
 
-    TRANSFERS_FILES = False
     module_name: str
     shows_every_step = True
     _terminal: Terminal
 
     def formatter(self) -> ProgressFormatter:
         """The object that turns the entries of the module into lines."""
-        raise NotImplementedError
+        return LineFormatter()
 
     def ended(self, result: dict[str, Any]) -> str:
         """How the run ended, in a few words."""
-        raise NotImplementedError
-
-    def steps(self, result: dict[str, Any]) -> list[str]:
-        """The lines that a run on another host could not show while it worked."""
-        del result
-        return []
+        return str(result.get("msg") or "with an unknown outcome")
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run the module, and show what it does."""
@@ -74,7 +67,9 @@ class LiveAction(ModuleAction):
         self._terminal.show(f"The run is on {where}. Its steps are shown when it has finished.")
         with ProgressPrinter(self._terminal.show, where, None, self.formatter()):
             result = self.run_module(self.module_name, task_vars)
-        self._terminal.show("\n".join([*self.steps(result), f"The run on {where} has ended, {self.ended(result)}"]))
+        # A brief result of recover has only its table of nodes.
+        steps = result.get("progress") or result.get("table") or ()
+        self._terminal.show("\n".join([*steps, f"The run on {where} has ended, {self.ended(result)}"]))
         return result
 
     @contextmanager

@@ -42,7 +42,6 @@ class PollingAction(ModuleAction):
         gave_up: Returns what the result says besides if the plugin gives up waiting.
     """
 
-    TRANSFERS_FILES = False
     module_name: str
     options: Mapping[str, Mapping[str, Any]]
     wait: Callable[[float, float], Wait]

@@ -1,15 +1,19 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Turn the entries that a module writes while it runs into lines for the terminal.
+"""Prints the progress of a running module: reads the entries that it appends to a file, and formats them as lines.
 
 This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
+import json
+import threading
+import time
 from collections.abc import Mapping
-from typing import Any, Protocol
+from pathlib import Path
+from typing import Any, Callable, Protocol
 
 from ...module_utils._model.entry_kinds import ENTRY_KINDS, WHO_MODULE, EntryKind
 from ...module_utils._model.steps import STEPS
@@ -55,6 +59,10 @@ _SENTENCES = (
     EntryKind.GOES_ON,
 )
 """Kinds whose detail is already a sentence about the subject."""
+
+POLL_S = 0.25
+
+LONGEST_SILENCE_S = 2.5
 
 
 class MoveFormatter:
@@ -104,6 +112,16 @@ class DrainFormatter:
         )
 
 
+class LineFormatter:
+    """Puts the time and the step before each line."""
+
+    step = ""
+
+    def line(self, entry: Mapping[str, Any]) -> str:
+        self.step = entry["step"]
+        return f"{entry['at_ms'] / 1000:9.1f} s  {self.step:<10}  {entry['text']}"
+
+
 class ProgressFormatter(Protocol):
     """Turns the entries of a module into lines. ``step`` is the step that the run is in, and empty before the first entry."""
 
@@ -111,3 +129,85 @@ class ProgressFormatter(Protocol):
 
     def line(self, entry: Mapping[str, Any]) -> str | None:
         """The line for an entry; ``None`` if the entry is not shown."""
+
+
+class GrowingFile:
+    """A file that another process appends to, with one JSON object per line."""
+
+    def __init__(self, path: Path) -> None:
+        self._path = path
+        self._read_bytes = 0
+
+    def new_entries(self) -> list[dict[str, Any]]:
+        """The objects of all lines that were completed since the last call.
+
+        Raises:
+            OSError, ValueError: The file cannot be read, or a line is not JSON.
+        """
+        with self._path.open("rb") as file:
+            file.seek(self._read_bytes)
+            whole, newline, _begun = file.read().rpartition(b"\n")
+        self._read_bytes += len(whole) + len(newline)
+        return [json.loads(line) for line in whole.splitlines()]
+
+
+class ProgressPrinter:
+    """Shows what a run does, in a thread of its own, while the caller waits for the run. An error in here never ends the run.
+
+    Args:
+        show: Shows a line on the terminal.
+        where: The host that the run is on.
+        path: The file that the module writes to; ``None`` if it cannot be read from here.
+        formatter: Turns the entries into lines.
+    """
+
+    def __init__(
+        self, show: Callable[[str], None], where: str, path: Path | None, formatter: ProgressFormatter
+    ) -> None:
+        self._show = show
+        self._where = where
+        self._file = GrowingFile(path) if path else None
+        self._formatter = formatter
+        self._over = threading.Event()
+        self._began_s = self._shown_s = time.monotonic()
+        self._thread = threading.Thread(target=self._poll_until_over, daemon=True)
+
+    def __enter__(self) -> ProgressPrinter:
+        self._thread.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._over.set()
+        self._thread.join()
+
+    def _poll_until_over(self) -> None:
+        while not self._over.wait(POLL_S):
+            self.poll()
+        self._show_new_entries()
+
+    def poll(self) -> None:
+        """Show the new entries. If nothing was shown for a while, say that the run is still running."""
+        self._show_new_entries()
+        self._break_silence()
+
+    def _show_new_entries(self) -> None:
+        try:
+            for entry in self._file.new_entries() if self._file else ():
+                if not self._formatter.step:
+                    self._began_s = time.monotonic() - entry["at_ms"] / 1000
+                if (line := self._formatter.line(entry)) is not None:
+                    self._say(line)
+        except (OSError, ValueError, LookupError, TypeError) as error:
+            self._file = None
+            self._say(f"Live progress cannot be shown: {error}")
+
+    def _break_silence(self) -> None:
+        now_s = time.monotonic()
+        if now_s - self._shown_s >= LONGEST_SILENCE_S:
+            step = self._formatter.step
+            doing = f"{step:<10}  still running" if step else f"running on {self._where}"
+            self._say(f"{f'{now_s - self._began_s:.1f} s':>11}  {doing}")
+
+    def _say(self, line: str) -> None:
+        self._shown_s = time.monotonic()
+        self._show(line)

@@ -78,6 +78,7 @@ class Check:
     detail: str
     remedy: str
     differences: tuple[Mapping[str, str], ...]
+    remedy_commands: tuple[str, ...] = ()
 
     @property
     def headline(self) -> str:

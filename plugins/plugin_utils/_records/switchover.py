@@ -31,6 +31,7 @@ class MovePlan:
     lagging: tuple[str, ...] = ()
     leaders: tuple[str, ...] = ()
     steps: tuple[str, ...] = ()
+    notes: tuple[str, ...] = ()
     fence: str = ""
     expected_write_stop_ms: float | None = None
     worst_case_write_stop_ms: float | None = None

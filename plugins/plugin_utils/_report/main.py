@@ -9,6 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import asdict
 from pathlib import PurePath
 from typing import Any
 
@@ -42,12 +43,7 @@ def report(
     """
     run = read_run(result, before, after, master_name, failure, operator, job)
     pages = _pages(run, drill, clean(title, 200), clean(made_at, 60), names)
-    return {
-        "master_name": run.name,
-        "headline": pages.headline,
-        "html": pages.html,
-        "markdown": pages.markdown,
-    }
+    return {"master_name": run.name, **asdict(pages)}
 
 
 def _pages(run: ParsedRun, drill: Any, title: str, made_at: str, names: HostNames) -> Pages:
@@ -87,9 +83,7 @@ def fleet_report(
     }
     pages = fill("fleet", summary.headline, context, names)
     return {
-        "headline": pages.headline,
+        **asdict(pages),
         "done": summary.tone in (GOOD, NEUTRAL),
         "lines": _fleet.lines(deployments),
-        "html": pages.html,
-        "markdown": pages.markdown,
     }

@@ -9,7 +9,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from typing import Any
 
 from ...module_utils._input.times import time_s
@@ -120,5 +120,4 @@ def moves_report(
         "failback": command(verdict.failback),
         "about": [(label, value) for label, value in about if value],
     }
-    pages = fill("moves", summary.headline, context, names)
-    return {"headline": pages.headline, "html": pages.html, "markdown": pages.markdown}
+    return asdict(fill("moves", summary.headline, context, names))

@@ -15,6 +15,7 @@ from typing import Any
 
 from .._common.results import Result, unless_skipped
 from .._records.move import Move, cost, loss_warning, read_move, read_moves, shared_notes
+from .._records.parser import parse
 from .._terminal.moves import master_lines
 
 TOUCHED = ("done", "stopped")
@@ -96,22 +97,13 @@ def read_window(said: Result, master_name: str = "", check_mode: bool = False) -
     moves = read_moves(results, master_name)
     state = said.get("state") or {}
     check_mode = check_mode or bool(said.get("only_plans"))
-    return Window(
-        role=str(said["role"]),
-        title=str(said.get("title") or ""),
+    return parse(
+        Window,
+        said,
         check_mode=check_mode,
         moves=tuple(_not_begun(move) if move.outcome == "planned" and not check_mode else move for move in moves),
         recorded=tuple(map(read_move, state.get("moves") or ())),
         failure=failure_of(said.get("failure")),
-        planned_loss=str(said.get("planned_loss") or ""),
-        summary=str(said.get("summary") or ""),
-        postscript=str(said.get("postscript") or ""),
-        notes=tuple(map(str, said.get("notes") or ())),
-        steps=tuple(map(str, said.get("steps") or ())),
-        changed=said.get("changed"),
-        has_plan=bool(said.get("has_plan")),
-        is_unfinished=bool(said.get("is_unfinished")),
-        is_one_way=bool(said.get("is_one_way")),
         is_open_ended=any(not {"masters", "outcome", "error"} & result.keys() for result in results),
         hosts=tuple(state.get("hosts") or ()),
         done=tuple(state.get("done") or ()),

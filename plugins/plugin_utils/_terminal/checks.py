@@ -13,11 +13,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ...module_utils._model.command_line import steps_of
+from .._records.health import DIFFERENCE_COLUMNS, Check
+from .._records.parser import parse
 from .table import table
 
 WIDTH = 110
 
-_COLUMNS: tuple[str, ...] = ("setting", "master", "replica", "consequence")
 
 _LABELS = {"failed": "FAILED", "waived": "waived", "warning": "warning"}
 
@@ -25,51 +26,42 @@ _LABELS = {"failed": "FAILED", "waived": "waived", "warning": "warning"}
 def check_lines(checks: Sequence[Mapping[str, Any]], waivers: Iterable[str] = (), is_brief: bool = False) -> list[str]:
     """The lines: the failed checks, the waived ones and the warnings, then the checks that passed: their names, or only their number if ``is_brief``."""
     waived = set(waivers)
-    groups: dict[str, list[Mapping[str, Any]]] = {"failed": [], "waived": [], "warning": [], "fine": []}
-    for check in checks:
+    groups: dict[str, list[Check]] = {"failed": [], "waived": [], "warning": [], "fine": []}
+    for check in (parse(Check, row) for row in checks):
         groups[_group(check, waived)].append(check)
     lines = _findings((label, check) for group, label in _LABELS.items() for check in groups[group])
-    fine = list(dict.fromkeys(check["name"] for check in groups["fine"]))
+    fine = list(dict.fromkeys(check.name for check in groups["fine"]))
     if fine:
         lines += _wrapped("ok", f"{len(fine)} checks" + (" passed" if is_brief else f": {', '.join(fine)}"))
-    unused = sorted(waived - {check["name"] for check in groups["waived"]})
+    unused = sorted(waived - {check.name for check in groups["waived"]})
     if unused:
         lines += _wrapped("note", f"unused waivers: {', '.join(unused)}")
     return lines
 
 
-def _group(check: Mapping[str, str], waived: set[str]) -> str:
-    if check["status"] == "critical":
-        return "waived" if check["name"] in waived else "failed"
-    return "warning" if check["status"] == "warning" else "fine"
+def _group(check: Check, waived: set[str]) -> str:
+    if check.status == "critical":
+        return "waived" if check.name in waived else "failed"
+    return "warning" if check.status == "warning" else "fine"
 
 
-def _findings(labelled: Iterable[tuple[str, Mapping[str, Any]]]) -> list[str]:
+def _findings(labelled: Iterable[tuple[str, Check]]) -> list[str]:
     """Each finding with its remedy. One cause can fail many checks, so a remedy is not printed twice in a row."""
     lines, last = [], ""
     for label, check in labelled:
-        lines += _check(label, check)
-        if remedy := check["remedy"]:
-            lines += remedy_lines({"remedy": "as above."} if remedy == last else check)
+        lines += _wrapped(label, f"{check.name}: {check.headline}")
+        if check.differences:
+            lines += table(DIFFERENCE_COLUMNS, check.difference_rows, " " * 9)
+        if remedy := check.remedy:
+            lines += remedy_lines("as above." if remedy == last else remedy, check.remedy_commands)
             last = remedy
     return lines
 
 
-def remedy_lines(finding: Mapping[str, Any]) -> list[str]:
+def remedy_lines(remedy: str, commands: Sequence[str]) -> list[str]:
     """The remedy of a check or a result. A command gets a line of its own, however long, so that it can be pasted."""
-    parts = steps_of(f"What to do: {finding['remedy']}", finding.get("remedy_commands", ()))
+    parts = steps_of(f"What to do: {remedy}", commands)
     return [line for part, is_command in parts for line in ([" " * 11 + part] if is_command else _wrapped("", part))]
-
-
-def _check(label: str, check: Mapping[str, Any]) -> list[str]:
-    rows = check.get("differences")
-    # The detail of such a check begins with the replica, and then says what the table says.
-    detail = f"{check['detail'].partition(' ')[0]} differs from the master" if rows else check["detail"]
-    return _wrapped(label, f"{check['name']}: {detail}") + (_table(rows) if rows else [])
-
-
-def _table(rows: Sequence[Mapping[str, str]]) -> list[str]:
-    return table(_COLUMNS, [[row[name] for name in _COLUMNS] for row in rows], " " * 9)
 
 
 def _wrapped(label: str, text: str) -> list[str]:

@@ -1,22 +1,24 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What status_info returns, as a table with the details below it.
+"""Formats the results of status_info and topology_info as tables for the terminal.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
-from .candidates import candidate_lines
+from .._records.parser import parse
+from .._records.switchover import MovePlan
 from .checks import check_lines
 from .table import NO_VALUE, number, table
-from .topology import topology_lines
 
 HEADER = ("NAME", "MASTER", "IN SYNC", "LAG BYTES", "SENTINELS", "WOULD PROMOTE", "STATUS")
+
+_RANKING = "by settings that match the master's, then replica-priority, version, and Sentinel's own order"
 
 
 def status_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
@@ -49,16 +51,96 @@ def _row(name: str, row: Mapping[str, Any]) -> tuple[str, ...]:
 
 
 def _details(name: str, details: Mapping[str, Any]) -> list[str]:
-    plan, refusal = details["plan"] or {}, details["refusal"] or ""
+    plan, refusal = parse(MovePlan, details["plan"]), details["refusal"] or ""
     # The checks below show their remedies.
     for check in details["checks"]:
         refusal = refusal.removesuffix(f" {check['remedy']}")
-    planned = {
-        "outcome": "planned" if plan.get("action") == "move" else "",
-        "new_master": plan.get("new_master"),
-        "plan": plan,
-        "notes": plan.get("notes"),
-        "msg": refusal or f"a run would {plan.get('action')} first",
-    }
-    said = [*candidate_lines(planned, details["checks"]), *check_lines(details["checks"])]
+    said = [*candidate_lines(plan, refusal, details["checks"]), *check_lines(details["checks"])]
     return [*topology_lines({name: details["topology"]}), *(f"  {line}" for line in said)]
+
+
+def candidate_lines(plan: MovePlan, refusal: str, checks: Sequence[Mapping[str, str]]) -> list[str]:
+    """The lines: which replica would be promoted, how long the write pause would be, and why each other replica would not be promoted."""
+    chosen = plan.new_master if plan.action == "move" else ""
+    reason = refusal or f"a run would {plan.action} first"
+    lines = [f"would be promoted: {chosen}{_write_stop(plan)}" if chosen else f"no replica would be promoted: {reason}"]
+    for check in checks:
+        words = check["detail"].split(" ", 2)
+        if check["name"] == "replica" and len(words) == 3 and words[1] != chosen:
+            lines.append(f"{words[1]} was passed over: {_why_not(words[2], bool(chosen))}")
+    return lines + [f"note: {note}" for note in plan.notes]
+
+
+def _why_not(said: str, is_another_chosen: bool) -> str:
+    if said.startswith("is not eligible: "):
+        return said[len("is not eligible: ") :]
+    if not is_another_chosen:
+        return f"the move is not possible, although it {said}"
+    reservations = said.partition("is eligible, but: ")[2]
+    return f"it is eligible, but ranks lower ({_RANKING})" + (f"; {reservations}" if reservations else "")
+
+
+def _write_stop(plan: MovePlan) -> str:
+    expected, worst = plan.expected_write_stop_ms, plan.worst_case_write_stop_ms
+    said = f"; the write pause would be about {expected:g} ms" if expected else ""
+    return said + (f", {worst:g} ms at most" if said and worst else "")
+
+
+def topology_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Tables of nodes and Sentinels, master by master."""
+    lines: list[str] = []
+    for name, view in masters.items():
+        replicas = sum(1 for node in view["nodes"] if node["role"] == "replica")
+        named = view["master"] or "not agreed on"
+        lines.append(f"{name}: master {named}, reachable replicas {replicas}, Sentinels {len(view['sentinels'])}")
+        lines += table(
+            ("NODE", "ROLE", "FOLLOWS", "LINK", "LAG BYTES", "PRIORITY", "VERSION", "USED MEMORY BYTES"),
+            [_node(node) for node in view["nodes"]],
+        )
+        lines += table(
+            ("SENTINEL", "REPORTED MASTER", "EPOCH", "QUORUM", "REPLICAS", "SENTINELS", "STATE"),
+            [_sentinel(sentinel) for sentinel in view["sentinels"]],
+        )
+    return lines
+
+
+def _node(node: Mapping[str, Any]) -> tuple[str, ...]:
+    if node["error"]:
+        return (node["address"], f"cannot be queried: {node['error']}")
+    replication = node["replication"] or {}
+    link_up = replication.get("link_up")
+    return (
+        node["address"],
+        _text(node["role"]) + (", held" if node.get("held") else ""),
+        _text(replication.get("master")),
+        NO_VALUE if link_up is None else "up" if link_up else _text(node["link"]),
+        number(replication.get("lag_bytes")),
+        "cordoned" if node.get("cordoned") else _text(replication.get("priority")),
+        f"{node['product']} {node['version']}",
+        number(node["used_memory_bytes"]),
+    )
+
+
+def _sentinel(sentinel: Mapping[str, Any]) -> tuple[str, ...]:
+    if sentinel["error"]:
+        return (sentinel["address"], f"cannot be queried: {sentinel['error']}")
+    state = []
+    if sentinel["tilt"]:
+        state.append("TILT")
+    if sentinel["failover_in_progress"]:
+        state.append(f"failover in progress ({sentinel['failover_state']})")
+    if not sentinel["quorum_ok"]:
+        state.append(str(sentinel["quorum_detail"]))
+    return (
+        sentinel["address"],
+        _text(sentinel["master"]),
+        _text(sentinel["config_epoch"]),
+        _text(sentinel["quorum"]),
+        str(len(sentinel["replicas"] or ())),
+        str(1 + len(sentinel["sentinels"] or ())),
+        ", ".join(state) or "ok",
+    )
+
+
+def _text(value: object) -> str:
+    return NO_VALUE if value is None or value == "" else str(value)

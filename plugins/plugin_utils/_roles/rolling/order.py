@@ -104,16 +104,15 @@ def read_groups(masters: Mapping[str, MasterView], hosts: Mapping[str, Iterable[
 
 
 def _group(name: str, view: MasterView, hosts: Mapping[str, Iterable[str]]) -> MasterGroup:
-    master = view.master
-    nodes = tuple(_node(row, master, hosts) for row in view.nodes if not row.foreign)
+    nodes = tuple(_node(row, hosts) for row in view.nodes if not row.foreign)
     rows = view.sentinels
     sentinels = tuple(Sentinel(row.address, host_of(row.address, hosts), not row.error) for row in rows)
     known = max((1 + len(row.sentinels) for row in rows), default=0)
     quorum = max((row.quorum for row in rows), default=0)
-    return MasterGroup(name, master, nodes, sentinels, max(quorum, known // 2 + 1))
+    return MasterGroup(name, view.master, nodes, sentinels, max(quorum, known // 2 + 1))
 
 
-def _node(row: NodeRow, master: str, hosts: Mapping[str, Iterable[str]]) -> Node:
+def _node(row: NodeRow, hosts: Mapping[str, Iterable[str]]) -> Node:
     # Lag passes: the move and the wait judge it, by the user's max_lag_bytes.
     is_eligible = row.in_sync or row.state in (Condition.MASTER, Condition.CANNOT_SAVE, Condition.BEHIND)
     priority = 100 if row.replication.priority is None else row.replication.priority

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.checks import WIDTH, check_lines
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.topology import topology_lines
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.status import topology_lines
 from unit.builders import L0, L1, L2, OM, R, S, master_node, replica_node, sentinel_view, snapshot
 from unit.situations import dead, unreachable
 

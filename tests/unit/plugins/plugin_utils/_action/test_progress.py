@@ -14,10 +14,10 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import TimelineEntry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import FENCE, STEPS
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.progress import MoveFormatter
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.progress_printer import (
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.progress import (
     LONGEST_SILENCE_S,
     GrowingFile,
+    MoveFormatter,
     ProgressPrinter,
 )
 from unit.builders import L0, OM, R

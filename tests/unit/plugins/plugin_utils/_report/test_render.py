@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from ansible.errors import AnsibleFilterError
-from ansible_collections.redis_ha.sentinel.plugins.filter.text import FilterModule, report
+from ansible_collections.redis_ha.sentinel.plugins.filter.main import FilterModule, report
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.markdown import code, escape_markdown
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import Pages, render

@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.candidates import candidate_lines
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.switchover import MovePlan
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.status import candidate_lines
 
 CHECKS = [
     {"name": "quorum", "detail": "each Sentinel sees it"},
@@ -16,13 +17,14 @@ CHECKS = [
 
 
 def test_the_chosen_one_comes_first_then_why_not_each_other() -> None:
-    planned = {
-        "outcome": "planned",
-        "new_master": {"host": "192.0.2.22", "port": 6379},
-        "plan": {"expected_write_stop_ms": 12, "worst_case_write_stop_ms": 1100.0},
-        "notes": ["look here"],
-    }
-    first, fit, unfit, note = candidate_lines(planned, CHECKS)
+    plan = MovePlan(
+        "move",
+        new_master="192.0.2.22:6379",
+        notes=("look here",),
+        expected_write_stop_ms=12,
+        worst_case_write_stop_ms=1100.0,
+    )
+    first, fit, unfit, note = candidate_lines(plan, "", CHECKS)
     assert first == "would be promoted: 192.0.2.22:6379; the write pause would be about 12 ms, 1100 ms at most"
     assert fit.startswith("192.0.2.23:6379 was passed over: it is eligible, but ranks lower")
     assert fit.endswith("; an older version")
@@ -31,8 +33,8 @@ def test_the_chosen_one_comes_first_then_why_not_each_other() -> None:
 
 
 def test_a_refusal_says_why_nobody_is_promoted() -> None:
-    lines = candidate_lines({"outcome": "refused", "new_master": None, "msg": "no quorum"}, CHECKS)
+    lines = candidate_lines(MovePlan(), "no quorum", CHECKS)
     assert lines[0] == "no replica would be promoted: no quorum"
     assert len(lines) == 4
     assert "ranks lower" not in " ".join(lines)
-    assert candidate_lines({"outcome": "unchanged"}, [])[0] == "no replica would be promoted: nothing would be moved"
+    assert candidate_lines(MovePlan("join"), "", [])[0] == "no replica would be promoted: a run would join first"

@@ -1,0 +1,128 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The filters of the collection. Each is documented in the YAML file of its name."""
+
+from __future__ import annotations
+
+from typing import Any, Callable
+
+from ansible import context
+from ansible.errors import AnsibleFilterError
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ..module_utils._input.secrets import printable
+from ..plugin_utils._common.host_match import host_addresses
+from ..plugin_utils._common.results import Result
+from ..plugin_utils._common.text import listed
+from ..plugin_utils._records.parser import parse
+from ..plugin_utils._records.switchover import Drain, Switchover
+from ..plugin_utils._report.main import report as make_report
+from ..plugin_utils._roles import (
+    changes,
+    checks,
+    drain,
+    drill,
+    fleet,
+    move_back,
+    recover,
+    replace_host,
+    status,
+    task_files,
+)
+from ..plugin_utils._roles.failover import flow as failover
+from ..plugin_utils._roles.history import table
+from ..plugin_utils._roles.history_file import read_text
+from ..plugin_utils._roles.rolling import flow as rolling
+from ..plugin_utils._roles.rolling import moves, plan
+from ..plugin_utils._terminal.checks import check_lines
+from ..plugin_utils._terminal.moves import drain_lines, failover_lines
+from ..plugin_utils._terminal.status import topology_lines
+
+DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
+    "approval": changes.review,
+    "drain": drain.flow,
+    "drill": drill.flow,
+    "failover": failover.flow,
+    "fleet": fleet.fleet_entry,
+    "move_back": move_back.plan_failback,
+    "pinned_moves": changes.pinned_moves,
+    "postcheck": checks.postcheck,
+    "precheck": checks.precheck,
+    "recover": recover.course,
+    "replace_host": replace_host.outcome,
+    "rolling_connection": plan.connection,
+    "rolling_end": rolling.end,
+    "rolling_give_back": moves.give_back,
+    "rolling_plan": plan.plan,
+    "status": status.artifact,
+}
+
+
+def decide(results: Any, role: str, *arguments: Any) -> dict[str, Any]:
+    """What a role does next, given the results of its tasks so far."""
+    return DECISIONS[role](results, *arguments)
+
+
+def find_task_files(options: Result, role: str, search_path: list[str]) -> dict[str, Any]:
+    """The task files that the options of a role name."""
+    return task_files.find(options, role, search_path, context.CLIARGS.get("args") or ())
+
+
+def result_lines(result: Result, module: str, master_name: str = "") -> list[str]:
+    """The result of the module ``drain`` or ``failover`` as lines for the terminal."""
+    if module == "drain":
+        return drain_lines(parse(Drain, result))
+    return failover_lines(parse(Switchover, result), master_name)
+
+
+def history_lines(path: str, master_name: str = "") -> list[str]:
+    """A header and a row for each move in a history file, the newest first."""
+    try:
+        return table(read_text(str(path or "")), str(master_name or "").strip())
+    except ValueError as error:
+        raise AnsibleFilterError(f"The history cannot be shown: {error}") from None
+
+
+def report(result: Any, *args: Any, **more: Any) -> dict[str, str]:
+    """Make the report on one failover."""
+    if not isinstance(result, dict):
+        raise AnsibleFilterError(
+            f"redis_ha.sentinel.report: what redis_ha.sentinel.failover returned is a dictionary, not {type(result).__name__}"
+        )
+    return make_report(result, *args, **more)
+
+
+def switch(value: Any) -> bool:
+    """A value as Ansible's validation reads it. Ansible's own filter ``bool`` takes ``y`` and ``t`` for false."""
+    return bool(boolean(value, strict=False))
+
+
+def as_text(value: Any) -> str:
+    """A value as text that cannot control a terminal."""
+    return printable(str(value))
+
+
+def name_list(value: Any) -> list[str]:
+    """The names in a list or in a text, as a list."""
+    return list(listed(value))
+
+
+class FilterModule:
+    """Registers the filters with Ansible."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        """The filters by their names."""
+        return {
+            "check_lines": check_lines,
+            "decide": decide,
+            "history_lines": history_lines,
+            "host_addresses": host_addresses,
+            "name_list": name_list,
+            "printable": as_text,
+            "report": report,
+            "result_lines": result_lines,
+            "switch": switch,
+            "task_files": find_task_files,
+            "topology_lines": topology_lines,
+        }
