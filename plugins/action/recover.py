@@ -5,10 +5,17 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ..plugin_utils._action.live import LiveAction
+from ..plugin_utils._records.move import read_move
 
 
 class ActionModule(LiveAction):
     """Shows the table of nodes and the steps of recover."""
 
     module_name = "redis_ha.sentinel.recover"
+
+    def ended(self, result: dict[str, Any]) -> str:
+        """The module's message without its long remedy, which the end of the run prints."""
+        return read_move(result).problem or super().ended(result)

@@ -79,6 +79,11 @@ class Move:
         return self.outcome not in NOTHING_LEFT
 
     @property
+    def problem(self) -> str:
+        """The message without the remedy that the modules append to it."""
+        return self.msg.removesuffix(self.remedy).strip()
+
+    @property
     def destination(self) -> str:
         """Where the master is, or where a plan would move it."""
         return self.planned_master if self.outcome == "planned" and self.planned_master else self.new_master

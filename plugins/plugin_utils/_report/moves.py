@@ -81,7 +81,8 @@ def _left(failure: str, masters: Sequence[Move]) -> list[tuple[str, str]]:
     # A rolling maintenance that was resumed may have a later row for the same master.
     left = [master for master in {move.name: move for move in masters}.values() if master.is_left]
     rows = [(f"{move.name}: {move.msg.removesuffix(move.remedy)}", move.remedy) for move in left]
-    return rows if any(move.msg and move.msg in failure for move in left) else [(failure, ""), *rows]
+    is_repeated = any(move.msg and (move.msg in failure or f"{move.name}: {move.problem}" in failure) for move in left)
+    return rows if is_repeated else [(failure, ""), *rows]
 
 
 def moves_report(

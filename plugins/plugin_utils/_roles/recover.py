@@ -13,6 +13,7 @@ from typing import Any
 
 from .._common.results import Result
 from .._common.text import address
+from .._records.move import read_move
 from .window import failure_of, labelled
 
 _ANSIBLES_OWN = ("item", "ansible_loop_var", "invocation", "diff")
@@ -87,7 +88,7 @@ def _unexamined(options: Result, healthy: list[str], unhealthy: list[str]) -> li
 def _plan_lines(row: Result) -> list[str]:
     """The message of a plan. The verdict has no notes of a master that stays unchanged, such as why a named node is ignored."""
     notes = row.get("notes") or () if row.get("outcome") == "unchanged" else ()
-    return [str(row.get("msg")), *(labelled("note", note) for note in notes)]
+    return [read_move(row).problem, *(labelled("note", note) for note in notes)]
 
 
 def _planned_loss(row: Result) -> str:
@@ -101,7 +102,7 @@ def _holds(rows: Sequence[Result]) -> str:
 
 def _failure(seen: Result, rows: Sequence[Result]) -> str:
     """Why the run has failed. A failed loop repeats the messages of its masters."""
-    failures = [f"{row['name']}: {row.get('msg')}" for row in rows if row.get("error") or "outcome" not in row]
+    failures = [f"{row['name']}: {read_move(row).problem}" for row in rows if row.get("error") or "outcome" not in row]
     cause = seen.get("failure") or {}
     if not (failures and "results" in cause):
         failures.append(failure_of(cause))

@@ -170,8 +170,15 @@ def _hosts(window: Window) -> str:
     return f"{len(window.done)} of {len(window.hosts)} hosts are done."
 
 
+def _counted_as(move: Move, role: str) -> str:
+    """The outcome under which the headline counts a master. A recovery that keeps the same master is not a move."""
+    if role != "recover" or not move.old_master or move.destination != move.old_master:
+        return move.outcome
+    return {"switched": "recovered in place", "planned": "to recover in place"}.get(move.outcome, move.outcome)
+
+
 def _count(moves: Sequence[Move], window: Window) -> str:
-    counts = Counter(move.outcome for move in moves)
+    counts = Counter(_counted_as(move, window.role) for move in moves)
     moved, planned = counts.pop("switched", 0), counts.pop("planned", 0)
     parts = [
         f"{number} move{'s' * (number != 1)}{how}" for number, how in ((moved, ""), (planned, " planned")) if number

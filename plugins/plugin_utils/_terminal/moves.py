@@ -108,7 +108,7 @@ def master_lines(master: Move, action: str = "") -> list[str]:
         return [f"{master.name}  {master.old_master} -> {master.planned_master or other}"]
     if master.outcome == "switched":
         return [f"{way}  {_write_stop_and_loss(master)}"]
-    lines = [f"{master.name}  {master.outcome.upper()}  {master.msg.removesuffix(master.remedy).strip()}"]
+    lines = [f"{master.name}  {master.outcome.upper()}  {master.problem}"]
     parts = steps_of(f"What to do: {master.remedy}", master.remedy_commands) if master.remedy else []
     return lines + [f"{'    ' if is_command else '  '}{part}" for part, is_command in parts]
 

@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.moves import moves_report
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.recover import course
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window, verdict_lines
 
 PLANNED = {"outcome": "planned", "new_master": {"host": "b", "port": 1}, "discarded": []}
 STATUS = {"masters": {"cart": {"status": "critical"}, "jobs": {"status": "ok"}, "shop": {"status": "warning"}}}
@@ -80,3 +82,26 @@ def test_a_plan_shows_its_loss_and_its_holds_and_binds_the_module():
 def test_without_a_sentinel_and_a_name_the_failure_asks_for_the_name():
     status = {"error": "sentinel_unreachable", "msg": "Silence."}
     assert "master_name" in of(nodes=["b:1"], status=status, failure=status)["window"]["failure"]
+
+
+def test_the_remedy_of_a_refused_master_is_printed_once():
+    refused = {"outcome": "refused", "error": "target_needed", "msg": "Diverged. Choose one.", "remedy": "Choose one."}
+    found = of(plans=loop(cart=refused))
+    verdict = judge(read_window({**found["window"], "role": "recover"}))
+    assert "\n".join([*found["lines"], *verdict_lines(verdict), verdict.window.failure]).count("Choose one") == 1
+    assert found["result"]["cart"]["msg"] == refused["msg"]
+    assert moves_report(verdict)["markdown"].count("Diverged") == 1
+
+
+@pytest.mark.parametrize(
+    ("outcome", "old_master", "count"),
+    [
+        ("switched", "b:1", "1 recovered in place."),
+        ("planned", "b:1", "1 to recover in place."),
+        ("switched", "a:1", "1 move."),
+        ("switched", None, "1 move."),
+    ],
+)
+def test_a_recovery_that_keeps_the_master_is_not_counted_as_a_move(outcome, old_master, count):
+    window = of(runs=loop(cart={**PLANNED, "outcome": outcome, "old_master": old_master}))["window"]
+    assert count in judge(read_window({**window, "role": "recover"}, check_mode=outcome == "planned")).headline
