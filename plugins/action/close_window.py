@@ -37,8 +37,8 @@ from ..plugin_utils._roles.window import Verdict, concerned, history_of, judge, 
 from ..plugin_utils._terminal.moves import failover_lines
 
 REPORT_OPTIONS = ("title", "operator", "job", "directory", "name", "formats")
-Found = list[tuple[list[Move], pending.Pending]]
-"""For each interrupted run: its moves that can go on record, and what stays pending."""
+InterruptedRuns = list[tuple[list[Move], pending.Pending]]
+"""For each interrupted run: the moves that can be added to the history, and those whose outcome is still unknown."""
 
 
 class ActionModule(WindowAction):
@@ -47,26 +47,31 @@ class ActionModule(WindowAction):
     _VALID_ARGS = frozenset({"window", "show"})
 
     def work(self) -> dict[str, Any]:
-        """Judge the window, and write what is to be kept of it."""
-        said = {**self.said, "results": self.said.get("results") or [self.said.get("result")]}
-        window = read_window(said, str(self.options.get("master_name") or ""), bool(self.guard.get("check_mode")))
+        """Compute the outcome of the maintenance window, print its summary, and write report, history and artifacts."""
+        description = {
+            **self.description,
+            "results": self.description.get("results") or [self.description.get("result")],
+        }
+        window = read_window(
+            description, str(self.options.get("master_name") or ""), bool(self.guard.get("check_mode"))
+        )
         found = self._interrupted_runs(window.moves)
         verdict = judge(window, [move for moves, _left in found for move in moves])
-        verdict = replace(verdict, failback=self._failback(verdict))
-        result = self._result(verdict)
+        verdict = replace(verdict, failback=self._failback_command(verdict))
+        result = self._result_with_failback(verdict)
         given = self._report_options(verdict, result)
-        pages, files, no_report = self._report(verdict, result, given)
+        pages, files, no_report = self._write_report(verdict, result, given)
         # A play that has not asked for a report does not fail for the lack of one.
         is_wanted = self._has_one_master or given["directory"] != own_specs("report")["directory"]["default"]
         problems = [no_report * is_wanted, self._write_history(verdict, found, files), self._write_final_state()]
         headline = pages.get("headline", "")
         lines = [
-            *self._lines(verdict, result, headline),
-            *self._last_lines(verdict, no_report * (not is_wanted), files),
+            *self._summary_lines(verdict, result, headline),
+            *self._footer_lines(verdict, no_report * (not is_wanted), files),
         ]
         if self._task.args.get("show", True):
             self.terminal.show_lines(lines)
-        artifact, plan = self._artifact(verdict, files), self._plan(verdict)
+        artifact, plan = self._artifact(verdict, files), self._plan_artifact(verdict)
         failures = [window.failure or verdict.headline, *filter(None, problems)]
         return {
             "msg": [printable(line) for line in lines],
@@ -81,31 +86,31 @@ class ActionModule(WindowAction):
 
     @property
     def _has_one_master(self) -> bool:
-        return "result" in self.said
+        return "result" in self.description
 
     @property
     def _master_before(self) -> str:
-        return str(((self.said.get("before") or {}).get("snapshot") or {}).get("master") or "")
+        return str(((self.description.get("before") or {}).get("snapshot") or {}).get("master") or "")
 
-    def _interrupted_runs(self, own: Sequence[Move]) -> Found:
+    def _interrupted_runs(self, own: Sequence[Move]) -> InterruptedRuns:
         if not self.history:
             return []
         seen = [move if move.old_master else replace(move, old_master=self._master_before) for move in own]
-        views = (self.said.get("topology") or {}).get("masters") or {}
+        views = (self.description.get("topology") or {}).get("masters") or {}
         seen += [Move(name, "unchanged", old_master=view.get("master") or "") for name, view in views.items()]
-        others = [it for run, it in pending.load(self.history).items() if run != self.run_id]
+        others = [stored for run, stored in pending.load(self.history).items() if run != self.run_id]
         recorded = pending.recorded_moves(self.history) if others else []
         return [other.settle(seen, self.servers(seen), recorded) for other in others]
 
-    def _failback(self, verdict: Verdict) -> str:
+    def _failback_command(self, verdict: Verdict) -> str:
         is_single = self._has_one_master and len(origins(verdict.to_undo)) == 1
         return "" if verdict.window.is_one_way else self.failback(verdict.to_undo, is_single)
 
-    def _result(self, verdict: Verdict) -> dict[str, Any]:
-        """The result of a window about one master, with the failback of the playbook in place of the module's."""
+    def _result_with_failback(self, verdict: Verdict) -> dict[str, Any]:
+        """The result of a single-master run, with the playbook's failback command in place of the module's; empty for other runs."""
         if not self._has_one_master:
             return {}
-        result = self.said["result"]
+        result = self.description["result"]
         earlier = shared_notes(verdict.earlier)
         return {**result, "way_back": verdict.failback or None, "notes": [*result.get("notes", ()), *earlier]}
 
@@ -130,7 +135,7 @@ class ActionModule(WindowAction):
         defaults = {f"report_{name}": rules["default"] for name, rules in own_specs("report").items()}
         scope = {
             **{name: value for name, value in defaults.items() if name not in self.variables},
-            **{f"report_{name}": self.said.get(name) or {} for name in ("before", "after", "drill")},
+            **{f"report_{name}": self.description.get(name) or {} for name in ("before", "after", "drill")},
             **({"failover_result": result} if self.author.role == "failover" else {}),
             "report_master_name": self.options.get("master_name") or "",
             "report_result": result,
@@ -139,26 +144,30 @@ class ActionModule(WindowAction):
         }
         return {name: self._report_option(name, scope) for name in REPORT_OPTIONS}
 
-    def _report(
+    def _write_report(
         self, verdict: Verdict, result: Mapping[str, Any], given: Mapping[str, Any]
     ) -> tuple[dict[str, str], dict[str, str], str]:
-        """The pages, their files, and why they could not be written."""
-        if not self.options.get("report", True) or self.said.get("skips_report"):
+        """Render and save the report. Returns its pages, their paths, and an error message that is empty on success."""
+        if not self.options.get("report", True) or self.description.get("skips_report"):
             return {}, {}, ""
         pages: dict[str, str] = {}
         now = datetime.now(timezone.utc)
         try:
-            pages = self._pages(verdict, result, given, now.strftime("%Y-%m-%d %H:%M:%S UTC"))
+            pages = self._render_report(verdict, result, given, now.strftime("%Y-%m-%d %H:%M:%S UTC"))
             if unknown := set(listed(given["formats"])) - ENDINGS.keys():
                 raise AnsibleError(f"report_formats: {', '.join(sorted(unknown))} is neither html nor markdown.")
             folder = Path(str(given["directory"])).expanduser().resolve()
             wanted = {name: pages[name] for name in listed(given["formats"])}
-            return pages, save(folder, self._file_name(pages, str(given["name"]), now), wanted), ""
+            return pages, save(folder, self._report_file_name(pages, str(given["name"]), now), wanted), ""
         except AnsibleError as error:
             return pages, {}, f"The report could not be written: {error.message}"
 
-    def _pages(self, verdict: Verdict, result: Mapping[str, Any], given: Mapping[str, Any], at: str) -> dict[str, str]:
-        job = " ".join(str(it) for it in (self.of_awx("job_id"), self.of_awx("job_template_name")) if it)
+    def _render_report(
+        self, verdict: Verdict, result: Mapping[str, Any], given: Mapping[str, Any], at: str
+    ) -> dict[str, str]:
+        job = " ".join(
+            str(part) for part in (self.awx_variable("job_id"), self.awx_variable("job_template_name")) if part
+        )
         about = {
             "title": str(given["title"]),
             "made_at": at,
@@ -167,25 +176,25 @@ class ActionModule(WindowAction):
         }
         if not self._has_one_master:
             return moves_report(verdict, host=self.author.deployment, names=self.terminal.names, **about)
-        drill = self.said.get("drill")
-        seen = (self.said.get("before"), self.said.get("after"))
+        drill = self.description.get("drill")
+        seen = (self.description.get("before"), self.description.get("after"))
         failure = "" if drill else verdict.window.failure
         return report(
             result, *seen, str(self.options["master_name"]), failure, drill=drill, names=self.terminal.names, **about
         )
 
-    def _file_name(self, pages: Mapping[str, str], name: str, now: datetime) -> str:
-        """A fleet has a report for each deployment, and names them itself."""
-        of_the_fleet, host = self.value_of("__report_name"), self.author.deployment
+    def _report_file_name(self, pages: Mapping[str, str], name: str, now: datetime) -> str:
+        """The report's file name without extension. In a fleet it includes the deployment's host."""
+        fleet_report_name, host = self.value_of("__report_name"), self.author.deployment
         about = "-".join(distinct(part) for part in (pages.get("master_name", self.author.role), host) if part)
-        return file_name(wanted_name(str(of_the_fleet), host) if of_the_fleet else name, about, now)
+        return file_name(wanted_name(str(fleet_report_name), host) if fleet_report_name else name, about, now)
 
-    def _write_history(self, verdict: Verdict, found: Found, files: Mapping[str, str]) -> str:
+    def _write_history(self, verdict: Verdict, found: InterruptedRuns, files: Mapping[str, str]) -> str:
         if not self.history:
             return ""
         # An unknown outcome gets no id, so that a later run can still add the move.
         own = [
-            move.of_run(self.run_id) if move.name and move.outcome != "unknown" else move
+            move.with_run_id(self.run_id) if move.name and move.outcome != "unknown" else move
             for move in history_of(verdict, self._has_one_master)
         ]
         earlier = [(move, left.author, files) for moves, left in found for move in moves]
@@ -194,36 +203,36 @@ class ActionModule(WindowAction):
         if not failure:
             # What cannot be removed does no harm: the history takes no id twice.
             with contextlib.suppress(OSError):
-                for left in (*(left for _moves, left in found), *self._own_pending(verdict)):
+                for left in (*(left for _moves, left in found), *self._unresolved_moves(verdict)):
                     pending.store(self.history, left)
         return failure
 
-    def _own_pending(self, verdict: Verdict) -> list[pending.Pending]:
-        """The intents of this run stay as long as it is not known what became of them."""
+    def _unresolved_moves(self, verdict: Verdict) -> list[pending.Pending]:
+        """The moves of this run whose outcome is unknown. They stay in the pending file for a later run to resolve."""
         stored = pending.load(self.history).get(self.run_id)
         if stored is None:
             return []
         window = verdict.window
         unknown = {move.name for move in window.moves if move.outcome == "unknown"}
         intents = [move for move in stored.with_results(window.moves).moves if move.outcome == BEGUN]
-        return [replace(stored, moves=tuple(it for it in intents if window.is_open_ended or it.name in unknown))]
+        return [replace(stored, moves=tuple(move for move in intents if window.is_open_ended or move.name in unknown))]
 
     def _write_final_state(self) -> str:
-        """A rolling maintenance counts as ended only when its report is written."""
-        is_wanted = self.said.get("stores_state") and not self.guard.get("check_mode")
-        return self.write_state(self.said["state"]) if is_wanted else ""
+        """Write the final state file of a rolling maintenance, which must follow the report. Returns an error message, or an empty string."""
+        is_wanted = self.description.get("stores_state") and not self.guard.get("check_mode")
+        return self.write_state(self.description["state"]) if is_wanted else ""
 
-    def _lines(self, verdict: Verdict, result: Mapping[str, Any], headline: str) -> list[str]:
-        if "lines" in self.said:
-            return list(self.said["lines"])
+    def _summary_lines(self, verdict: Verdict, result: Mapping[str, Any], headline: str) -> list[str]:
+        if "lines" in self.description:
+            return list(self.description["lines"])
         if self._has_one_master:
             name = str(self.options["master_name"])
-            return [*self.said.get("checks", ()), *failover_lines(parse(Switchover, result), name, headline)]
-        return verdict_lines(verdict, with_masters=not self.said.get("has_shown_masters"))
+            return [*self.description.get("checks", ()), *failover_lines(parse(Switchover, result), name, headline)]
+        return verdict_lines(verdict, with_masters=not self.description.get("has_shown_masters"))
 
-    def _resume(self, verdict: Verdict, deadlines: Sequence[str]) -> str:
+    def _resume_command(self, verdict: Verdict, deadlines: Sequence[str]) -> str:
         """The command that continues a rolling maintenance, or a run that has lost its delegate. A drill is never repeated."""
-        if self.said.get("can_resume"):
+        if self.description.get("can_resume"):
             return self.command(lambda run: resume(run, deadlines))
         if not (verdict.window.failure and failed_delegates()) or self.author.role == "drill":
             return ""
@@ -231,9 +240,9 @@ class ActionModule(WindowAction):
         expected = self._master_before if self._has_one_master and not is_guarded else ""
         return self.command(lambda run: resume(run, (), expected) if run.has_one_deployment else "")
 
-    def _last_lines(self, verdict: Verdict, note: str, files: Mapping[str, str]) -> list[str]:
-        deadlines = ("not_after", f"{self.author.role}_not_after") if self.said.get("is_late") else ()
-        again = self._resume(verdict, deadlines)
+    def _footer_lines(self, verdict: Verdict, note: str, files: Mapping[str, str]) -> list[str]:
+        deadlines = ("not_after", f"{self.author.role}_not_after") if self.description.get("is_late") else ()
+        again = self._resume_command(verdict, deadlines)
         withheld = self.invocation.withheld if verdict.failback or again else ()
         facts = [
             ("note", note),
@@ -249,7 +258,7 @@ class ActionModule(WindowAction):
         return [labelled(label, str(text)) for label, text in facts if text]
 
     def _artifact(self, verdict: Verdict, files: Mapping[str, str]) -> dict[str, Any] | None:
-        own = self.said.get("artifact")
+        own = self.description.get("artifact")
         if own is None and self._has_one_master:
             own = history.summary(verdict.window.moves[-1], files)
         ending = {"way_back": verdict.failback or None, "report_files": dict(files)}
@@ -258,22 +267,22 @@ class ActionModule(WindowAction):
         # An empty artifact stays empty: a later node of the workflow may take that for "nothing was done".
         return {**own, **ending} if own else {}
 
-    def _plan(self, verdict: Verdict) -> dict[str, Any]:
-        """The artifact that binds the next job. A workflow gets it whatever ``set_stats`` says, because an approval is worth nothing without it."""
-        if not self.of_awx("workflow_job_id") and not self.options.get("set_stats", True):
+    def _plan_artifact(self, verdict: Verdict) -> dict[str, Any]:
+        """The artifact with the plan that the next AWX job must follow. In a workflow it is exported even with ``set_stats=false``."""
+        if not self.awx_variable("workflow_job_id") and not self.options.get("set_stats", True):
             return {}
         moves = verdict.window.moves if self._has_one_master else concerned(verdict.window.moves)
-        planned = (PlannedMove(it.name, it.old_master, it.destination or it.old_master) for it in moves)
+        planned = (PlannedMove(move.name, move.old_master, move.destination or move.old_master) for move in moves)
         has_failed = bool(verdict.window.failure)
-        changes = planned_changes(self.said) if verdict.window.check_mode and not has_failed else []
+        changes = planned_changes(self.description) if verdict.window.check_mode and not has_failed else []
         return artifacts(self.guard, planned, has_failed, changes)
 
     @property
-    def _stands_for_the_precheck(self) -> bool:
-        """Whether this may be the first node of the switchover workflow. Users' later nodes read the pre-check's artifacts from it."""
+    def _exports_precheck_artifacts(self) -> bool:
+        """Whether this is a dry run of the role failover in an AWX workflow. Later jobs expect the pre-check's artifacts from it."""
         is_dry_run = self.author.role == "failover" and self.guard.get("check_mode") and not self.author.deployment
-        has_checked = self.guard.get("precheck") and "checks" in (self.said.get("before") or {})
-        return bool(is_dry_run and has_checked and self.of_awx("workflow_job_id"))
+        has_checked = self.guard.get("precheck") and "checks" in (self.description.get("before") or {})
+        return bool(is_dry_run and has_checked and self.awx_variable("workflow_job_id"))
 
     def _stats(
         self, plan: Mapping[str, Any], artifact: Mapping[str, Any] | None, pages: Mapping[str, str]
@@ -283,9 +292,9 @@ class ActionModule(WindowAction):
         if self.options.get("set_stats", True):
             data.update({f"redis_ha_{self.author.role}": artifact} if artifact is not None else {})
             data.update(artifact_of(pages) if pages else {})
-        if plan and self._stands_for_the_precheck:
+        if plan and self._exports_precheck_artifacts:
             options = {"waivers": self.guard["precheck"]["waivers"], "master_name": self.options["master_name"]}
-            data.update(precheck_artifacts(parse(Health, self.said["before"]), options))
+            data.update(precheck_artifacts(parse(Health, self.description["before"]), options))
         # With aggregate, Ansible would join the results of two runs into one text.
         stats = {"data": data, "per_host": bool(self.author.deployment), "aggregate": False}
         return {"ansible_stats": stats} if data else {}

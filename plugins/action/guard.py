@@ -54,13 +54,13 @@ class ActionModule(ModuleAction):
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         task_vars = task_vars or {}
-        asked = self._asked(task_vars)
+        asked = self._read_arguments(task_vars)
         try:
             variables = Variables(self._templar, task_vars, self._task)
             admitted = admit(variables, asked)
             if unused := self._unused_module_defaults(task_vars):
                 raise GuardError("name_misplaced", refusal_of_module_defaults(unused))
-            self._require_member(variables, task_vars)
+            self._verify_limit_in_deployment(variables, task_vars)
         except GuardError as refused:
             return {**result, "failed": True, "error": refused.code, "msg": printable(str(refused))}
         for warning in admitted.warnings:
@@ -73,7 +73,7 @@ class ActionModule(ModuleAction):
         ended = {"changed": False, "check_mode": asked.check_mode, "began_s": asked.began_s}
         return quiet({**result, **admitted.roles, **ended}, self._display.verbosity)
 
-    def _require_member(self, variables: Variables, task_vars: dict[str, Any]) -> None:
+    def _verify_limit_in_deployment(self, variables: Variables, task_vars: dict[str, Any]) -> None:
         """Ask the Sentinels whether a host of ``--limit`` belongs to their deployment, unless the inventory shows it."""
         selection = selection_of(variables)
         if not selection or selection.is_proven:
@@ -98,7 +98,7 @@ class ActionModule(ModuleAction):
         if not answer["found"]:
             raise GuardError("limit_foreign", foreign_deployment(selection, answer["server_hosts"]))
 
-    def _asked(self, task_vars: dict[str, Any]) -> Asked:
+    def _read_arguments(self, task_vars: dict[str, Any]) -> Asked:
         args = self._task.args
         playbook = args.get("playbook", False)
         return Asked(

@@ -19,6 +19,6 @@ class ActionModule(ModuleAction):
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         result.update(self.run_module("redis_ha.sentinel.health_check", task_vars))
-        if task_vars and task_vars.get("role_name") == "precheck" and "checks" in result and self._is_own_task():
-            self.warn_without_spare(task_vars)
+        if task_vars and task_vars.get("role_name") == "precheck" and "checks" in result and self._is_collection_task():
+            self.warn_if_no_fallback_delegate(task_vars)
         return quiet(result, self._display.verbosity)

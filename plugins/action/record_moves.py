@@ -34,7 +34,7 @@ class ActionModule(WindowAction):
         name, now = str(self.options.get("master_name") or ""), in_utc(time.time())
         planned = [read_move(row, name) for row in self._task.args.get("planned") or ()]
         intents = tuple(
-            intent(move.name, move.old_master, now, move.planned_master).of_run(self.run_id)
+            intent(move.name, move.old_master, now, move.planned_master).with_run_id(self.run_id)
             for move in planned
             if move.old_master and move.outcome not in ("unchanged", "refused")
         )

@@ -14,29 +14,32 @@ from ansible.errors import AnsibleError
 from ..plugin_utils._action.window import WindowAction
 from ..plugin_utils._roles.rolling.steps import Steps, StopError
 
-VISIT = "__rolling_visit"
-"""The variable in which the role registers the result. The later steps of a batch go on from there."""
+PREVIOUS_RESULT = "__rolling_visit"
+"""The variable in which the role registers this action's result. The next call for the same batch continues from it."""
 GUARD = "__rolling_guard"
 TASK_FAILURES = "__rolling_task_failures"
-_HOOK_AFTER = {"check": "before_tasks", "verify": "after_tasks"}
-_SHOWN_BY_ANSIBLE = ("warnings", "deprecations", "diff")
-_NOT_KEPT = (*_SHOWN_BY_ANSIBLE, "exception", "ansible_facts")
+_HOOK_AFTER_STEP = {"check": "before_tasks", "verify": "after_tasks"}
+_FORWARDED_RESULT_KEYS = ("warnings", "deprecations", "diff")
+_DROPPED_RESULT_KEYS = (*_FORWARDED_RESULT_KEYS, "exception", "ansible_facts")
 
 
 class ActionModule(WindowAction):
-    """Returns a failure as ``stop``. It runs once for all hosts of a batch, and each of them has to fail by itself to be rescued."""
+    """Runs the steps of a batch, once for all its hosts.
+
+    An error is returned in ``stop`` instead of failing the task, because each host must fail by itself to enter the ``rescue`` block.
+    """
 
     _VALID_ARGS = frozenset({"window", "batch", "steps"})
     _requires_connection = True
-    _reported: dict[str, Any]
+    _forwarded_result: dict[str, Any]
 
     def work(self) -> dict[str, Any]:
         """Run the steps until one fails, or until a hook is due."""
-        wanted, self._reported = list(self._task.args["steps"]), {}
+        wanted, self._forwarded_result = list(self._task.args["steps"]), {}
         batch, guard = self._task.args["batch"], self.variables[GUARD]
-        seen = self._seen(batch, is_first="check" in wanted)
+        seen = self._batch_fields(batch, is_first="check" in wanted)
         steps = Steps(
-            seen, guard["options"], guard["move"], self._run_module, self._store, self.terminal.show_lines, _now
+            seen, guard["options"], guard["move"], self._run_module, self._save_state, self.terminal.show_lines, _now
         )
         stop = ""
         try:
@@ -49,12 +52,12 @@ class ActionModule(WindowAction):
             stop = str(error)
         end = steps.stopped_result() if stop else {}
         results = {key: value for key, value in seen.items() if key not in batch}
-        return {**self._reported, "stop": stop, "left": wanted, "seen": results, "end": end}
+        return {**self._forwarded_result, "stop": stop, "left": wanted, "seen": results, "end": end}
 
-    def _seen(self, batch: Mapping[str, Any], is_first: bool) -> dict[str, Any]:
+    def _batch_fields(self, batch: Mapping[str, Any], is_first: bool) -> dict[str, Any]:
         """The fields of ``Batch``: the input of this task, the results of the earlier steps, and what has happened to the hosts since."""
         alive, hostvars = list(self.variables["ansible_play_batch"]), self.variables["hostvars"]
-        earlier = {"batch": alive, "began_at": batch["now"]} if is_first else self.variables[VISIT]["seen"]
+        earlier = {"batch": alive, "began_at": batch["now"]} if is_first else self.variables[PREVIOUS_RESULT]["seen"]
         hosts = earlier["batch"]
         return {
             **earlier,
@@ -67,10 +70,10 @@ class ActionModule(WindowAction):
     def _has_hook_after(self, step: str) -> bool:
         """Whether any host of the batch has a task file to run after this step."""
         guards = (self.variables["hostvars"].raw_get(host)[GUARD] for host in self.variables["ansible_play_batch"])
-        return step in _HOOK_AFTER and any(guard["options"][_HOOK_AFTER[step]] for guard in guards)
+        return step in _HOOK_AFTER_STEP and any(guard["options"][_HOOK_AFTER_STEP[step]] for guard in guards)
 
-    def _store(self, state: Mapping[str, Any]) -> str:
-        self._reported["changed"] = True
+    def _save_state(self, state: Mapping[str, Any]) -> str:
+        self._forwarded_result["changed"] = True
         return self.store_state(state)
 
     def _run_module(self, name: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
@@ -92,12 +95,16 @@ class ActionModule(WindowAction):
             result = {"failed": True, "msg": str(error)}
         finally:
             action.cleanup()
-        for key in filter(result.get, _SHOWN_BY_ANSIBLE):
-            self._reported.setdefault(key, []).extend(
+        for key in filter(result.get, _FORWARDED_RESULT_KEYS):
+            self._forwarded_result.setdefault(key, []).extend(
                 [result[key]] if isinstance(result[key], Mapping) else result[key]
             )
-        self._reported.update({"changed": True} if result.get("changed") else {})
-        return {key: value for key, value in result.items() if key not in _NOT_KEPT and not key.startswith("_ansible")}
+        self._forwarded_result.update({"changed": True} if result.get("changed") else {})
+        return {
+            key: value
+            for key, value in result.items()
+            if key not in _DROPPED_RESULT_KEYS and not key.startswith("_ansible")
+        }
 
 
 def _now() -> str:

@@ -49,7 +49,7 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
     "pinned_moves": changes.pinned_moves,
     "postcheck": checks.postcheck,
     "precheck": checks.precheck,
-    "recover": recover.course,
+    "recover": recover.flow,
     "replace_host": replace_host.outcome,
     "rolling_connection": plan.connection,
     "rolling_end": rolling.end,
@@ -60,7 +60,7 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
 
 
 def decide(results: Any, role: str, *arguments: Any) -> dict[str, Any]:
-    """What a role does next, given the results of its tasks so far."""
+    """Call the function of ``DECISIONS`` that computes a role's next steps from its registered results."""
     return DECISIONS[role](results, *arguments)
 
 
@@ -94,12 +94,12 @@ def report(result: Any, *args: Any, **more: Any) -> dict[str, str]:
 
 
 def switch(value: Any) -> bool:
-    """A value as Ansible's validation reads it. Ansible's own filter ``bool`` takes ``y`` and ``t`` for false."""
+    """Convert a value to a boolean as argument validation does. Ansible's filter ``bool`` takes ``y`` and ``t`` for false."""
     return bool(boolean(value, strict=False))
 
 
 def as_text(value: Any) -> str:
-    """A value as text that cannot control a terminal."""
+    """The value as a string without terminal control characters."""
     return printable(str(value))
 
 

@@ -47,10 +47,10 @@ from ..plugin_utils._guard.resolver import OptionError
 
 
 class LookupModule(LookupBase):
-    """Names the first delegate."""
+    """Chooses the host for a task's ``delegate_to``."""
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
-        """The host."""
+        """The preferred delegate host, or its Python interpreter with the term ``python``."""
         del options
         try:
             host = delegates_of(self._templar, variables)[0]

@@ -51,7 +51,7 @@ from ..plugin_utils._guard.limit import play_hosts
 
 
 class LookupModule(LookupBase):
-    """Follows the limit."""
+    """Chooses the hosts of a play according to ``--limit``."""
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
         """The hosts of the play."""

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Explains a failed connection by what only the controller knows: where the module ran, and why a setting did not reach it.
+"""Adds hints to connection errors: on which host the module ran, and why a variable or environment variable did not reach it.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -15,13 +15,17 @@ from typing import Any, Callable
 from ...module_utils._ansible.connection_options import OPTIONS
 from .._common.text import abridged
 
-_NEEDED = {"sentinel_unreachable": "sentinels", "sentinel_auth": "sentinel_password", "node_auth": "redis_password"}
+_OPTION_BY_ERROR = {
+    "sentinel_unreachable": "sentinels",
+    "sentinel_auth": "sentinel_password",
+    "node_auth": "redis_password",
+}
 """Error code -> the option whose absence causes it."""
 
 
 @dataclass(frozen=True)
-class Place:
-    """Where a module ran, and with what.
+class ModuleContext:
+    """The host on which a module ran, and the options and variables that were available.
 
     Attributes:
         reads_variables: Whether a role or playbook has passed the ``redis_ha_`` variables as options.
@@ -41,15 +45,15 @@ class Place:
     owners: Callable[[Collection[str]], Sequence[str]]
 
 
-def hints(result: Mapping[str, Any], place: Place) -> list[str]:
+def hints(result: Mapping[str, Any], context: ModuleContext) -> list[str]:
     """Sentences that explain why a module could not reach the servers or log in; none if it could."""
-    codes = _failures(result)
-    missing = [option for code, option in _NEEDED.items() if code in codes and option not in place.given]
-    found = list(filter(None, (_why_missing(option, place) for option in missing)))
-    if found or "sentinel_unreachable" not in codes or not place.reads_variables:
+    codes = _error_codes(result)
+    missing = [option for code, option in _OPTION_BY_ERROR.items() if code in codes and option not in context.given]
+    found = list(filter(None, (_missing_option_hint(option, context) for option in missing)))
+    if found or "sentinel_unreachable" not in codes or not context.reads_variables:
         return found
-    if place.is_remote:
-        return [f"The module ran on {place.host} (redis_ha_delegate_to), which must reach every Sentinel and node."]
+    if context.is_remote:
+        return [f"The module ran on {context.host} (redis_ha_delegate_to), which must reach every Sentinel and node."]
     return [
         "The module ran on the controller. If that cannot reach the servers, set redis_ha_delegate_to to their group."
     ]
@@ -62,41 +66,44 @@ def with_hints(result: dict[str, Any], sentences: Sequence[str]) -> dict[str, An
     return {**result, "msg": " ".join([f"{str(result.get('msg', '')).rstrip('.')}.", *sentences])}
 
 
-def _failures(result: Mapping[str, Any]) -> set[str]:
-    """The code of a result, and those of its servers. One silent Sentinel among others that answer is no fault of the set-up."""
+def _error_codes(result: Mapping[str, Any]) -> set[str]:
+    """The error codes of a result and of each server in it. ``sentinel_unreachable`` is dropped if another Sentinel has reported the master."""
     masters = result.get("masters")
     parts = [result, *(masters.values() if isinstance(masters, Mapping) else ())]
     views = [part.get("snapshot") or (part.get("details") or {}).get("topology") or part for part in parts]
     servers = [
-        (kind, server) for view in views for kind in ("node", "sentinel") for server in _rows(view.get(f"{kind}s"))
+        (kind, server)
+        for view in views
+        for kind in ("node", "sentinel")
+        for server in _server_rows(view.get(f"{kind}s"))
     ]
     codes = {str(result.get("error")), *(f"{kind}_{server.get('error_code')}" for kind, server in servers)}
     has_answer = any(view.get("master") or view.get("old_master") for view in views)
     return codes - {"sentinel_unreachable"} if has_answer else codes
 
 
-def _rows(value: Any) -> list[Mapping[str, Any]]:
-    """Some modules return a count or addresses under the same key."""
+def _server_rows(value: Any) -> list[Mapping[str, Any]]:
+    """The dictionaries in a result's ``nodes`` or ``sentinels``; none if the module returns a count or plain addresses there."""
     return [row for row in value if isinstance(row, Mapping)] if isinstance(value, list) else []
 
 
-def _why_missing(option: str, place: Place) -> str:
+def _missing_option_hint(option: str, context: ModuleContext) -> str:
     variable, exported = f"redis_ha_{option}", OPTIONS[option].environment
-    if exported in place.exported:
-        if not place.is_remote and not place.becomes:
+    if exported in context.exported:
+        if not context.is_remote and not context.becomes:
             return ""
-        where = f"on {place.host}" if place.is_remote else "under become"
+        where = f"on {context.host}" if context.is_remote else "under become"
         return (
             f"{exported} is set on the controller, but does not reach a module that runs {where}. "
-            f"Set {variable if place.reads_variables else option} in a vault, or with the lookup ansible.builtin.env."
+            f"Set {variable if context.reads_variables else option} in a vault, or with the lookup ansible.builtin.env."
         )
-    if not place.reads_variables:
-        name = next((name for name in (variable, option) if name in place.variables), "")
+    if not context.reads_variables:
+        name = next((name for name in (variable, option) if name in context.variables), "")
         return (
             name
             and f"{name} is set, but a module reads no variables. Pass it as a template in the option {option}, or use a playbook."
         )
-    groups = [group for group in place.owners((variable, option)) if group != "all"]
+    groups = [group for group in context.owners((variable, option)) if group != "all"]
     return (
         f"{variable} is set for the hosts of {abridged(groups)}, but not for this run. Select them, as with --limit {groups[0]}."
         if groups

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs the modules of the roles and playbooks on the first delegate that can serve.
+"""Runs the modules of the roles and playbooks on the first delegate host that is reachable and has Python and redis-py.
 
 A task is delegated to the host that the lookup ``delegate`` names. Only if that host fails is a connection to another one made here.
 This module is private to the collection redis_ha.sentinel.
@@ -29,12 +29,12 @@ from .._guard.resolver import resolver_of
 from .._guard.variables import Variables
 from .._roles.commands import rewrite
 from .._terminal.checks import remedy_lines
-from .connection_hints import Place, hints, with_hints
-from .invocation import InvocationReader, written
+from .connection_hints import ModuleContext, hints, with_hints
+from .invocation import InvocationReader, render_or_warn
 from .transport import connect, detect_dead_peer
 
 PROBE = "redis_ha.sentinel.locate_hosts"
-REPEATABLE = frozenset(
+SAFE_TO_RETRY = frozenset(
     {
         "guard",
         "health_check",
@@ -45,41 +45,41 @@ REPEATABLE = frozenset(
         "wait_for_servers",
     }
 )
-"""The actions that may run again while a first run, whose host was lost, is still going on."""
+"""The actions that may be retried on another delegate although the first attempt may still be running."""
 INSTALL = (
     "Install the package python3-redis (Debian, Ubuntu, Fedora, SUSE; EPEL on RHEL) or py3-redis (Alpine) on the host."
 )
 _LIBRARY_ERRORS = ("library_missing", "library_too_old")
 _INTERPRETER = "ansible_python_interpreter"
-_NO_SUCH_PROGRAM = 127
+_RC_COMMAND_NOT_FOUND = 127
 
 Run = Callable[[], "dict[str, Any]"]
 
 
 class DelegatingAction(ActionBase):
-    """Chooses where a module runs. A task that the user has written runs where the user says."""
+    """Falls back to the next delegate host if one fails. This applies only to the collection's own tasks, never to the user's."""
 
     _connection: Any
-    _is_placed = False
+    _is_delegate_chosen = False
 
     def on_delegate(self, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Call ``run``, which runs a module, and return the result. In a role, a delegate that cannot serve is replaced."""
+        """Call ``run``, which executes a module, and return its result. The collection's own tasks retry on the next delegate if one is unusable."""
         if "hostvars" not in task_vars:
             return run()
-        if self._is_placed:
-            return self._with_commands_for_this_run(run(), task_vars)
-        self._is_placed = True
+        if self._is_delegate_chosen:
+            return self._rewrite_printed_commands(run(), task_vars)
+        self._is_delegate_chosen = True
         try:
-            result = self._on_first_that_serves(run, task_vars) if self._is_own_task() else run()
+            result = self._run_on_first_usable_delegate(run, task_vars) if self._is_collection_task() else run()
         finally:
-            self._is_placed = False
-        result = self._explained(self._with_commands_for_this_run(result, task_vars), task_vars)
+            self._is_delegate_chosen = False
+        result = self._add_connection_hints(self._rewrite_printed_commands(result, task_vars), task_vars)
         # The role recover ends with the remedy of each master.
-        if _role(task_vars) != "recover":
+        if _role_name(task_vars) != "recover":
             self._show_remedy(result)
         return result
 
-    def _with_commands_for_this_run(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _rewrite_printed_commands(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         if not (commands := result.pop(COMMANDS, None)):
             return result
         connection = {name: value for name, value in self._task.args.items() if name in OPTIONS}
@@ -88,70 +88,77 @@ class DelegatingAction(ActionBase):
 
         def write() -> dict[str, Any]:
             if failback := next((command for command in commands if command.get("is_failback")), None):
-                reader.note_sentinels(failback["options"]["sentinels"])
+                reader.cache_sentinels(failback["options"]["sentinels"])
             becomes = bool(getattr(self._connection, "become", None))
-            run = reader.of_role(_role(task_vars), {}) if self._is_own_task() else reader.of_module(host, becomes)
+            run = (
+                reader.of_role(_role_name(task_vars), {})
+                if self._is_collection_task()
+                else reader.of_module(host, becomes)
+            )
             return rewrite(result, commands, run, "" if self._connection.transport == "local" else host)
 
-        return written(write, result, self._display)
+        return render_or_warn(write, result, self._display)
 
     def _show_remedy(self, result: Mapping[str, Any]) -> None:
-        """Ansible prints a failure as JSON, from which no command can be copied. Checks and masters are shown with their own remedies."""
+        """Print a remedy that contains commands as plain lines, because they cannot be pasted from Ansible's JSON output.
+
+        Results with ``checks`` or ``masters`` are skipped: their remedies are printed with each check or master.
+        """
         if result.get("remedy_commands") and not result.keys() & {"checks", "masters"} and not self._task.no_log:
             show(self._display, "\n".join(remedy_lines(result["remedy"], result["remedy_commands"])))
 
-    def warn_without_spare(self, task_vars: dict[str, Any]) -> None:
+    def warn_if_no_fallback_delegate(self, task_vars: dict[str, Any]) -> None:
         """Warn if several delegates are named, and only the one in use can run a module."""
         serving, connection = self._task.delegate_to, self._connection
         probe = functools.partial(self._execute_module, PROBE, module_args={}, task_vars=task_vars)
         faults: dict[str, Mapping[str, Any]] = {}
         try:
             for host in (host for host in self._delegates(task_vars) if host != serving):
-                faults[host] = self._attempt(host, probe, task_vars)
-                if not _fault(faults[host]):
+                faults[host] = self._try_delegate(host, probe, task_vars)
+                if not _delegate_fault(faults[host]):
                     return
         finally:
             self.cleanup(force=True)
             self._task.delegate_to, self._connection = serving, connection
         if faults:
             self._display.warning(
-                f"Only {serving} can run the modules, so the run stops if it is lost. {_described(faults)}"
+                f"Only {serving} can run the modules, so the run stops if it is lost. {_describe_faults(faults)}"
             )
 
-    def _is_own_task(self) -> bool:
-        """A hook counts as a task of the role that includes it, so the file decides."""
+    def _is_collection_task(self) -> bool:
+        """Whether the task is defined in this collection's roles or playbooks. The path decides, because a user's hook inherits the role's name."""
         folders = Path(self._task.get_path().rpartition(":")[0]).resolve().parents
         return COLLECTION / "roles" in folders or COLLECTION / "playbooks" in folders
 
     def _delegates(self, task_vars: dict[str, Any]) -> list[str]:
         return delegates_of(self._templar, task_vars)
 
-    def _on_first_that_serves(self, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _run_on_first_usable_delegate(self, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
         faults: dict[str, dict[str, Any]] = {}
         hosts = self._delegates(task_vars)
         shown = task_vars.get("ansible_delegated_vars", {}).get(self._task.delegate_to, {})
         for host in hosts:
-            result = self._attempt(host, run, task_vars)
+            result = self._try_delegate(host, run, task_vars)
             # Ansible prints the address of the first delegate beside the name of the last.
             shown.update({"ansible_host": host} if faults else {})
-            if not _fault(result) or hosts == [CONTROLLER]:
+            if not _delegate_fault(result) or hosts == [CONTROLLER]:
                 return result
             note_failure(host)
             faults[host] = result
             if host != hosts[-1]:
-                self._display.warning(f"The next delegate takes over. {_described({host: result})}")
-        return _unavailable(faults)
+                self._display.warning(f"The next delegate takes over. {_describe_faults({host: result})}")
+        return _no_delegate_result(faults)
 
-    def _attempt(self, host: str, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Run a module on one host. The result has ``unreachable`` only if another host may run it again."""
+    def _try_delegate(self, host: str, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Run a module on one delegate. A lost connection is reported as ``unreachable`` only if a retry on another host is safe."""
         name = self._task.action.rpartition(".")[2]
-        is_repeatable = name in REPEATABLE or bool(self._task.check_mode)
+        is_repeatable = name in SAFE_TO_RETRY or bool(self._task.check_mode)
         may_have_begun = False
         try:
-            self._move_to(host, task_vars)
+            self._switch_delegate(host, task_vars)
             detect_dead_peer(self._connection)
             if not is_repeatable and self._connection.transport != "local":
-                self._require_answer()
+                self._probe_connection()
             may_have_begun = not is_repeatable
             return run()
         except AnsibleConnectionFailure as error:
@@ -159,17 +166,17 @@ class DelegatingAction(ActionBase):
             self._connection._shell.tmpdir = None
             if may_have_begun:
                 note_failure(host)
-                return _lost(host, _last_line(error))
+                return _connection_lost_result(host, _last_line(error))
             return {"unreachable": True, "msg": _last_line(error)}
 
-    def _require_answer(self) -> None:
-        """Tell a host that is dead already from one that dies while the module runs."""
+    def _probe_connection(self) -> None:
+        """Test the connection before a module that changes something, while falling back is still safe. Also turns off SSH retries."""
         self._low_level_execute_command("true", sudoable=False)
         if self._connection.transport == "ssh":
             # After a lost connection Ansible would send the module again, and the master would move twice.
             self._connection.set_option("reconnection_retries", 0)
 
-    def _move_to(self, host: str, task_vars: dict[str, Any]) -> None:
+    def _switch_delegate(self, host: str, task_vars: dict[str, Any]) -> None:
         delegated = task_vars.setdefault("ansible_delegated_vars", {})
         is_connected = host == self._task.delegate_to
         if not is_connected:
@@ -185,18 +192,18 @@ class DelegatingAction(ActionBase):
         host_vars.pop(_INTERPRETER, None)
         host_vars.update({_INTERPRETER: given} if given else {})
 
-    def _explained(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        place = Place(
+    def _add_connection_hints(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        context = ModuleContext(
             host=str(self._task.delegate_to or task_vars.get("inventory_hostname")),
             is_remote=self._connection.transport != "local",
             becomes=bool(getattr(self._connection, "become", None)),
-            reads_variables=self._is_own_task(),
+            reads_variables=self._is_collection_task(),
             given=frozenset(self._task.args),
             exported=frozenset(os.environ),
             variables=task_vars.keys(),
             owners=Inventory(task_vars).owners,
         )
-        sentences = hints(result, place)
+        sentences = hints(result, context)
         if sentences and not result.get("failed"):
             self._display.warning(printable(" ".join(sentences)))
         return with_hints(result, sentences)
@@ -209,25 +216,25 @@ def delegates_of(templar: Any, task_vars: Mapping[str, Any]) -> list[str]:
         OptionError: The variable names no host.
     """
     addresses = functools.partial(Inventory(task_vars).addresses, templar=templar)
-    return in_order(resolver_of(Variables(templar, task_vars)), _role(task_vars), addresses)
+    return in_order(resolver_of(Variables(templar, task_vars)), _role_name(task_vars), addresses)
 
 
 def interpreter_of(host: str, templar: Any, task_vars: Mapping[str, Any]) -> Any:
-    """The Python for the modules on a delegate; ``None`` if Ansible is to find it.
+    """The Python interpreter for modules on a delegate; ``None`` for interpreter discovery.
 
-    That of the play is meant for its own hosts, and a localhost of the inventory would use the system's, which may lack redis-py.
+    The play's interpreter is ignored, as it is meant for the play's hosts. localhost uses Ansible's own, since the system's may lack redis-py.
     """
     variables = Variables(templar, task_vars)
     if _INTERPRETER in variables.extra:
         return variables.value(_INTERPRETER)
-    if given := setting(resolver_of(variables), _role(task_vars), "python_interpreter").value:
+    if given := setting(resolver_of(variables), _role_name(task_vars), "python_interpreter").value:
         return given
     if host == CONTROLLER:
         return task_vars["ansible_playbook_python"]
     return task_vars["hostvars"][host].get(_INTERPRETER) if host in task_vars["hostvars"] else None
 
 
-def _role(task_vars: Mapping[str, Any]) -> str:
+def _role_name(task_vars: Mapping[str, Any]) -> str:
     return str(task_vars.get("role_name", ""))
 
 
@@ -235,24 +242,26 @@ def _last_line(error: Exception) -> str:
     return printable(str(error).strip().rpartition("\n")[2].rstrip(".: "))[-300:]
 
 
-def _fault(result: Mapping[str, Any]) -> str:
+def _delegate_fault(result: Mapping[str, Any]) -> str:
     """Why a host could not run a module; empty if it could."""
     if result.get("unreachable"):
         return f"does not answer ({result['msg']})"
     if result.get("error") in _LIBRARY_ERRORS:
         return "lacks redis-py" if result["error"] == "library_missing" else "has a redis-py that is too old"
-    return "lacks the Python interpreter" if result.get("rc") == _NO_SUCH_PROGRAM else ""
+    return "lacks the Python interpreter" if result.get("rc") == _RC_COMMAND_NOT_FOUND else ""
 
 
-def _described(faults: Mapping[str, Mapping[str, Any]]) -> str:
+def _describe_faults(faults: Mapping[str, Mapping[str, Any]]) -> str:
     lacks_library = any(result.get("error") == "library_missing" for result in faults.values())
     return (
-        "; ".join(f"{host} {_fault(result)}" for host, result in faults.items()) + "." + f" {INSTALL}" * lacks_library
+        "; ".join(f"{host} {_delegate_fault(result)}" for host, result in faults.items())
+        + "."
+        + f" {INSTALL}" * lacks_library
     )
 
 
-def _unavailable(faults: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
-    """The result if no delegate can serve. That of a module which lacks redis-py keeps its keys and its code."""
+def _no_delegate_result(faults: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+    """The failed result when no delegate can run the module. If one lacks a usable redis-py, that result's keys and error code are kept."""
     unreachable = {
         "changed": False,
         "failed": True,
@@ -261,11 +270,11 @@ def _unavailable(faults: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
         "remedy": "Make one of them reachable, or name other hosts or a group of the inventory in redis_ha_delegate_to. Then run it again.",
     }
     result = next((result for result in faults.values() if result.get("error") in _LIBRARY_ERRORS), unreachable)
-    return {**result, "msg": f"No host of redis_ha_delegate_to can run the module: {_described(faults)}"}
+    return {**result, "msg": f"No host of redis_ha_delegate_to can run the module: {_describe_faults(faults)}"}
 
 
-def _lost(host: str, cause: str) -> dict[str, Any]:
-    """The result if a host was lost while it may have changed something. Like that of a killed module, it has no outcome."""
+def _connection_lost_result(host: str, cause: str) -> dict[str, Any]:
+    """The failed result when the connection broke while the module may have been changing servers. It has no ``outcome``."""
     return {
         "changed": True,
         "failed": True,

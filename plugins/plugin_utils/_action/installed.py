@@ -24,24 +24,24 @@ class ModuleAction(NamingAction):
     """Runs a module of this collection."""
 
     TRANSFERS_FILES = False
-    _launched = ""
+    _launched_module = ""
 
     def run_module(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Run the module of this full name with the options of the task, and return its result."""
         return self.on_delegate(lambda: self._run_once(name, task_vars), task_vars or {})
 
     def _run_once(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
-        result = self._launch(name, task_vars) if self._can_launch() else {"not_installed": True}
+        result = self._run_installed(name, task_vars) if self._can_run_installed() else {"not_installed": True}
         if result.get("not_installed"):
             result = self._execute_module(module_name=name, task_vars=task_vars)
         return result
 
-    def _can_launch(self) -> bool:
-        """Whether Ansible itself starts the module on the controller. A strategy such as Mitogen's replaces that, and has its own importer."""
+    def _can_run_installed(self) -> bool:
+        """Whether the module can run from its installed files: the connection is local, and no strategy such as Mitogen replaces module execution."""
         return self._connection.transport == "local" and type(self)._execute_module is ActionBase._execute_module
 
-    def _launch(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
-        before, self._launched = self._task.environment, name
+    def _run_installed(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        before, self._launched_module = self._task.environment, name
         self._task.environment = [{MODULE_FILE: str(_MODULES / f"{name.rpartition('.')[2]}.py")}, *(before or [])]
         try:
             result: dict[str, Any] = self._execute_module(module_name=LAUNCHER, task_vars=task_vars)
@@ -51,4 +51,4 @@ class ModuleAction(NamingAction):
 
     def _update_module_args(self, module_name: str, *args: Any, **kwargs: Any) -> None:
         """Let errors and the system log name the user's module instead of the launcher."""
-        super()._update_module_args(self._launched if module_name == LAUNCHER else module_name, *args, **kwargs)
+        super()._update_module_args(self._launched_module if module_name == LAUNCHER else module_name, *args, **kwargs)

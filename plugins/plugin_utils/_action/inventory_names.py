@@ -33,13 +33,13 @@ class NamingAction(DelegatingAction):
         return result
 
     def _export_names(self, task_vars: Mapping[str, Any]) -> None:
-        if text := self._names(task_vars).as_text():
+        if text := self._resolve_inventory_names(task_vars).as_text():
             self._task.environment = [*(self._task.environment or []), {INVENTORY_VARIABLE: text}]
 
-    def _names(self, task_vars: Mapping[str, Any]) -> InventoryNames:
+    def _resolve_inventory_names(self, task_vars: Mapping[str, Any]) -> InventoryNames:
         groups = task_vars.get("groups") or {}
         everyone = set(groups.get("all", ()))
-        named = self._named()
+        named = self._hosts_in_options()
         # An empty group stays a name, and is refused as an unknown host. Replaced by nothing, it would lift a guard.
         of_groups = {name: list(groups[name]) for name in named - everyone if groups.get(name)}
         wanted = (named & everyone).union(*of_groups.values())
@@ -50,8 +50,8 @@ class NamingAction(DelegatingAction):
         }
         return InventoryNames({name: addresses for name, addresses in found.items() if addresses}, of_groups)
 
-    def _named(self) -> set[str]:
-        """The hosts that the options name."""
+    def _hosts_in_options(self) -> set[str]:
+        """The names of hosts and groups that appear in the module's options. IP addresses are left out."""
         options = {"sentinels": os.environ.get(OPTIONS["sentinels"].environment), **self._task.args}
         values = [options[name] for name in options.keys() & NAMING_OPTIONS]
         if isinstance(targets := options.get("targets"), Mapping):

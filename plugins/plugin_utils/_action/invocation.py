@@ -35,13 +35,13 @@ from .._guard import catalog
 from .._guard.resolver import OptionError, is_secret
 from .._guard.selection import SELECTION
 from .._guard.variables import evaluate
-from .._roles.commands import NOT_INHERITED, Invocation, Names
+from .._roles.commands import NOT_INHERITED, Invocation, PlaybookVariables
 
 RUNNER = "AWX_ISOLATED_DATA_DIR"
 """The environment variable that ansible-runner sets. Its inventory and its files of variables are deleted with the job."""
 
-_SWITCHES = {"ask_vault_pass": "--ask-vault-pass", "ask_pass": "--ask-pass", "become_ask_pass": "--ask-become-pass"}
-_VALUES = {
+_PROMPT_FLAGS = {"ask_vault_pass": "--ask-vault-pass", "ask_pass": "--ask-pass", "become_ask_pass": "--ask-become-pass"}
+_CLI_OPTIONS_WITH_VALUE = {
     "remote_user": ("--user", constants.DEFAULT_REMOTE_USER),
     "private_key_file": ("--private-key", constants.DEFAULT_PRIVATE_KEY_FILE),
     "connection": ("--connection", constants.DEFAULT_TRANSPORT),
@@ -50,13 +50,13 @@ _VALUES = {
     "become_user": ("--become-user", None),
     "become_method": ("--become-method", constants.DEFAULT_BECOME_METHOD),
 }
-"""Key in Ansible's command line -> the option, and the value that it has if it is not given."""
+"""Key in ``context.CLIARGS`` -> its command-line option and its default."""
 
-_FREE_TEXT = ("ssh_common_args", "ssh_extra_args", "scp_extra_args", "sftp_extra_args")
+_SSH_ARGUMENT_KEYS = ("ssh_common_args", "ssh_extra_args", "scp_extra_args", "sftp_extra_args")
 """Keys in Ansible's command line whose values may hold a password, for example in a ProxyCommand."""
-_REFERENCE = re.compile(r"\{\{ *[A-Za-z_][\w.]* *\}\}")
+_VARIABLE_REFERENCE = re.compile(r"\{\{ *[A-Za-z_][\w.]* *\}\}")
 _ENCRYPTED = object()
-_Written = TypeVar("_Written")
+_Rendered = TypeVar("_Rendered")
 
 _ANSIBLE_VARIABLES = (
     "ansible_python_interpreter",
@@ -66,11 +66,14 @@ _ANSIBLE_VARIABLES = (
     "ansible_become",
 )
 """Ansible's own variables that say how a module is run, and are no secret."""
-_PLACEMENT = ("delegate_to", "python_interpreter")
+_DELEGATION_OPTIONS = ("delegate_to", "python_interpreter")
 
 
-def written(write: Callable[[], _Written], fallback: _Written, display: Any) -> _Written:
-    """What ``write`` returns; after a fault, ``fallback`` and a warning. A master may have moved, so result, report and history must follow."""
+def render_or_warn(write: Callable[[], _Rendered], fallback: _Rendered, display: Any) -> _Rendered:
+    """Call ``write`` to render commands; on an error, warn and return ``fallback``.
+
+    A master may have moved already, so such an error must not prevent the result, the report or the history.
+    """
     try:
         return write()
     except (
@@ -90,24 +93,26 @@ def written(write: Callable[[], _Written], fallback: _Written, display: Any) -> 
 
 
 @functools.cache
-def names_of(playbook: str) -> Names:
-    """The variables of a playbook whose role has the same name."""
+def names_of(playbook: str) -> PlaybookVariables:
+    """The variable names that a playbook accepts for each option. The playbook must be named after its role."""
     short = catalog.short_names(playbook)
     spellings: dict[str, list[str]] = {}
-    for variable in sorted(set(catalog.followed(playbook) or ()) - set(short.values()), key=_preference):
+    for variable in sorted(set(catalog.followed(playbook) or ()) - set(short.values()), key=_variable_sort_key):
         option = variable.removeprefix("redis_ha_").removeprefix(f"{playbook}_")
         spellings.setdefault(option, []).extend(filter(None, (short.get(variable), variable)))
-    return Names({option: tuple(dict.fromkeys(names)) for option, names in spellings.items()}, _known())
+    return PlaybookVariables(
+        {option: tuple(dict.fromkeys(names)) for option, names in spellings.items()}, _collection_variables()
+    )
 
 
 @functools.cache
-def _known() -> frozenset[str]:
+def _collection_variables() -> frozenset[str]:
     return catalog.role_variables() | set(catalog.short_names().values())
 
 
-def _preference(variable: str) -> tuple[bool, str]:
-    """Where a module runs is set by the role's variable, because one in the inventory would beat the shared one."""
-    return variable.startswith("redis_ha_") == variable.endswith(_PLACEMENT), variable
+def _variable_sort_key(variable: str) -> tuple[bool, str]:
+    """Sort ``redis_ha_`` variables before role variables, except for delegation options: there a role variable in the inventory would win."""
+    return variable.startswith("redis_ha_") == variable.endswith(_DELEGATION_OPTIONS), variable
 
 
 @dataclass(frozen=True)
@@ -127,25 +132,25 @@ class InvocationReader:
     connection: Result
 
     def of_role(self, role: str, options: Result) -> Invocation:
-        """The invocation of a role or playbook of this collection. Its commands are to inherit ``options``."""
-        run, playbook = self._command_line(), self._value("redis_ha_playbook")
+        """Describe how a role or playbook of this collection was started. ``options`` are copied into the commands that it prints."""
+        run, playbook = self._command_line(), self._evaluate_variable("redis_ha_playbook")
         is_limited = bool(run.limit) and playbook in catalog.PLAYBOOKS and playbook != "fleet"
         selection = self.variables.get(SELECTION) or {}
         # Without a limit, the command runs with the variables of localhost.
         changes_host = self._host != "localhost" and not is_limited
         overridden = set(self._host_vars("localhost")) if changes_host else set()
         placement = {
-            name: _word(value)
-            for name in _PLACEMENT
-            if (value := self._value(f"{role}_{name}") or self._value(f"redis_ha_{name}"))
+            name: _join_if_list(value)
+            for name in _DELEGATION_OPTIONS
+            if (value := self._evaluate_variable(f"{role}_{name}") or self._evaluate_variable(f"redis_ha_{name}"))
             and (value != "localhost" or f"redis_ha_{name}" in overridden)
         }
         # Only a module on the controller has the controller's environment.
-        exported = _exported() if placement.get("delegate_to", "localhost") == "localhost" else {}
+        exported = _options_from_environment() if placement.get("delegate_to", "localhost") == "localhost" else {}
         resolved = {"sentinels": self._sentinels_file.read_text("utf-8")} if self._sentinels_file.exists() else {}
         extra = {name.removeprefix("redis_ha_") for name in (*run.in_files, *run.inline, *run.withheld)}
         secrets = [name for name in SECRET_OPTIONS if self.connection.get(name) and name not in extra and run.playbooks]
-        references = self._references(secrets)
+        references = self._secret_references(secrets)
         return replace(
             run,
             deployment_limit=",".join(selection["hosts"])
@@ -154,7 +159,7 @@ class InvocationReader:
             if is_limited
             else "",
             inherited={
-                **dict(_of_the_connection({**exported, **self.connection, **resolved}, overridden)),
+                **dict(_printable_connection_options({**exported, **self.connection, **resolved}, overridden)),
                 **options,
                 **placement,
                 **(references if changes_host else {}),
@@ -168,7 +173,7 @@ class InvocationReader:
     def of_module(self, host: str, becomes: bool) -> Invocation:
         """The invocation of a module that the user has called on ``host``, ad hoc or in a task."""
         run, text = self._command_line(), context.CLIARGS.get("module_args") or ""
-        typed = _variables(self.loader, text) if text else {}
+        typed = _parse_extra_vars(self.loader, text) if text else {}
         references = {
             name: value for name, value in typed.items() if is_secret(name) and _is_printable(name, value, ())
         }
@@ -176,20 +181,20 @@ class InvocationReader:
         has_variables = folder and any(os.path.isdir(f"{folder}/{name}") for name in ("group_vars", "host_vars"))
         arguments = (
             *run.arguments,
-            *(["--playbook-dir", _absolute(str(folder))] if has_variables else []),
+            *(["--playbook-dir", _absolute_if_path(str(folder))] if has_variables else []),
             *(["--become"] if becomes and "--become" not in run.arguments else []),
         )
-        inherited = {**self._references(SECRET_OPTIONS if RUNNER not in os.environ else ()), **references}
+        inherited = {**self._secret_references(SECRET_OPTIONS if RUNNER not in os.environ else ()), **references}
         return replace(run, ad_hoc_host=host, arguments=arguments, inherited=inherited)
 
-    def note_sentinels(self, addresses: str) -> None:
-        """Keep the addresses that a module has made of the given Sentinels, which may be names of the inventory or come from its environment."""
+    def cache_sentinels(self, addresses: str) -> None:
+        """Store the Sentinel addresses that a module has resolved, for the commands that later tasks print."""
         with contextlib.suppress(OSError):
             replace_file(self._sentinels_file, addresses, 0o600)
 
     @property
     def _sentinels_file(self) -> Path:
-        """Each task has its own process. They share this folder, which Ansible makes for one run."""
+        """The cache file of resolved Sentinel addresses. It is in Ansible's temporary directory, which all tasks of a run share."""
         key = hashlib.sha256(repr([self._host, self.connection.get("sentinels")]).encode()).hexdigest()
         return Path(constants.DEFAULT_LOCAL_TMP) / f"redis_ha_sentinels_{key}"
 
@@ -205,28 +210,30 @@ class InvocationReader:
         found: Result = hostvars[host]
         return found
 
-    def _value(self, name: str) -> Any:
+    def _evaluate_variable(self, name: str) -> Any:
         return evaluate(self.templar, self.variables.get(name))
 
     def _command_line(self) -> Invocation:
-        playbook = self._value("redis_ha_playbook")
+        playbook = self._evaluate_variable("redis_ha_playbook")
         short = catalog.short_names(playbook).values() if playbook in catalog.PLAYBOOKS else ()
         own = {*catalog.role_variables(), *short, *_ANSIBLE_VARIABLES} - set(
-            listed(self._value("redis_ha_other_variables"))
+            listed(self._evaluate_variable("redis_ha_other_variables"))
         )
         return _read_command_line(self.loader, self.connection, own)
 
-    def _references(self, secrets: Iterable[str]) -> dict[str, Expression]:
-        """Templates that lead to the secrets in use, as far as the inventory gives them to the host of the play."""
+    def _secret_references(self, secrets: Iterable[str]) -> dict[str, Expression]:
+        """A ``hostvars`` template for each secret that comes from the inventory, so that a printed command need not contain its value."""
         host_vars = self._host_vars(self._host)
         return {
             name: Expression(f"{{{{ hostvars[{json.dumps(self._host, ensure_ascii=False)}].{variable} }}}}")
             for name in secrets
             for variable in (name, f"redis_ha_{name}")
-            if self.connection.get(name) and variable in host_vars and self._has_value(variable, self.connection[name])
+            if self.connection.get(name)
+            and variable in host_vars
+            and self._host_var_equals(variable, self.connection[name])
         }
 
-    def _has_value(self, variable: str, value: Any) -> bool:
+    def _host_var_equals(self, variable: str, value: Any) -> bool:
         try:
             return str(self._host_vars(self._host)[variable]) == str(value)
         except AnsibleError:
@@ -240,24 +247,26 @@ def _read_command_line(loader: Any, connection: Result, own: Collection[str]) ->
     in_files: set[str] = set()
     inline: dict[str, Any] = {}
     for text in filter(None, line.get("extra_vars") or ()):
-        variables = _variables(loader, text)
+        variables = _parse_extra_vars(loader, text)
         if text.startswith("@") and is_shell and os.path.isfile(os.path.expanduser(text[1:])):
-            files += ["-e", f"@{_absolute(text[1:])}"]
+            files += ["-e", f"@{_absolute_if_path(text[1:])}"]
             in_files |= variables.keys()
             inline = {name: value for name, value in inline.items() if name not in variables}
         else:
-            inline.update(variables if is_shell else _options_of_a_job(variables))
+            inline.update(variables if is_shell else _survey_answers(variables))
     inline.pop(REQUIRED_VARIABLES, None)
     limit = line.get("subset") or ""
     passwords = [str(value) for name, value in connection.items() if name.endswith("_password") and value]
     kept = {name: value for name, value in inline.items() if name in own and _is_printable(name, value, passwords)}
-    free_text = [f"--{key.replace('_', '-')}" for key in _FREE_TEXT if line.get(key) and is_shell]
+    free_text = [f"--{key.replace('_', '-')}" for key in _SSH_ARGUMENT_KEYS if line.get(key) and is_shell]
     return Invocation(
         names_of=names_of,
-        scope=tuple(_scope(line)),
-        limit=f"@{_absolute(limit[1:])}" if limit.startswith("@") else limit,
-        playbooks=tuple(map(_absolute, line.get("args") or ())) if is_shell and "module_name" not in line else (),
-        arguments=(*_arguments(line), *files) if is_shell else (),
+        scope=tuple(_check_and_tag_arguments(line)),
+        limit=f"@{_absolute_if_path(limit[1:])}" if limit.startswith("@") else limit,
+        playbooks=tuple(map(_absolute_if_path, line.get("args") or ()))
+        if is_shell and "module_name" not in line
+        else (),
+        arguments=(*_inventory_and_login_arguments(line), *files) if is_shell else (),
         in_files=frozenset(map(str, in_files)),
         inline=kept,
         withheld=(*(str(name) for name in inline if name not in kept), *free_text),
@@ -265,14 +274,14 @@ def _read_command_line(loader: Any, connection: Result, own: Collection[str]) ->
 
 
 def _is_printable(name: str, value: Any, passwords: Iterable[str]) -> bool:
-    """Whether a variable of this collection holds no secret. A password or a shell command may only refer to another variable."""
+    """Whether an extra variable is safe to print. A password or a shell command is safe only as a plain ``{{ variable }}`` reference."""
     if is_secret(name) or name.endswith("_command"):
-        return isinstance(value, Expression) and bool(_REFERENCE.fullmatch(value))
+        return isinstance(value, Expression) and bool(_VARIABLE_REFERENCE.fullmatch(value))
     return value is not _ENCRYPTED and not any(password in str(value) for password in passwords)
 
 
-def _variables(loader: Any, text: str) -> dict[str, Any]:
-    """The variables of one ``-e``. Ansible evaluates them, so a printed command keeps their templates."""
+def _parse_extra_vars(loader: Any, text: str) -> dict[str, Any]:
+    """Parse one ``-e`` argument. Templates stay unevaluated, so that a printed command repeats them as typed."""
     if text.startswith("@"):
         # A pipe, as in -e @<(command), cannot be read twice.
         found = loader.load_from_file(text[1:]) if os.path.isfile(os.path.expanduser(text[1:])) else {f"-e {text}": ""}
@@ -286,40 +295,44 @@ def _variables(loader: Any, text: str) -> dict[str, Any]:
     }
 
 
-def _options_of_a_job(variables: Result) -> dict[str, Any]:
-    """What a survey has answered. The other extra variables of a job are those of AWX, or come from its credentials."""
-    return {name: value for name, value in variables.items() if name in _known() and value not in ("", None)}
+def _survey_answers(variables: Result) -> dict[str, Any]:
+    """The non-empty extra variables of an AWX job that belong to this collection. The others come from AWX or its credentials."""
+    return {
+        name: value for name, value in variables.items() if name in _collection_variables() and value not in ("", None)
+    }
 
 
-def _absolute(word: str) -> str:
-    """A path that is valid in every folder; any other word stays as it is."""
+def _absolute_if_path(word: str) -> str:
+    """The absolute path if the argument names an existing file or directory; otherwise the argument unchanged."""
     return os.path.abspath(os.path.expanduser(word)) if os.path.exists(os.path.expanduser(word)) else word
 
 
-def _scope(line: Result) -> Iterator[str]:
+def _check_and_tag_arguments(line: Result) -> Iterator[str]:
     yield from ["--check"] if line.get("check") else []
     yield from (f"--tags={tag}" for tag in line.get("tags") or () if list(line["tags"]) != ["all"])
     yield from (f"--skip-tags={tag}" for tag in line.get("skip_tags") or ())
 
 
-def _arguments(line: Result) -> Iterator[str]:
+def _inventory_and_login_arguments(line: Result) -> Iterator[str]:
     if list(line.get("inventory") or ()) != list(constants.DEFAULT_HOST_LIST or ()):
         for source in line.get("inventory") or ():
-            yield from ("-i", _absolute(source))
+            yield from ("-i", _absolute_if_path(source))
     for vault_id in line.get("vault_ids") or ():
         label, at, source = vault_id.rpartition("@")
-        yield from ("--vault-id", f"{label}{at}{_absolute(source)}")
+        yield from ("--vault-id", f"{label}{at}{_absolute_if_path(source)}")
     for path in line.get("vault_password_files") or ():
-        yield from ("--vault-password-file", _absolute(path))
-    yield from (option for key, option in _SWITCHES.items() if line.get(key))
+        yield from ("--vault-password-file", _absolute_if_path(path))
+    yield from (option for key, option in _PROMPT_FLAGS.items() if line.get(key))
     yield from ["--become"] if line.get("become") and not constants.DEFAULT_BECOME else []
     yield from (
-        f"{option}={line[key]}" for key, (option, usual) in _VALUES.items() if line.get(key) not in (usual, None, "")
+        f"{option}={line[key]}"
+        for key, (option, usual) in _CLI_OPTIONS_WITH_VALUE.items()
+        if line.get(key) not in (usual, None, "")
     )
 
 
 def failback_options(role: str, options: Result) -> dict[str, Any]:
-    """The options of a role that its failback takes over: those of the move and of the window, unless they have their defaults."""
+    """The options of a role to copy into its failback command. Options at their default are left out."""
     specs, move = catalog.own_specs("failover"), catalog.ROLES[role].move
     own = options.keys() - {*NOT_INHERITED, *move, "master_name"} if role == "failover" else ("history_file", "confirm")
     found = {
@@ -334,20 +347,20 @@ def failback_options(role: str, options: Result) -> dict[str, Any]:
         found["history_file"] = os.path.abspath(os.path.expanduser(found["history_file"]))
     # The inventory may name the host that the master is to return to.
     cleared: dict[str, Any] = {"avoid": []} if role == "failover" and options.get("avoid") else {}
-    return {**{name: _word(value) for name, value in found.items()}, **cleared}
+    return {**{name: _join_if_list(value) for name, value in found.items()}, **cleared}
 
 
-def _exported() -> dict[str, str]:
-    """The options of the connection that the environment sets. The shell into which a command is pasted may have other ones."""
+def _options_from_environment() -> dict[str, str]:
+    """The connection options set by environment variables. A printed command spells them out, as it may be pasted into another shell."""
     return {name: value for name, option in OPTIONS.items() if (value := os.environ.get(option.environment))}
 
 
-def _word(value: Any) -> Any:
+def _join_if_list(value: Any) -> Any:
     return ",".join(value) if isinstance(value, list) else value
 
 
-def _of_the_connection(connection: Result, overridden: Collection[str]) -> Iterator[tuple[str, Any]]:
-    """The options that are no secret. One that has its default is left out, unless its variable is among ``overridden``."""
+def _printable_connection_options(connection: Result, overridden: Collection[str]) -> Iterator[tuple[str, Any]]:
+    """The connection options that are not secret. Those at their default are left out, unless their variable is in ``overridden``."""
     for name, value in connection.items():
         option = OPTIONS.get(name)
         usual = connection.get(option.follows, False) if option and option.follows else option and option.default

@@ -52,18 +52,18 @@ class LiveAction(ModuleAction):
         return quiet(result, self._display.verbosity)
 
     def _run_and_show(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        return self._run_here(task_vars) if self._connection.transport == "local" else self._run_elsewhere(task_vars)
+        return self._run_locally(task_vars) if self._connection.transport == "local" else self._run_remotely(task_vars)
 
-    def _run_here(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _run_locally(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         with (
             self._entries_file() as path,
-            ProgressPrinter(self._terminal.show, self._where(task_vars), path, self.formatter()),
+            ProgressPrinter(self._terminal.show, self._module_host(task_vars), path, self.formatter()),
         ):
             return self.run_module(self.module_name, task_vars)
 
-    def _run_elsewhere(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _run_remotely(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Run the module on another host. Its file of entries cannot be read from here, so only the beginning and the end are shown."""
-        where = self._where(task_vars)
+        where = self._module_host(task_vars)
         self._terminal.show(f"The run is on {where}. Its steps are shown when it has finished.")
         with ProgressPrinter(self._terminal.show, where, None, self.formatter()):
             result = self.run_module(self.module_name, task_vars)
@@ -87,5 +87,5 @@ class LiveAction(ModuleAction):
             self._task.environment = before
             shutil.rmtree(folder, ignore_errors=True)
 
-    def _where(self, task_vars: dict[str, Any]) -> str:
+    def _module_host(self, task_vars: dict[str, Any]) -> str:
         return str(self._task.delegate_to or task_vars.get("inventory_hostname", "this host"))

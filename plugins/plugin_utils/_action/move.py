@@ -28,8 +28,8 @@ MOVE_VARIABLE = "__redis_ha_move_options"
 Ansible warns about a template in ``args``, and ``module_defaults`` of a role would replace those of the user's play.
 """
 
-_GUARDS = ("target", "avoid", "expected_master")
-_OF_ONE_HOST = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
+_IDEMPOTENCY_OPTIONS = ("target", "avoid", "expected_master")
+_PER_HOST_RESULT_KEYS = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
 _TOPOLOGY_OPTIONS = {
     "master_name",
     *CONNECTION,
@@ -59,30 +59,32 @@ class MoveOnceAction(MoveAction):
             return super().run_module(name, task_vars)
         host = task_vars["inventory_hostname"]
         others = [other for other in task_vars["ansible_play_batch"] if other != host]
-        with _locked(self._claim_files(task_vars)) as claims:
+        with _lock_all(self._lock_files(task_vars)) as claims:
             first = next((json.loads(text) for claim in claims if (text := claim.read_text())), None)
             # The same host comes again in a loop or a retry, and further hosts with ``serial``. The user has asked for those moves.
             if first and host in first["others"]:
-                return self._follow(name, first["host"], first["result"], task_vars)
+                return self._verify_first_hosts_move(name, first["host"], first["result"], task_vars)
             result: dict[str, Any] = {"failed": True, "msg": "Its result is not known. Check the status."}
             try:
                 result = super().run_module(name, task_vars)
             finally:
-                public = {key: value for key, value in result.items() if key not in _OF_ONE_HOST and key[0] != "_"}
+                public = {
+                    key: value for key, value in result.items() if key not in _PER_HOST_RESULT_KEYS and key[0] != "_"
+                }
                 for claim in claims:
                     claim.write_text(json.dumps({"host": host, "others": others, "result": public}, default=str))
             return result
 
     def _could_move_twice(self, task_vars: Mapping[str, Any]) -> bool:
-        is_guarded = any(self._task.args.get(option) for option in _GUARDS)
+        is_guarded = any(self._task.args.get(option) for option in _IDEMPOTENCY_OPTIONS)
         # ansible_play_batch would not do here: it shrinks when a host fails, perhaps after its move.
         is_alone = self._task.run_once or len(task_vars.get("ansible_play_hosts_all", ())) <= 1
         return not (is_guarded or is_alone or self._task.check_mode)
 
-    def _claim_files(self, task_vars: dict[str, Any]) -> list[Path]:
-        """One file for each Sentinel of the master. Run ids tell deployments apart, because 127.0.0.1 is another Sentinel on every host."""
+    def _lock_files(self, task_vars: dict[str, Any]) -> list[Path]:
+        """One lock file for each Sentinel of the master. They are keyed by run id, because 127.0.0.1 is a different Sentinel on every host."""
         options = {key: value for key, value in self._task.args.items() if key in _TOPOLOGY_OPTIONS}
-        masters = self._run_with(options, "redis_ha.sentinel.topology_info", task_vars).get("masters", {})
+        masters = self._run_with_options(options, "redis_ha.sentinel.topology_info", task_vars).get("masters", {})
         keys = {
             json.dumps([self._task._uuid, master_name, sentinel["run_id"]])
             for master_name, master in masters.items()
@@ -94,8 +96,10 @@ class MoveOnceAction(MoveAction):
             Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_{hashlib.sha256(key.encode()).hexdigest()}") for key in keys
         ]
 
-    def _follow(self, name: str, first_host: str, first: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Repeat the failure of the first host, or verify its new master. With both guards on that node, the module cannot move it."""
+    def _verify_first_hosts_move(
+        self, name: str, first_host: str, first: dict[str, Any], task_vars: dict[str, Any]
+    ) -> dict[str, Any]:
+        """Return the failure of the host that ran the move, or verify its new master. With ``target`` equal to ``expected_master``, nothing moves."""
         if first.get("failed") or not first.get("new_master"):
             return {
                 **first,
@@ -104,10 +108,12 @@ class MoveOnceAction(MoveAction):
                 "msg": f"{first_host} ran this move. {first.get('msg', '')}",
             }
         master = address(first["new_master"])
-        result = self._run_with({**self._task.args, "target": master, "expected_master": master}, name, task_vars)
+        result = self._run_with_options(
+            {**self._task.args, "target": master, "expected_master": master}, name, task_vars
+        )
         return {**result, "msg": f"{first_host} ran this move. {result.get('msg', '')}"}
 
-    def _run_with(self, options: dict[str, Any], name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _run_with_options(self, options: dict[str, Any], name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
         before, self._task.args = self._task.args, options
         try:
             return super().run_module(name, task_vars)
@@ -116,8 +122,8 @@ class MoveOnceAction(MoveAction):
 
 
 @contextmanager
-def _locked(paths: Iterable[Path]) -> Iterator[list[Path]]:
-    """Create and lock the files. All hosts lock in one order, so none waits for another in a circle."""
+def _lock_all(paths: Iterable[Path]) -> Iterator[list[Path]]:
+    """Create and lock the files, in sorted order to avoid a deadlock between hosts."""
     ordered = sorted(paths)
     with ExitStack() as files:
         for path in ordered:

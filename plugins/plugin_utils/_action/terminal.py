@@ -19,15 +19,15 @@ from .._common.display import show
 from .._guard.inventory import Inventory
 from .._terminal.host_names import HostNames
 
-MOST_HOSTS = 500
-"""How many hosts are looked at for names. Ansible builds the variables of each, in every task that prints."""
+MAX_NAMED_HOSTS = 500
+"""The most inventory hosts whose addresses are looked up. Each lookup builds the host's variables, in every task that prints."""
 
 
 def host_names(templar: Any, variables: Mapping[str, Any]) -> HostNames:
-    """The names of the inventory's hosts. In a large inventory, the hosts of the smallest groups come first."""
+    """Map addresses to inventory hostnames. If the inventory exceeds ``MAX_NAMED_HOSTS``, hosts of small groups are preferred."""
     groups = sorted((variables.get("groups") or {}).values(), key=len)
     addresses = {}
-    for host in list(dict.fromkeys(host for group in groups for host in group))[:MOST_HOSTS]:
+    for host in list(dict.fromkeys(host for group in groups for host in group))[:MAX_NAMED_HOSTS]:
         # Another environment may have a vault whose password this run lacks.
         with contextlib.suppress(AnsibleError):
             addresses[str(host)] = Inventory(variables).addresses(host, templar)
@@ -35,7 +35,7 @@ def host_names(templar: Any, variables: Mapping[str, Any]) -> HostNames:
 
 
 class Terminal:
-    """Prints for one task, unless it has ``no_log``. The names are read at once, because only the task's own thread may evaluate variables."""
+    """Prints a task's output, unless it has ``no_log``. Hostnames are resolved up front, because the progress thread must not evaluate variables."""
 
     def __init__(self, display: Display, task: Any, templar: Any, variables: Mapping[str, Any]) -> None:
         self._display, self._task, self._variables = display, task, variables

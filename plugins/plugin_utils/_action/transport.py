@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Ansible's connection to a delegate. Ansible gives a task one connection, and has no interface for a second.
+"""Opens a connection to a fallback delegate. Ansible gives a task one connection, and has no public API for a second.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -57,20 +57,20 @@ def connect(task: Any, templar: Any, task_vars: dict[str, Any], previous: Any) -
         plugins["become"] = loader.become_loader.get(method)
         connection.set_become_plugin(plugins["become"])
     for kind, plugin in plugins.items():
-        plugin.set_options(task_keys=keywords, var_options=_options(kind, plugin, templar, host_vars))
+        plugin.set_options(task_keys=keywords, var_options=_plugin_variables(kind, plugin, templar, host_vars))
     if hasattr(connection, "on_action_run"):
         # Mitogen's connections read the variables themselves.
         connection.on_action_run(task_vars, task.delegate_to, task.get_loader().get_basedir())
     return connection
 
 
-def _options(kind: str, plugin: Any, templar: Any, host_vars: Mapping[str, Any]) -> dict[str, Any]:
+def _plugin_variables(kind: str, plugin: Any, templar: Any, host_vars: Mapping[str, Any]) -> dict[str, Any]:
     names = constants.config.get_plugin_vars(kind, plugin._load_name)
     return {name: value for name in names if (value := evaluate(templar, host_vars.get(name))) is not None}
 
 
 def detect_dead_peer(connection: Any) -> None:
-    """Let SSH give up on a silent host after 20 s. By default it waits for hours. The user's own settings come first, and win."""
+    """Turn on SSH keepalives, so that a dead host is detected after 20 s instead of hours. The user's own SSH arguments take precedence."""
     if connection.transport != "ssh" or KEEPALIVE in (given := connection.get_option("ssh_common_args") or ""):
         return
     connection.set_option("ssh_common_args", f"{given} {KEEPALIVE}")

@@ -32,7 +32,7 @@ from .._records.move import Move, read_move
 from .._roles import history_file
 from .._roles.commands import Invocation, failback
 from .._roles.history import Author, record
-from .invocation import InvocationReader, failback_options, written
+from .invocation import InvocationReader, failback_options, render_or_warn
 from .terminal import Terminal
 
 
@@ -40,14 +40,14 @@ class WindowAction(ActionBase):
     """Reads the option ``window``. It writes as the user who has started Ansible, whatever the inventory says of ``become``.
 
     Attributes:
-        said: What the role says of its run.
+        description: The option ``window``, in which the role describes its run.
         guard: The result of the role's first task.
         variables: The variables of the task.
     """
 
     TRANSFERS_FILES = False
     _requires_connection = False
-    said: Result
+    description: Result
     guard: Result
     variables: Mapping[str, Any]
 
@@ -59,8 +59,8 @@ class WindowAction(ActionBase):
         """Read the window, and do the work."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
-        self.variables, self.said = task_vars or {}, self._task.args["window"]
-        self.guard = self.said["guard"]
+        self.variables, self.description = task_vars or {}, self._task.args["window"]
+        self.guard = self.description["guard"]
         return quiet({**result, "changed": False, **self.work()}, self._display.verbosity)
 
     @property
@@ -82,17 +82,17 @@ class WindowAction(ActionBase):
         """The value of a variable; ``None`` if it is not set."""
         return evaluate(self._templar, self.variables.get(name))
 
-    def of_awx(self, name: str) -> Any:
+    def awx_variable(self, name: str) -> Any:
         """A variable that AWX sets for a job."""
         return self.variables.get(f"awx_{name}") or self.variables.get(f"tower_{name}")
 
     @functools.cached_property
     def author(self) -> Author:
         """Who makes the moves of this window."""
-        is_shared = boolean(self.said.get("run_once", True), strict=False)
+        is_shared = boolean(self.description.get("run_once", True), strict=False)
         deployment = "" if is_shared else str(self.variables["inventory_hostname"])
-        user = self.of_awx("user_name") or os.environ.get("USER") or ""
-        return Author(str(self.said["role"]), deployment, str(user), self.of_awx("job_id"))
+        user = self.awx_variable("user_name") or os.environ.get("USER") or ""
+        return Author(str(self.description["role"]), deployment, str(user), self.awx_variable("job_id"))
 
     @property
     def run_id(self) -> str:
@@ -109,15 +109,15 @@ class WindowAction(ActionBase):
         """The Sentinels and nodes that this run knows."""
         given = self.connection_options.get("sentinels") or os.environ.get("REDIS_SENTINELS")
         sentinels = map(str, addresses.sentinels(given, tls=True)) if given else [f"local {self.author.deployment}"]
-        nodes = (it for move in moves for it in (move.old_master, move.new_master, move.planned_master))
-        seen = (self.said.get("before") or {}).get("snapshot") or {}
+        nodes = (address for move in moves for address in (move.old_master, move.new_master, move.planned_master))
+        seen = (self.description.get("before") or {}).get("snapshot") or {}
         listed = (str(row["address"]) for row in seen.get("nodes") or ())
         return tuple(sorted({*sentinels, *nodes, *listed} - {""}))
 
     @functools.cached_property
     def invocation(self) -> Invocation:
         """How this run was started."""
-        hooks = {name: path for name, path in self.said.get("task_files", {}).items() if path}
+        hooks = {name: path for name, path in self.description.get("task_files", {}).items() if path}
         reader = InvocationReader(self._loader, self._templar, self.variables, self.connection_options)
         return reader.of_role(self.author.role, failback_options(self.author.role, {**self.options, **hooks}))
 
@@ -129,7 +129,7 @@ class WindowAction(ActionBase):
 
     def command(self, build: Callable[[Invocation], str]) -> str:
         """A command for the operator; empty, with a warning, if it cannot be built."""
-        return written(lambda: build(self.invocation), "", self._display)
+        return render_or_warn(lambda: build(self.invocation), "", self._display)
 
     def add_to_history(self, entries: Iterable[tuple[Move, Author, Mapping[str, str]]]) -> str:
         """Add moves to the history, each with its author and its report. Return why that has failed, or an empty text."""

@@ -65,5 +65,5 @@ def as_listed(address: str, servers: Collection[str], hosts: Mapping[str, Iterab
         hosts: What ``host_addresses`` returned.
     """
     name, _colon, port = address.rpartition(":")
-    meant = (it for it in servers if it.endswith(f":{port}") and name in hosts_of(it, hosts))
+    meant = (server for server in servers if server.endswith(f":{port}") and name in hosts_of(server, hosts))
     return address if address in servers else next(meant, address)

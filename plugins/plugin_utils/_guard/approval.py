@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The plan that a dry run exports, and that binds a later job of the same AWX workflow: what was approved is what runs.
+"""Makes a job of an AWX workflow follow the plan that an earlier dry run has exported and the operator has approved.
 
 AWX passes the artifacts of a job to later jobs as extra variables, but the answers of a survey beat them. So the plan has a name that no survey
 asks for. Pure. This module is private to the collection redis_ha.sentinel.
@@ -27,11 +27,11 @@ BOUND_ROLES = {
     "move_back": ("targets", "state_file"),
     "replace_host": ("old",),
 }
-"""Role -> the options that tell its plan from those of other nodes in the same workflow. Their digest is stored."""
-_IN_A_FLEET = "__fleet_guard"
-_REQUEST = ("target", "targets", "avoid", "master_names", "expected_master", "strategy", "accept_loss")
+"""Role -> the options that identify its plan among several in one workflow. Their hash is part of the artifact's name."""
+_FLEET_MARKER_VARIABLE = "__fleet_guard"
+_APPROVED_OPTIONS = ("target", "targets", "avoid", "master_names", "expected_master", "strategy", "accept_loss")
 """The options that must not change between the plan and the run. Their digest is stored, so this list is fixed."""
-_LAUNCH_AGAIN = "launch the workflow again, and approve its new plan"
+_RELAUNCH_ADVICE = "launch the workflow again, and approve its new plan"
 
 
 class PlannedMove(NamedTuple):
@@ -44,7 +44,7 @@ class PlannedMove(NamedTuple):
 
 @dataclass(frozen=True)
 class ApprovedPlan:
-    """A plan as the next job gets it.
+    """The plan of a dry run, parsed from its AWX artifact.
 
     Attributes:
         request: The digest of its options.
@@ -59,7 +59,7 @@ class ApprovedPlan:
 
 
 def bind(resolver: Resolver, role: str, options: Mapping[str, Any], check_mode: bool) -> dict[str, dict[str, Any]]:
-    """The ``options`` of a role, bound to the plan of an earlier dry run if there is one, and the ``approval`` for its tasks.
+    """Apply the approved plan of an earlier dry run, if any, to a role's options. Returns ``options`` and ``approval``.
 
     ``approval`` says whether this run ``is_dry_run``, and whether the task file ``approve`` of the role window ``is_needed``.
     With a plan it has its ``changes``, the ``masters``, which says where each master must be, and the ``target`` of a failover.
@@ -69,14 +69,18 @@ def bind(resolver: Resolver, role: str, options: Mapping[str, Any], check_mode: 
         OptionError: The run is not the one that was approved.
     """
     is_dry_run = check_mode or bool(options.get("plan_only"))
-    launch = _launch(resolver, role)
+    launch = _launch_digest(resolver, role)
     name = _artifact_name(resolver, role, options)
-    name = name if is_dry_run else _approved_name(resolver, name, launch)
-    plan = _read(name, resolver.variables.value(name)) if name in resolver.variables.extra and not is_dry_run else None
+    name = name if is_dry_run else _find_plan_artifact(resolver, name, launch)
+    plan = (
+        _parse_plan(name, resolver.variables.value(name))
+        if name in resolver.variables.extra and not is_dry_run
+        else None
+    )
     approval: dict[str, Any] = {
         "artifact": name,
         "launch": launch,
-        "request": _request(options),
+        "request": _options_digest(options),
         "is_dry_run": is_dry_run,
         "is_needed": not is_dry_run and bool(plan or options["confirm"]),
         "uses_exported_master": role == "failover" and _uses_exported_master(resolver, options),
@@ -86,14 +90,17 @@ def bind(resolver: Resolver, role: str, options: Mapping[str, Any], check_mode: 
     approval |= {"masters": {move.name: move.master for move in plan.moves}, "changes": plan.changes}
     if role == "failover" and plan.moves:
         approval["target"] = plan.moves[0].target
-    return {"options": _bound_options(role, options, plan), "approval": approval}
+    return {"options": _apply_approved_plan(role, options, plan), "approval": approval}
 
 
-def _bound_options(role: str, options: Mapping[str, Any], plan: ApprovedPlan) -> dict[str, Any]:
+def _apply_approved_plan(role: str, options: Mapping[str, Any], plan: ApprovedPlan) -> dict[str, Any]:
     # The dry run of a workflow has exported the master that it found as expected_master.
     is_exported = any(move.master == options.get("expected_master") for move in plan.moves)
-    if plan.request not in (_request(options), is_exported and _request({**options, "expected_master": ""})):
-        raise OptionError(f"the options have changed since the approved plan was made: {_LAUNCH_AGAIN}")
+    if plan.request not in (
+        _options_digest(options),
+        is_exported and _options_digest({**options, "expected_master": ""}),
+    ):
+        raise OptionError(f"the options have changed since the approved plan was made: {_RELAUNCH_ADVICE}")
     bound = dict(options)
     if plan.not_after:
         # A deadline that the inventory has gained since then still counts.
@@ -107,7 +114,7 @@ def _bound_options(role: str, options: Mapping[str, Any], plan: ApprovedPlan) ->
 
 def _fleet_deployment(resolver: Resolver) -> str:
     variables = resolver.variables.all
-    return str(variables.get("inventory_hostname")) if _IN_A_FLEET in variables else ""
+    return str(variables.get("inventory_hostname")) if _FLEET_MARKER_VARIABLE in variables else ""
 
 
 def _artifact_name(resolver: Resolver, role: str, options: Mapping[str, Any]) -> str:
@@ -116,8 +123,11 @@ def _artifact_name(resolver: Resolver, role: str, options: Mapping[str, Any]) ->
     return f"{PLAN_PREFIX}{'fleet_' * bool(deployment)}{role}_{_digest(subject)}"
 
 
-def _launch(resolver: Resolver, role: str) -> str:
-    """The digest of what selects a job's subject at its launch. Unlike the artifact's name, it survives a change of the inventory."""
+def _launch_digest(resolver: Resolver, role: str) -> str:
+    """A hash of the job's launch parameters: playbook, inventory id, limit, and the variables that select servers.
+
+    It finds the approved plan when an edit of the inventory has changed the artifact's name.
+    """
     variables = resolver.variables
     subject = ("redis_ha_sentinels", "redis_ha_master_name", *(f"{role}_{option}" for option in BOUND_ROLES[role]))
     names = [name for variable in subject for name in resolver.names(variable)]
@@ -129,8 +139,8 @@ def _launch(resolver: Resolver, role: str) -> str:
     return f"sha256:{_digest((_fleet_deployment(resolver), playbook, *scope, given))}"
 
 
-def _approved_name(resolver: Resolver, name: str, launch: str) -> str:
-    """The name of the artifact that binds this run; ``name`` if there is none.
+def _find_plan_artifact(resolver: Resolver, name: str, launch: str) -> str:
+    """The name of the artifact that holds this run's approved plan; ``name`` if there is none.
 
     Raises:
         OptionError: A fleet has plans, but none for this deployment.
@@ -141,7 +151,7 @@ def _approved_name(resolver: Resolver, name: str, launch: str) -> str:
     prefix = name[: name.rindex("_") + 1]
     plans = {other: variables.value(other) for other in sorted(variables.extra) if other.startswith(prefix)}
     if (deployment := _fleet_deployment(resolver)) and any(plans.values()):
-        raise OptionError(f"{deployment} is not in the approved plan: {_LAUNCH_AGAIN}")
+        raise OptionError(f"{deployment} is not in the approved plan: {_RELAUNCH_ADVICE}")
     launched_alike = (
         other for other, plan in plans.items() if isinstance(plan, Mapping) and plan.get("launch") == launch
     )
@@ -154,8 +164,8 @@ def _uses_exported_master(resolver: Resolver, options: Mapping[str, Any]) -> boo
     return isinstance(precheck, Mapping) and precheck.get("master") == options["expected_master"]
 
 
-def _read(name: str, artifact: Any) -> ApprovedPlan | None:
-    """Read an artifact; ``None`` if a run has used it up.
+def _parse_plan(name: str, artifact: Any) -> ApprovedPlan | None:
+    """Parse a plan artifact; ``None`` if it is empty, as it is after the plan was carried out.
 
     From ansible-core 2.19 on, AWX's variables arrive as if they had no quotes: an empty text is null, a time is a datetime, and a name may be a number.
     """
@@ -173,8 +183,8 @@ def _read(name: str, artifact: Any) -> ApprovedPlan | None:
         raise OptionError(f"{name} is not the plan of a dry run: leave it out") from None
 
 
-def _request(options: Mapping[str, Any]) -> str:
-    return f"sha256:{_digest(map(options.get, _REQUEST))}"
+def _options_digest(options: Mapping[str, Any]) -> str:
+    return f"sha256:{_digest(map(options.get, _APPROVED_OPTIONS))}"
 
 
 def _digest(values: Iterable[object]) -> str:
@@ -184,7 +194,7 @@ def _digest(values: Iterable[object]) -> str:
 def artifacts(
     guard: Mapping[str, Any], moves: Iterable[PlannedMove], has_failed: bool, changes: Iterable[str] = ()
 ) -> dict[str, Any]:
-    """What a role exports at its end. ``guard`` is the result of its first task.
+    """The plan artifact that a role exports at its end. ``guard`` is the result of its first task.
 
     A dry run exports its plan. The run that was bound to it exports an empty one, and clears the ``expected_master``
     that an earlier job has exported, so that a later node, such as a failback, is free.

@@ -65,30 +65,46 @@ class Playbook:
 _WINDOW = ("not_after", "confirm", "history_file")
 _CHECKED = ("precheck", "postcheck", "report")
 
-_PREFIXED = ("strategy", "timeout", "accept_loss")
+_PREFIXED_MOVE_OPTIONS = ("strategy", "timeout", "accept_loss")
 """Options of a move that get no short name by themselves. Ansible reserves two of the names, and a loss that the inventory
 accepts for a failover must not reach the moves of a maintenance."""
 _SHARED_BY_MOVES = tuple(name for name, option in MOVE_OPTIONS.items() if option.is_shared)
-_MOVE = (*(name for name in MOVE_OPTIONS if name not in ("prefer", *_PREFIXED, *_SHARED_BY_MOVES, *_WINDOW)), *_WINDOW)
-_CHOICE = ("avoid", "prefer", "accept_loss")
+_MOVE_SHORT_NAMES = (
+    *(name for name in MOVE_OPTIONS if name not in ("prefer", *_PREFIXED_MOVE_OPTIONS, *_SHARED_BY_MOVES, *_WINDOW)),
+    *_WINDOW,
+)
+_TARGET_CHOICE_OPTIONS = ("avoid", "prefer", "accept_loss")
 
 
-def _move_names(without: tuple[str, ...] = (), prefix: str = "") -> dict[str, str]:
-    """The field ``move`` of a role. With ``prefix``, a role tells the timeout of its moves from that of its other work."""
-    return {name: prefix + name if name in _PREFIXED else name for name in MOVE_OPTIONS if name not in without}
+def _move_option_names(without: tuple[str, ...] = (), prefix: str = "") -> dict[str, str]:
+    """Module option -> role option, for ``Role.move``. ``prefix`` separates, for example, ``move_timeout`` from the role's own ``timeout``."""
+    return {
+        name: prefix + name if name in _PREFIXED_MOVE_OPTIONS else name for name in MOVE_OPTIONS if name not in without
+    }
 
 
 ROLES = {
     "precheck": Role(),
-    "failover": Role(_CHECKED, ("target", "expected_master", *_CHOICE, *_MOVE, "align"), move=_move_names()),
+    "failover": Role(
+        _CHECKED,
+        ("target", "expected_master", *_TARGET_CHOICE_OPTIONS, *_MOVE_SHORT_NAMES, "align"),
+        move=_move_option_names(),
+    ),
     "postcheck": Role(),
     "report": Role(),
-    "drain": Role(("report",), (*_CHOICE, *_MOVE), move=_move_names()),
+    "drain": Role(("report",), (*_TARGET_CHOICE_OPTIONS, *_MOVE_SHORT_NAMES), move=_move_option_names()),
     # These four choose the new master themselves. A rolling maintenance finishes the current host after its deadline.
-    "drill": Role(_CHECKED, ("expected_master", *_MOVE), {"allowed": "drill"}, _move_names(("prefer",), "move_")),
-    "rolling": Role(("move_back", "report"), _MOVE, move=_move_names(("prefer", "not_after"), "move_")),
-    "move_back": Role(("report",), _MOVE, move=_move_names(("prefer",))),
-    "replace_host": Role(("report",), _MOVE, move=_move_names(("prefer",), "move_")),
+    "drill": Role(
+        _CHECKED,
+        ("expected_master", *_MOVE_SHORT_NAMES),
+        {"allowed": "drill"},
+        _move_option_names(("prefer",), "move_"),
+    ),
+    "rolling": Role(
+        ("move_back", "report"), _MOVE_SHORT_NAMES, move=_move_option_names(("prefer", "not_after"), "move_")
+    ),
+    "move_back": Role(("report",), _MOVE_SHORT_NAMES, move=_move_option_names(("prefer",))),
+    "replace_host": Role(("report",), _MOVE_SHORT_NAMES, move=_move_option_names(("prefer",), "move_")),
     "recover": Role(("report",), ("nodes", "target", "keep_diverged", "accept_loss", "confirm", "history_file")),
     "cordon": Role(("report",), _WINDOW),
     "forget": Role(("report",), _WINDOW),
@@ -115,22 +131,22 @@ PLAYBOOKS = {
 CHANGING = {name: playbook.roles[0] for name, playbook in PLAYBOOKS.items() if not playbook.only_looks}
 """The playbooks that may change something, each with its role."""
 
-OF_EVERY_PLAYBOOK = ("master_name", *_SHARED_BY_MOVES)
+COMMON_PLAYBOOK_OPTIONS = ("master_name", *_SHARED_BY_MOVES)
 """Shared options that have a short name, as those of the connection have."""
-OF_EVERY_ROLE = (*OF_EVERY_PLAYBOOK, "delegate_to", "run_once", "python_interpreter")
+COMMON_ROLE_OPTIONS = (*COMMON_PLAYBOOK_OPTIONS, "delegate_to", "run_once", "python_interpreter")
 """A role that has one of these options takes it from ``redis_ha_NAME``, unless its own variable is set."""
 
-OF_THE_REPORT_ON_ONE = frozenset(
+SINGLE_REPORT_VARIABLES = frozenset(
     f"report_{name}" for name in ("result", "before", "after", "drill", "master_name", "failure", "run_once")
 )
 """Variables that only the report on one master has."""
 
-OF_THE_FLEET_PLAY = ("fleet_hosts", "fleet_serial")
+FLEET_PLAY_VARIABLES = ("fleet_hosts", "fleet_serial")
 SHARED = frozenset(
     {
-        *(f"redis_ha_{name}" for name in OF_EVERY_ROLE),
+        *(f"redis_ha_{name}" for name in COMMON_ROLE_OPTIONS),
         *(f"redis_ha_{name}" for playbook in PLAYBOOKS.values() for name in playbook.own),
-        *OF_THE_FLEET_PLAY,
+        *FLEET_PLAY_VARIABLES,
         "redis_ha_playbook",
         ADDRESS,
         REQUIRED_VARIABLES,
@@ -186,7 +202,9 @@ def short_names(playbook: str = "") -> dict[str, str]:
     """Variable -> the short name by which a playbook takes it. Without a playbook, those of all playbooks."""
     if not playbook:
         return {name: short for each in PLAYBOOKS for name, short in short_names(each).items()}
-    names = {f"redis_ha_{option}": option for option in (*OF_EVERY_PLAYBOOK, *CONNECTION, *PLAYBOOKS[playbook].own)}
+    names = {
+        f"redis_ha_{option}": option for option in (*COMMON_PLAYBOOK_OPTIONS, *CONNECTION, *PLAYBOOKS[playbook].own)
+    }
     for role in PLAYBOOKS[playbook].roles:
         names |= {f"{role}_{option}": option for option in ROLES[role].short}
         names |= {f"{role}_{option}": short for option, short in ROLES[role].renamed.items()}
@@ -202,8 +220,8 @@ def all_names() -> frozenset[str]:
 @functools.cache
 def defaults() -> dict[str, Any]:
     """The default of each variable. The environment goes before those of the connection."""
-    shared = {option: own_specs("failover")[option]["default"] for option in OF_EVERY_ROLE}
-    shared |= {name: _EMPTY[it.type] if it.can_be_empty else it.default for name, it in OPTIONS.items()}
+    shared = {option: own_specs("failover")[option]["default"] for option in COMMON_ROLE_OPTIONS}
+    shared |= {name: _EMPTY[option.type] if option.can_be_empty else option.default for name, option in OPTIONS.items()}
     shared |= {name: default for playbook in PLAYBOOKS.values() for name, default in playbook.own.items()}
     own = {f"{role}_{option}": rules["default"] for role in ROLES for option, rules in own_specs(role).items()}
     return {**own, **{f"redis_ha_{option}": default for option, default in shared.items()}}
@@ -218,14 +236,14 @@ def role_defaults(role: str) -> dict[str, Any]:
     """The file of defaults of a role. A shared option leads to its shared variable; any other that is required has no default."""
     found = {}
     for option, rules in own_specs(role).items():
-        if option in OF_EVERY_ROLE and option != "waivers" and role != "report":
-            found[f"{role}_{option}"] = _from_shared(option, rules)
+        if option in COMMON_ROLE_OPTIONS and option != "waivers" and role != "report":
+            found[f"{role}_{option}"] = _shared_default_template(option, rules)
         elif not rules.get("required"):
             found[f"{role}_{option}"] = rules["default"]
     return found
 
 
-def _from_shared(option: str, rules: Mapping[str, Any]) -> str:
+def _shared_default_template(option: str, rules: Mapping[str, Any]) -> str:
     default = repr(rules["default"]) if isinstance(rules["default"], str) else json.dumps(rules["default"])
     return (
         f"{{{{ redis_ha_{option} }}}}" if rules.get("required") else f"{{{{ redis_ha_{option} | default({default}) }}}}"
@@ -256,8 +274,8 @@ def followed(playbook: str, fleet_role: str = "") -> frozenset[str] | None:
     # The checks are about the master that is moved.
     names -= {"precheck_master_name", "postcheck_master_name"}
     if acting not in ("failover", "drill"):
-        names -= OF_THE_REPORT_ON_ONE
-    names |= {f"redis_ha_{name}" for name in OF_EVERY_ROLE if f"{acting}_{name}" in names}
+        names -= SINGLE_REPORT_VARIABLES
+    names |= {f"redis_ha_{name}" for name in COMMON_ROLE_OPTIONS if f"{acting}_{name}" in names}
     names |= {"redis_ha_master_name"} if acting == "drain" else set()
-    names |= {"redis_ha_playbook", ADDRESS, REQUIRED_VARIABLES, *(OF_THE_FLEET_PLAY if playbook == "fleet" else ())}
+    names |= {"redis_ha_playbook", ADDRESS, REQUIRED_VARIABLES, *(FLEET_PLAY_VARIABLES if playbook == "fleet" else ())}
     return frozenset(names | {short for name, short in short_names(playbook).items() if name in names})

@@ -22,13 +22,19 @@ from .resolver import Found, OptionError, Resolver
 
 CONTROLLER = "localhost"
 ON_THE_CONTROLLER = "__redis_ha_on_the_controller"
-"""The variable of a play whose host only lends its variables."""
-_MAINTAINED = ("failover_avoid", "drain_hosts", "cordon_hosts", "replace_host_old", "drill_expected_master")
+"""The variable that marks a play which uses its host only for that host's variables, and does not maintain it."""
+_MAINTENANCE_HOST_VARIABLES = (
+    "failover_avoid",
+    "drain_hosts",
+    "cordon_hosts",
+    "replace_host_old",
+    "drill_expected_master",
+)
 """The variables that name hosts which are about to go down."""
 
 
 def setting(resolver: Resolver, role: str, option: str) -> Found:
-    """``delegate_to`` or ``python_interpreter``: the role's variable, else the shared one."""
+    """Look up ``delegate_to`` or ``python_interpreter``: the role's variable if set, else the ``redis_ha_`` variable."""
     own = resolver.find(f"{role}_{option}")
     return resolver.find(f"redis_ha_{option}") if own.value is None else own
 
@@ -63,7 +69,7 @@ def in_order(resolver: Resolver, role: str, addresses: Callable[[str], Sequence[
     hosts = candidates(resolver, role)
     if len(hosts) == 1:
         return hosts
-    maintained, inventory = _maintained(resolver), resolver.variables.all["groups"]["all"]
+    maintained, inventory = _hosts_under_maintenance(resolver), resolver.variables.all["groups"]["all"]
     failed = {host: position for position, host in enumerate(failed_delegates(), 1)}
 
     def rank(host: str) -> tuple[int, bool]:
@@ -72,10 +78,10 @@ def in_order(resolver: Resolver, role: str, addresses: Callable[[str], Sequence[
     return sorted(hosts, key=rank)
 
 
-def _maintained(resolver: Resolver) -> set[str]:
+def _hosts_under_maintenance(resolver: Resolver) -> set[str]:
     variables = resolver.variables.all
     found = set() if variables.get(ON_THE_CONTROLLER) else set(variables.get("ansible_play_batch", ())) - {CONTROLLER}
-    for variable in _MAINTAINED:
+    for variable in _MAINTENANCE_HOST_VARIABLES:
         # The variable of a role that does not run need not be valid.
         with contextlib.suppress(OptionError):
             for entry in entries_in(resolver.find(variable).value or ""):
@@ -84,7 +90,7 @@ def _maintained(resolver: Resolver) -> set[str]:
 
 
 def _failures_file() -> Path:
-    """Each task has its own process. They share this folder, which Ansible makes for one run."""
+    """The file that lists failed delegates. It is in Ansible's temporary directory, which all tasks of a run share."""
     return Path(constants.DEFAULT_LOCAL_TMP) / "redis_ha_failed_delegates"
 
 
@@ -94,6 +100,6 @@ def failed_delegates() -> list[str]:
 
 
 def note_failure(host: str) -> None:
-    """Let the later tasks of this run try a host last."""
+    """Record that a delegate has failed, so that later tasks of this run try it last."""
     with _failures_file().open("a", encoding="utf-8") as file:
         file.write(f"{host}\n")

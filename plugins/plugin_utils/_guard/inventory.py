@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What no public interface of Ansible tells about the inventory. Only this file uses the private attributes of the variable manager.
+"""Inventory queries for which Ansible has no public API. Only this file uses private attributes of the variable manager.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -80,18 +80,20 @@ class Inventory:
         return found
 
     def inline(self, host: str) -> dict[str, Any]:
-        """The variables beside a host in the inventory's file. A change lasts for the run if it is made before a play begins."""
+        """The host's own, mutable variables from the inventory file. Changes made before a play begins last for the whole run."""
         found: dict[str, Any] = self._host(host).vars
         return found
 
     def set_on_host(self, host: str) -> set[str]:
         """The names of the variables that a host has by itself, and not from a group."""
-        return self._set_on(self._host(host))
+        return self._variable_names_of(self._host(host))
 
     def owners(self, names: Collection[str]) -> list[str]:
         """The groups that set one of these variables."""
         return [
-            str(name) for name, group in self._manager._inventory.groups.items() if self._set_on(group) & set(names)
+            str(name)
+            for name, group in self._manager._inventory.groups.items()
+            if self._variable_names_of(group) & set(names)
         ]
 
     def addresses(self, host: str, templar: Any, on_error: Callable[[str], Any] = str) -> list[str]:
@@ -112,7 +114,7 @@ class Inventory:
         by_address = (host for host in inventory.hosts.values() if host.address == name)
         return inventory.get_host(name) or next(by_address, None) or Host(name)
 
-    def _set_on(self, entity: Any) -> set[str]:
+    def _variable_names_of(self, entity: Any) -> set[str]:
         loader, sources = self._manager._loader, self._manager._inventory._sources
         try:
             return {

@@ -22,7 +22,7 @@ from .delegates import CONTROLLER, ON_THE_CONTROLLER, candidates
 from .names import CUT_OFF, DRY_RUN, Known, examine, not_followed, refusal, unknown_waivers
 from .options import Reader, check_connection, has_connection
 from .resolver import Found, OptionError, Resolver, Source, is_secret
-from .selection import READING_FILES, SELECTION, Selection, several_deployments
+from .selection import OFFLINE_PLAYBOOKS, SELECTION, Selection, several_deployments
 from .warnings import MASTER_NAME, asks_for_something, warnings_of
 
 
@@ -53,7 +53,7 @@ class Asked:
 
 @dataclass(frozen=True)
 class Admitted:
-    """What the run begins with: the options of each role, and the warnings to show."""
+    """The result of a successful validation: the options of each role, and the warnings to show."""
 
     roles: dict[str, dict[str, Any]] = field(default_factory=dict)
     warnings: tuple[str, ...] = ()
@@ -63,10 +63,10 @@ def admit(variables: Source, asked: Asked) -> Admitted:
     """Check the names and the values of the variables, and read the options.
 
     Raises:
-        GuardError: A word of the operator cannot be followed.
+        GuardError: A variable is unknown, invalid, or not supported by this playbook.
     """
     try:
-        _require_withheld(variables)
+        _require_omitted_variables(variables)
         return _admit(variables, asked)
     except OptionError as error:
         raise GuardError("option_invalid", f"No server was contacted: {error}.") from None
@@ -83,7 +83,7 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
         short if asked.playbook else frozenset(),
         others,
         words,
-        _idle_prefixes(asked.role, playbook),
+        _unused_role_prefixes(asked.role, playbook),
     )
     _refuse_limit(variables, playbook)
     _refuse_cut_value(variables, known, bool(asked.playbook))
@@ -96,11 +96,13 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
         _refuse_names(findings.refused)
         raise
     if asked.role == "drain" and playbook in ("drain", "fleet"):
-        roles["options"] = _narrowed(resolver, roles["options"])
+        roles["options"] = _restrict_drain_to_master(resolver, roles["options"])
     if asked.role in ("cordon", "forget") and not resolver.find(f"{asked.role}_master_name").value:
         roles["options"]["master_name"] = _explicit_master(resolver).value
     waivers = dict.fromkeys([*asked.waivers, *(name for role in roles.values() for name in role.get("waivers", ()))])
-    _refuse_names((*findings.refused, *unknown_waivers(waivers, WAIVABLE)), _ignored(variables, known, playbook))
+    _refuse_names(
+        (*findings.refused, *unknown_waivers(waivers, WAIVABLE)), _ignored_variable_errors(variables, known, playbook)
+    )
     connects = asked.connection or bool(asked.role and has_connection(asked.role))
     if connects:
         candidates(resolver, asked.role)
@@ -127,8 +129,8 @@ def _explicit_master(resolver: Resolver) -> Found:
     return Found(spelled, trimmed(variables.value(spelled)) if spelled else "")
 
 
-def _narrowed(resolver: Resolver, options: dict[str, Any]) -> dict[str, Any]:
-    """The options of a drain that is given a ``master_name`` for this run."""
+def _restrict_drain_to_master(resolver: Resolver, options: dict[str, Any]) -> dict[str, Any]:
+    """The options of a drain, restricted to one master if ``master_name`` is given explicitly for this run."""
     variables = resolver.variables
     spelled, name = _explicit_master(resolver)
     if name and "drain_master_names" in variables.extra and options["master_names"] != [name]:
@@ -144,7 +146,7 @@ def selection_of(variables: Source) -> Selection | None:
 
 def _refuse_limit(variables: Source, playbook: str) -> None:
     """Refuse a ``--limit`` that the playbook cannot follow."""
-    if playbook in READING_FILES and variables.all.get("inventory_hostname", CONTROLLER) != CONTROLLER:
+    if playbook in OFFLINE_PLAYBOOKS and variables.all.get("inventory_hostname", CONTROLLER) != CONTROLLER:
         raise GuardError(
             "option_unsupported",
             "No server was contacted: this playbook reads files on localhost, which --limit leaves out. Run it without --limit.",
@@ -153,15 +155,15 @@ def _refuse_limit(variables: Source, playbook: str) -> None:
         raise GuardError("limit_ambiguous", several_deployments(selection))
 
 
-def _idle_prefixes(role: str, playbook: str) -> tuple[str, ...]:
+def _unused_role_prefixes(role: str, playbook: str) -> tuple[str, ...]:
     """The prefixes of the roles that this run does not use."""
     running = {role, *(catalog.PLAYBOOKS[playbook].roles if playbook else ())} - {""}
     running |= {inner for outer in running for inner in catalog.ROLES[outer].runs}
     return tuple(f"{name}_" for name in catalog.ROLES if name not in running) if role or playbook else ()
 
 
-def _require_withheld(variables: Source) -> None:
-    """Refuse a pasted command until it has the extra variables that were left out of it."""
+def _require_omitted_variables(variables: Source) -> None:
+    """Refuse a pasted command that lacks the extra variables which were omitted as possible secrets when it was printed."""
     given = variables.extra | variables.blank
     if missing := [name for name in listed(variables.value(REQUIRED_VARIABLES)) if name not in given]:
         raise OptionError(
@@ -187,7 +189,7 @@ def _refuse_cut_value(variables: Source, known: Known, is_our_playbook: bool) ->
         )
 
 
-def _ignored(variables: Source, known: Known, playbook: str) -> tuple[str, ...]:
+def _ignored_variable_errors(variables: Source, known: Known, playbook: str) -> tuple[str, ...]:
     """One sentence for each extra variable that a playbook which changes something would ignore."""
     fleet_role = trimmed(variables.value("fleet_role")) if playbook == "fleet" else ""
     followed = catalog.followed(playbook, fleet_role)

@@ -93,7 +93,7 @@ class Known:
         return frozenset(name for name in self.roles if not name.startswith(self.idle))
 
     def is_unrelated(self, name: str) -> bool:
-        """Whether a name has the prefix of an idle role that nobody would mistake for the running one, as ``drain`` for ``failover``."""
+        """Whether a variable has the prefix of cordon, forget or recover while that role is not running. It is then not treated as a mistake."""
         return name.startswith(self.idle) and name.startswith(("cordon_", "forget_", "recover_"))
 
 
@@ -152,12 +152,12 @@ def examine(names: Iterable[str], extra: Collection[str], known: Known) -> Findi
     """
     found = _Found()
     for name in sorted({*names, *extra}):
-        if name not in known.others and not name.startswith(FOREIGN_PREFIXES) and not _is_the_sites(name, known):
+        if name not in known.others and not name.startswith(FOREIGN_PREFIXES) and not _is_user_variable(name, known):
             _examine_one(name, name in extra, known, found)
     return Findings(tuple(found.refused), tuple(found.warnings))
 
 
-def _is_the_sites(name: str, known: Known) -> bool:
+def _is_user_variable(name: str, known: Known) -> bool:
     is_login = bool(STORED_LOGIN.fullmatch(name)) and not any(is_one_typo(name, meant) for meant in known.roles)
     return is_login or known.is_unrelated(name)
 

@@ -21,7 +21,7 @@ from ...module_utils._input import addresses
 from ...module_utils._input.lists import InputError, is_blank, names, require_entries, trimmed
 from ...module_utils._input.secrets import shown
 from ...module_utils._input.times import deadline_s, in_utc
-from .catalog import OF_EVERY_ROLE, ROLES, own_specs, specs
+from .catalog import COMMON_ROLE_OPTIONS, ROLES, own_specs, specs
 from .resolver import Found, OptionError, Resolver, is_secret
 
 READ_LATE = frozenset(
@@ -101,7 +101,7 @@ class Reader:
     def _option(self, role: str, option: str) -> Any:
         """Read one option. The role's own variable beats the shared one, unless only the shared one is given for this run."""
         own, shared, rules = f"{role}_{option}", f"redis_ha_{option}", own_specs(role)[option]
-        if option not in OF_EVERY_ROLE:
+        if option not in COMMON_ROLE_OPTIONS:
             if rules.get("required") and self.resolver.find(own).value is None:
                 raise OptionError(f"{own} is required: give it with -e {own}=..., in a survey or in the inventory")
             return self._variable(own, role, option)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decides which deployments the hosts of ``--limit`` stand for, and whose variables a playbook uses.
+"""Groups the hosts of ``--limit`` by deployment, and chooses the host whose variables a playbook uses.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -13,15 +13,15 @@ from dataclasses import dataclass
 
 from .._common.text import abridged
 
-READING_FILES = ("history", "fleet_report")
-"""The playbooks that ask no deployment."""
+OFFLINE_PLAYBOOKS = ("history", "fleet_report")
+"""The playbooks that only read files, and contact no server."""
 SELECTION = "__redis_ha_selection"
 """The host variable in which the lookup ``play_hosts`` leaves a :class:`Selection` for the guard."""
 
 
 @dataclass(frozen=True)
 class SelectedHost:
-    """A host of the limit, and the deployment that its variables name.
+    """A host matched by ``--limit``, with the Sentinels and the master name from its variables.
 
     Attributes:
         sentinels: Sorted, with groups replaced by their hosts. Empty if no variable names any.
@@ -42,7 +42,7 @@ class SelectedHost:
 
 @dataclass(frozen=True)
 class Selection:
-    """The hosts of the limit that name one deployment.
+    """The hosts of ``--limit`` whose variables point to the same deployment.
 
     Attributes:
         hosts: The first is the one whose variables are used.
@@ -59,14 +59,14 @@ class Selection:
 
 
 def select(hosts: Sequence[SelectedHost]) -> list[Selection]:
-    """One selection for each deployment. A host that lacks the Sentinels, or the name of the master, adds no deployment."""
+    """Group the hosts by their Sentinels and master name. A host that lacks either does not count as a separate deployment."""
     deployments: dict[tuple[tuple[str, ...], str], list[SelectedHost]] = {}
     master_names = {host.sentinels: host.master_name for host in hosts if host.master_name}
     for host in [host for host in hosts if host.sentinels] or hosts:
         deployments.setdefault((host.sentinels, host.master_name or master_names.get(host.sentinels, "")), []).append(
             host
         )
-    ranked = [sorted(members, key=_fitness, reverse=True) for members in deployments.values()]
+    ranked = [sorted(members, key=_variable_source_rank, reverse=True) for members in deployments.values()]
     return [
         Selection(
             hosts=[host.name for host in members],
@@ -79,13 +79,13 @@ def select(hosts: Sequence[SelectedHost]) -> list[Selection]:
     ]
 
 
-def _fitness(host: SelectedHost) -> tuple[bool, bool, bool, int, bool]:
-    """Passwords often stand in the group of the nodes only, so the host with the most variables goes before a Sentinel."""
+def _variable_source_rank(host: SelectedHost) -> tuple[bool, bool, bool, int, bool]:
+    """Sort key for the host whose variables are used. More variables outrank being a Sentinel: passwords are often set only for data nodes."""
     return not host.is_overridden, bool(host.master_name), host.defines, host.option_count, host.is_sentinel
 
 
 def several_deployments(selection: Selection) -> str:
-    """The refusal of a limit that spans deployments."""
+    """The error message for a ``--limit`` that spans several deployments."""
     return (
         f"No server was contacted: --limit selects several deployments. {abridged([selection.hosts[0], *selection.rivals])} differ in "
         "their Sentinels or in master_name. Limit the run to the hosts of one, or use the playbook redis_ha.sentinel.fleet."
@@ -93,7 +93,7 @@ def several_deployments(selection: Selection) -> str:
 
 
 def foreign_deployment(selection: Selection, servers: Sequence[str]) -> str:
-    """The refusal of a limit whose hosts have only inherited the Sentinels of others."""
+    """The error message for a ``--limit`` whose hosts are not part of the deployment that their variables point to."""
     return (
         f"Nothing was changed: no host of --limit ({abridged(selection.hosts)}) is a node or Sentinel of the deployment on {abridged(servers)}. "
         "Set redis_ha_sentinels in the group_vars of the selected hosts. If they do belong to it, set redis_ha_address on each to "
@@ -102,7 +102,7 @@ def foreign_deployment(selection: Selection, servers: Sequence[str]) -> str:
 
 
 def unverified(selection: Selection, cause: str) -> str:
-    """The refusal if the Sentinels cannot be asked whether a selected host is theirs."""
+    """The error message if the Sentinels cannot be queried to confirm that a host of ``--limit`` belongs to their deployment."""
     return (
         f"Nothing was changed: the Sentinels could not confirm that a host of --limit ({abridged(selection.hosts)}) belongs to their "
         f"deployment. {cause} No confirmation is needed if --limit names the whole group whose group_vars set redis_ha_sentinels."

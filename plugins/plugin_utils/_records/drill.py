@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The result of the role drill, and that of the module watch_failover, which has a part of its fields.
+"""Dataclasses for the results of the role drill and the module watch_failover.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -22,12 +22,12 @@ PARTS = (
     ("named", "every Sentinel reports it"),
     ("followed", "every other replica follows it"),
 )
-"""The parts of an automatic failover, as the module watch_failover times them."""
+"""The phases of an automatic failover that watch_failover times, each with its label."""
 
 
 @dataclass(frozen=True)
 class DrillEvent:
-    """One line of what the Sentinels and the nodes said."""
+    """One event in the timeline of a drill, reported by a Sentinel or a node."""
 
     at_ms: float | None
     who: str
@@ -36,7 +36,7 @@ class DrillEvent:
 
 @dataclass(frozen=True)
 class Comparison:
-    """The switchover that a drill is compared with. ``what`` names it, and is empty if there is none."""
+    """The planned switchover whose write pause a drill is compared with. ``what`` is its label, and empty if there is none."""
 
     what: str
     write_gap_ms: float | None

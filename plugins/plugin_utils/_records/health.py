@@ -82,7 +82,7 @@ class Check:
 
     @property
     def headline(self) -> str:
-        """The detail, without what the table of differences says."""
+        """The check's message, shortened if a table of differing settings is printed below it."""
         return f"{self.detail.partition(' ')[0]} differs from the master" if self.differences else self.detail
 
     @property
@@ -107,7 +107,7 @@ class Health(TaskResult):
 
     @property
     def passed(self) -> int:
-        """How many checks have passed. One that looks at each replica counts once."""
+        """The number of checks that passed. A check that runs for each replica counts once."""
         return len({check.name for check in self.of_status(OK)})
 
     @property
@@ -117,5 +117,5 @@ class Health(TaskResult):
 
     @property
     def why_unchecked(self) -> str:
-        """Why the module ran and returned no checks; otherwise empty."""
+        """The error message if health_check ran but returned no checks; otherwise empty."""
         return (self.msg or "no checks were returned") if self and not self.checks else ""

@@ -17,7 +17,7 @@ from .._common.results import Result
 from .parser import HostPort, parse
 
 BEGUN = "begun"
-"""The outcome of an intent: a move that was about to be made, and whose result is not known yet."""
+"""The outcome of an intent record, which is stored before a move so that an interrupted run leaves a trace."""
 NOTHING_LEFT = ("switched", "unchanged", "planned", "fit")
 """Outcomes after which nothing is left to do for a master."""
 _MOVED = ("switched", "incomplete", "drilled", "not_proven")
@@ -30,8 +30,8 @@ class Move:
     Attributes:
         clients: Who was connected. Only the report of the run shows them; they are not stored.
         repaired: The leftover settings of an interrupted run that were restored. Not stored either.
-        interrupted: Whether the run that moved the master left no result, so that a later look has found the move.
-        id: What tells this move from all others, so that it enters the history once.
+        interrupted: Whether the run that moved the master left no result, so that a later run has found the move.
+        id: A unique id, which keeps the move from entering the history twice.
     """
 
     name: str
@@ -74,8 +74,8 @@ class Move:
         return not self.lossless if self.outcome == "switched" else self.lossless is False
 
     @property
-    def is_left(self) -> bool:
-        """Whether something is left to do."""
+    def needs_attention(self) -> bool:
+        """Whether the operator still has to act on this master: its move failed, was refused, or is unfinished."""
         return self.outcome not in NOTHING_LEFT
 
     @property
@@ -88,8 +88,8 @@ class Move:
         """Where the master is, or where a plan would move it."""
         return self.planned_master if self.outcome == "planned" and self.planned_master else self.new_master
 
-    def of_run(self, run: str) -> Move:
-        """This move with the id that it has in a run. An intent and its result get the same one."""
+    def with_run_id(self, run: str) -> Move:
+        """A copy with ``id`` derived from the id of the run. A move has the same id before and after it is made."""
         key = "\0".join((run, self.name, self.old_master)).encode(errors="replace")
         return replace(self, id=hashlib.sha256(key).hexdigest()[:16])
 
@@ -121,7 +121,7 @@ def intent(name: str, old_master: str, now: str, planned_master: str = "") -> Mo
 
 
 def completed(begun: Move, master: str) -> Move | None:
-    """The move that an interrupted run has made, given where a later run has found the master; ``None`` if it has not moved."""
+    """Turn the intent record of an interrupted run into a finished move, given the current master; ``None`` if the master is unchanged."""
     if master in ("", begun.old_master):
         return None
     return replace(
@@ -144,7 +144,7 @@ def loss_warning(names: Iterable[str]) -> str:
 
 
 def cost(moves: Sequence[Move], is_open_ended: bool = False) -> list[str]:
-    """The sentences on what some moves have cost the clients. They cover only what is known.
+    """Sentences on the impact of some moves on clients: whether all writes were kept, and the longest write pause.
 
     Args:
         moves: The moves. The write pause of one that was rolled back counts, too.
@@ -161,7 +161,7 @@ def cost(moves: Sequence[Move], is_open_ended: bool = False) -> list[str]:
 
 
 def shared_notes(moves: Sequence[Move]) -> list[str]:
-    """The notes of some moves. One that several masters share stands once."""
+    """The notes of the moves without duplicates, each prefixed with the names of the masters that have it."""
     names: dict[str, dict[str, None]] = {}
     for move in moves:
         for note in move.notes:

@@ -29,11 +29,11 @@ Names = tuple[str, ...]
 
 _Record = TypeVar("_Record")
 _Sanitizer = Callable[[str], str]
-_Reader = Callable[[Any, _Sanitizer], Any]
+_Converter = Callable[[Any, _Sanitizer], Any]
 
 
 def parse(kind: type[_Record], result: object, sanitize: _Sanitizer = str, /, **known: Any) -> _Record:
-    """The record of a result. A nested result of a skipped task counts as empty. A field named ``raw`` gets the whole result.
+    """Build a dataclass from a result dictionary. A nested result of a skipped task counts as empty; a field named ``raw`` gets the whole dictionary.
 
     Args:
         kind: The dataclass.
@@ -44,7 +44,7 @@ def parse(kind: type[_Record], result: object, sanitize: _Sanitizer = str, /, **
     source = _mapping(result)
     values = {
         name: source if name == "raw" else read(source.get(name), sanitize)
-        for name, read in _readers(kind).items()
+        for name, read in _field_converters(kind).items()
         if name not in known
     }
     return kind(**values, **known)
@@ -68,7 +68,7 @@ def _host_port(value: object) -> str:
 
 
 def _integer(value: object) -> int | None:
-    """Ansible up to 2.18 turns a templated number into text."""
+    """The value as an integer, or ``None``. Strings of digits count, because Ansible up to 2.18 turns a templated number into a string."""
     return int(str(value)) if re.fullmatch(r"-?\d{1,30}", _text(value)) else None
 
 
@@ -80,12 +80,12 @@ def _sequence(value: object) -> Sequence[Any]:
     return value if isinstance(value, Sequence) and not isinstance(value, (str, bytes)) else ()
 
 
-_TEXTS: Mapping[str, Callable[[Any], str]] = {
+_STRING_CONVERTERS: Mapping[str, Callable[[Any], str]] = {
     "str": _text,
     "HostPort": _host_port,
     "Message": lambda value: str(value or ""),
 }
-_VALUES: Mapping[str, Callable[[Any], Any]] = {
+_VALUE_CONVERTERS: Mapping[str, Callable[[Any], Any]] = {
     "bool": lambda value: value is True,
     "bool | None": lambda value: value if isinstance(value, bool) else None,
     "int": lambda value: _integer(value) or 0,
@@ -98,26 +98,26 @@ _VALUES: Mapping[str, Callable[[Any], Any]] = {
 }
 
 
-def _readers(kind: type) -> dict[str, _Reader]:
+def _field_converters(kind: type) -> dict[str, _Converter]:
     return {
-        name: _reader(annotation, base.__module__)
+        name: _converter_for(annotation, base.__module__)
         for base in reversed(kind.__mro__[:-1])
         for name, annotation in base.__annotations__.items()
     }
 
 
 @functools.cache
-def _reader(annotation: str, module: str) -> _Reader:
-    """The reader for an annotation in a module. Annotations are matched as text, because Python 3.9 cannot evaluate ``bool | None``."""
-    if annotation in _TEXTS:
-        return lambda value, sanitize: sanitize(_TEXTS[annotation](value))
-    if annotation in _VALUES:
-        return lambda value, _sanitize: _VALUES[annotation](value)
+def _converter_for(annotation: str, module: str) -> _Converter:
+    """The function that converts a value to the type of a field. Annotations are matched as strings: Python 3.9 cannot evaluate ``bool | None``."""
+    if annotation in _STRING_CONVERTERS:
+        return lambda value, sanitize: sanitize(_STRING_CONVERTERS[annotation](value))
+    if annotation in _VALUE_CONVERTERS:
+        return lambda value, _sanitize: _VALUE_CONVERTERS[annotation](value)
     if match := re.fullmatch(r"tuple\[(.+), \.\.\.\]", annotation):
-        read = _reader(match[1], module)
+        read = _converter_for(match[1], module)
         return lambda rows, sanitize: tuple(filter(None, (read(row, sanitize) for row in _sequence(rows) if row)))
     if match := re.fullmatch(r"Mapping\[str, (.+)\]", annotation):
-        read = _reader(match[1], module)
+        read = _converter_for(match[1], module)
         return lambda rows, sanitize: {sanitize(str(key)): read(row, sanitize) for key, row in _mapping(rows).items()}
     kind = getattr(sys.modules[module], annotation)
     return lambda value, sanitize: parse(kind, unless_skipped(value), sanitize)

@@ -22,7 +22,7 @@ from .task import TaskResult
 
 @dataclass(frozen=True)
 class MovePlan:
-    """What the run has decided to do."""
+    """The key ``plan`` of a result: the action, strategy and steps that the module has chosen."""
 
     action: str = ""
     strategy: str = ""
@@ -56,7 +56,7 @@ class Replica:
 
 @dataclass(frozen=True)
 class Findings:
-    """What a failed move has seen: the reasons for a refusal, and the nodes that cannot rewrite their configuration."""
+    """The key ``seen`` of a failed move: the checks that refused it, and the nodes on which CONFIG REWRITE fails."""
 
     reasons: tuple[Check, ...] = ()
     unwritable: object = None
@@ -64,7 +64,7 @@ class Findings:
 
 @dataclass(frozen=True)
 class Switchover(Move):
-    """The result of the module failover. It is false if the module has not run, and ``outcome`` is empty if the module was killed."""
+    """The result of the module failover. It is falsy if the module has not run; ``outcome`` is empty if the module was killed."""
 
     raw: Result = field(default_factory=dict)
     failed: bool = False
@@ -83,15 +83,15 @@ class Switchover(Move):
         return parse(Switchover, {**self.raw, **changes})
 
     @property
-    def has_unknown_end(self) -> bool:
+    def has_unknown_outcome(self) -> bool:
         """Whether it is not known how the module ended: it was killed, lost its connection, or could not find out itself."""
         return bool(self) and self.outcome in ("", "unknown")
 
     @property
     def awaits_replicas(self) -> bool:
-        """Whether the master was moved and the module timed out with steps left, usually for a replica that is still syncing.
+        """Whether the master was moved, but the module timed out afterwards, usually waiting for a replica that is still syncing.
 
-        A file that cannot be written does not count: time does not fix it, and the post-check does not see it.
+        False if a configuration file could not be rewritten: waiting does not fix that, and the post-check would miss it.
         """
         return self.outcome == "incomplete" and self.error == "left_to_do" and not self.seen.unwritable
 
@@ -106,7 +106,7 @@ class Drain(TaskResult):
     unknown_hosts: tuple[str, ...]
     counts: Mapping[str, int]
 
-    def of_outcome(self, *outcomes: str) -> list[Move]:
+    def moves_with_outcome(self, *outcomes: str) -> list[Move]:
         return [move for move in self.masters if move.outcome in outcomes]
 
     @property

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the result of any task has.
+"""The keys that every Ansible task result may have, as a dataclass.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -16,7 +16,7 @@ from .parser import Message
 
 @dataclass(frozen=True)
 class TaskResult:
-    """The result of a task. It is false if the task has not run.
+    """The registered result of a task. It is falsy if the task has not run.
 
     Attributes:
         raw: The result as the task returned it.
@@ -44,7 +44,7 @@ class TaskResult:
         return self.msg or NOT_KNOWN_WHY
 
     def failure(self, final_key: str) -> str:
-        """Why a module has failed; empty if it has not, or has not run.
+        """The error message if the module has failed; empty if it succeeded or was skipped.
 
         ``failed`` does not tell it after ``failed_when: false``, and a module that was killed or crashed returns no ``error`` either.
 

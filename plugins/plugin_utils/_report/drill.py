@@ -23,13 +23,13 @@ from .summary import Todo
 from .wording import ATTENTION, BAD, GOOD, NEUTRAL, duration
 
 NONE_NEEDED = "none is needed"
-UNNEEDED = ("detected", "agreed", "elected")
+AUTOMATIC_ONLY_PHASES = ("detected", "agreed", "elected")
 """Parts of an automatic failover that a switchover does not need."""
 
 
 @dataclass(frozen=True)
 class Part:
-    """One part of a failover, and when it was over.
+    """One row of the timing table: a phase, and when it ended in the automatic failover and in the switchover.
 
     Times of the drill count from the last answer of the old master, times of the switchover from the start of the write pause.
     """
@@ -41,7 +41,7 @@ class Part:
 
 @dataclass(frozen=True)
 class DrillPage:
-    """Everything that the page on a drill says.
+    """The values that the template of the drill report shows.
 
     Attributes:
         tone: ``good``, ``attention`` or ``bad``.
@@ -59,7 +59,7 @@ class DrillPage:
 
 
 def read_drill(result: Mapping[str, Any], run: ParsedRun) -> DrillPage:
-    """Read from the result of a drill what its page shows.
+    """Build the values of the drill report from the role's result.
 
     Args:
         result: The ``drill_result`` of the role drill.
@@ -73,8 +73,8 @@ def read_drill(result: Mapping[str, Any], run: ParsedRun) -> DrillPage:
         symbol="incomplete" if not drill.proven or stays_away else "switched",
         headline=_headline(run.name or "the master", drill),
         drill=drill,
-        parts=_parts(drill, run),
-        facts=_facts(drill),
+        parts=_timing_rows(drill, run),
+        facts=_key_figures(drill),
         todos=_todos(drill.msg, stays_away, drill.old_master),
         timeline=tuple(event for event in drill.timeline if event.at_ms is not None),
     )
@@ -87,28 +87,28 @@ def _headline(subject: str, drill: Drill) -> str:
     return f"Sentinel moved {subject} by itself from {drill.old_master} to {drill.new_master}.{pause}"
 
 
-def _parts(drill: Drill, run: ParsedRun) -> tuple[Part, ...]:
-    planned = _planned_ms(run)
+def _timing_rows(drill: Drill, run: ParsedRun) -> tuple[Part, ...]:
+    planned = _switchover_timings_ms(run)
     rows = [
-        Part(label, _duration_or(drill.figures_ms.get(part), "not seen"), _planned(part, planned))
+        Part(label, _duration_or_default(drill.figures_ms.get(part), "not seen"), _switchover_cell(part, planned))
         for part, label in PARTS
         if drill.figures_ms
     ]
-    gap = _duration_or(drill.write_gap_ms, "not seen")
-    return (*rows, Part("clients can write again", gap, _duration_or(drill.planned.write_gap_ms, "")))
+    gap = _duration_or_default(drill.write_gap_ms, "not seen")
+    return (*rows, Part("clients can write again", gap, _duration_or_default(drill.planned.write_gap_ms, "")))
 
 
-def _planned(part: str, planned_ms: Mapping[str, float]) -> str:
+def _switchover_cell(part: str, planned_ms: Mapping[str, float]) -> str:
     if not planned_ms:
         return ""
-    return NONE_NEEDED if part in UNNEEDED else _duration_or(planned_ms.get(part), "")
+    return NONE_NEEDED if part in AUTOMATIC_ONLY_PHASES else _duration_or_default(planned_ms.get(part), "")
 
 
-def _duration_or(ms: float | None, otherwise: str) -> str:
+def _duration_or_default(ms: float | None, otherwise: str) -> str:
     return otherwise if ms is None else duration(ms)
 
 
-def _planned_ms(run: ParsedRun) -> dict[str, float]:
+def _switchover_timings_ms(run: ParsedRun) -> dict[str, float]:
     """When each part of the switchover was over, in milliseconds from the start of the write pause; empty if there was no such move."""
     fenced = next((entry.at_ms for entry in run.entries(EntryKind.FENCE_RAISED)), None)
     if run.outcome != Outcome.SWITCHED or fenced is None:
@@ -121,7 +121,7 @@ def _planned_ms(run: ParsedRun) -> dict[str, float]:
     return planned | ({"named": run.write_gap_ms} if run.write_gap_ms is not None else {})
 
 
-def _facts(drill: Drill) -> tuple[Fact, ...]:
+def _key_figures(drill: Drill) -> tuple[Fact, ...]:
     automatic_ms, planned_ms = drill.write_gap_ms, drill.planned.write_gap_ms
     facts = []
     if automatic_ms is not None:

@@ -42,7 +42,11 @@ class Deployment:
     def tone(self) -> str:
         if any(master.may_have_lost for master in self.masters):
             return BAD
-        return ATTENTION if not self.begun or self.failure or any(master.is_left for master in self.masters) else GOOD
+        return (
+            ATTENTION
+            if not self.begun or self.failure or any(master.needs_attention for master in self.masters)
+            else GOOD
+        )
 
 
 @dataclass(frozen=True)
@@ -164,5 +168,5 @@ def _line(master: Move) -> str:
     if master.outcome == "switched":
         gap = "" if master.write_gap_ms is None else f"  write pause {duration(master.write_gap_ms)}"
         return f"{way}{gap}  {'nothing lost' if master.lossless else 'LOSS NOT RULED OUT'}"
-    said = f": {master.msg or NOT_KNOWN_WHY}" if master.is_left else ""
+    said = f": {master.msg or NOT_KNOWN_WHY}" if master.needs_attention else ""
     return f"{way}  {master.outcome.replace('_', ' ')}{said}"

@@ -79,7 +79,7 @@ def _left(failure: str, masters: Sequence[Move]) -> list[tuple[str, str]]:
     if not failure:
         return []
     # A rolling maintenance that was resumed may have a later row for the same master.
-    left = [master for master in {move.name: move for move in masters}.values() if master.is_left]
+    left = [master for master in {move.name: move for move in masters}.values() if master.needs_attention]
     rows = [(f"{move.name}: {move.msg.removesuffix(move.remedy)}", move.remedy) for move in left]
     is_repeated = any(move.msg and (move.msg in failure or f"{move.name}: {move.problem}" in failure) for move in left)
     return rows if is_repeated else [(failure, ""), *rows]

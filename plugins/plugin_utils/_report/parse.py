@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A switchover as a report shows it: with its timeline and its checks, and with each text as one clean line.
+"""Parses the result of a switchover, its timeline and its checks for the report. Every string is sanitized to one printable line.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -118,7 +118,7 @@ class ParsedRun(Switchover):
     @property
     def options(self) -> tuple[tuple[str, str], ...]:
         """The options of the request that a report may show, each with its value."""
-        asked = ((name, _option(self.request.get(name))) for name in REQUEST)
+        asked = ((name, _format_option(self.request.get(name))) for name in REQUEST)
         switched_off = [NO_REWRITE] if self.request.get("rewrite_config") is False else []
         return (*((name, value) for name, value in asked if value), *switched_off)
 
@@ -178,7 +178,7 @@ def read_run(
     operator: str = "",
     job: str = "",
 ) -> ParsedRun:
-    """Read from a result what a report shows.
+    """Parse the results of the modules failover and health_check for the report.
 
     Args:
         result: What the module returned; ``None`` or empty if it was never called.
@@ -195,10 +195,10 @@ def read_run(
         run,
         name=clean(master_name, 120) or _master_name(run, timeline),
         outcome=_outcome(run),
-        msg=_complaint(run),
-        started_at=_utc(run.started_at),
-        fenced_at=_utc(run.fenced_at),
-        ended_at=_utc(run.ended_at),
+        msg=_error_message(run),
+        started_at=_format_utc(run.started_at),
+        fenced_at=_format_utc(run.fenced_at),
+        ended_at=_format_utc(run.ended_at),
         way_back=command(run.raw.get("way_back")),
         timeline=timeline,
         left_out=left_out,
@@ -221,8 +221,8 @@ def _master_name(run: ParsedRun, timeline: Sequence[ParsedEntry]) -> str:
     return clean(run.request.get("master_name"), 120) or next(filter(None, in_events), "")
 
 
-def _option(value: object) -> str:
-    """The value of an option as a playbook would give it; empty if it was not asked for."""
+def _format_option(value: object) -> str:
+    """An option's value as it would be written in a playbook; empty if it is unset or false."""
     if isinstance(value, bool):
         return "true" if value else ""
     number = read_number(value)
@@ -231,14 +231,14 @@ def _option(value: object) -> str:
     return ", ".join(filter(None, map(clean, value if isinstance(value, (list, tuple)) else [value])))
 
 
-def _utc(moment: str) -> str:
-    """A moment in UTC, `2026-11-27T01:02:03.456Z`, as a person reads it."""
+def _format_utc(moment: str) -> str:
+    """Format `2026-11-27T01:02:03.456Z` as `2026-11-27 01:02:03.456 UTC`."""
     return f"{moment[:-1].replace('T', ' ', 1)} UTC" if moment.endswith("Z") else moment
 
 
-def _complaint(run: ParsedRun) -> str:
-    """What went wrong, without the remedy. Of a run that ended well, ``msg`` says only what the report says by itself."""
-    has_failed = run.is_left or run.error or run.failed
+def _error_message(run: ParsedRun) -> str:
+    """The module's error message without the remedy; empty if the run succeeded."""
+    has_failed = run.needs_attention or run.error or run.failed
     return clean(run.raw.get("msg"), 1200).removesuffix(run.remedy).rstrip() if has_failed else ""
 
 
@@ -255,5 +255,5 @@ def _timeline(rows: object) -> tuple[tuple[ParsedEntry, ...], int]:
 
 
 def command(value: object) -> str:
-    """A command as one line. It is neither cut nor are its spaces joined, or it would do something else when pasted."""
+    """A command with its control characters escaped. It is not truncated and keeps its spaces, so that it can be pasted."""
     return escaped(value) if isinstance(value, str) else ""

@@ -16,76 +16,76 @@ from .._common.results import Result
 from .._common.text import address
 from .._records.move import Move, read_moves
 
-_BINDING_OPTIONS = ("maintenance_tasks", "stop_sentinel_tasks", "give_back", "move_accept_loss")
-"""Options that make a run do more, although its plan names the same servers."""
+_OPTIONS_NEEDING_APPROVAL = ("maintenance_tasks", "stop_sentinel_tasks", "give_back", "move_accept_loss")
+"""Options that are part of an approved plan, because they change what a run does to the same servers."""
 
 
 def _planned_moves(plan: Result) -> list[Move]:
     return [move for move in read_moves([plan]) if move.outcome == "planned"]
 
 
-def _moves_away(masters: Mapping[str, str]) -> Iterator[str]:
+def _describe_moves(masters: Mapping[str, str]) -> Iterator[str]:
     return (f"move {name} from {master}" for name, master in masters.items())
 
 
-def _drain(plan: Result) -> Iterator[str]:
-    return _moves_away({move.name: move.old_master for move in _planned_moves(plan)})
+def _drain_changes(plan: Result) -> Iterator[str]:
+    return _describe_moves({move.name: move.old_master for move in _planned_moves(plan)})
 
 
-def _move_back(plan: Result) -> Iterator[str]:
+def _move_back_changes(plan: Result) -> Iterator[str]:
     return (f"move {move['name']} from {move['old_master']} to {move['planned_master']}" for move in plan["planned"])
 
 
-def _rolling(plan: Result) -> Iterator[str]:
+def _rolling_changes(plan: Result) -> Iterator[str]:
     return (f"maintain {host}" for host in plan["order"])
 
 
-def _cordon(plan: Result) -> Iterator[str]:
+def _cordon_changes(plan: Result) -> Iterator[str]:
     return (f"{'cordon' if node['cordoned'] else 'uncordon'} {node['address']}" for node in plan["nodes"])
 
 
-def _forget(plan: Result) -> Iterator[str]:
+def _forget_changes(plan: Result) -> Iterator[str]:
     return (f"forget {entry['address']}" for entry in plan["forgotten"])
 
 
-def _replace_host(plan: Result) -> Iterator[str]:
+def _replace_host_changes(plan: Result) -> Iterator[str]:
     yield from (f"replace {node['old']} with {node['new']}" for node in plan["nodes"])
-    yield from _moves_away({node["master_name"]: node["old"] for node in plan["nodes"] if node["is_master"]})
+    yield from _describe_moves({node["master_name"]: node["old"] for node in plan["nodes"] if node["is_master"]})
     yield from (f"forget {sentinel}" for sentinel in plan["sentinels"])
 
 
-def _recover(plan: Result) -> Iterator[str]:
+def _recover_changes(plan: Result) -> Iterator[str]:
     for master in plan["planned"]:
         yield f"make {address(master['new_master'])} the master of {master['name']}"
         yield from (f"overwrite {node}" for node in master["discarded"])
         yield from (f"keep {node} held" for node in master["kept"])
 
 
-_CHANGES: dict[str, Callable[[Result], Iterator[str]]] = {
-    "cordon": _cordon,
-    "drain": _drain,
-    "forget": _forget,
-    "move_back": _move_back,
-    "recover": _recover,
-    "replace_host": _replace_host,
-    "rolling": _rolling,
+_CHANGES_BY_ROLE: dict[str, Callable[[Result], Iterator[str]]] = {
+    "cordon": _cordon_changes,
+    "drain": _drain_changes,
+    "forget": _forget_changes,
+    "move_back": _move_back_changes,
+    "recover": _recover_changes,
+    "replace_host": _replace_host_changes,
+    "rolling": _rolling_changes,
 }
-"""The roles failover and drill are not here: their modules enforce the plan, through ``expected_master`` and ``target``."""
+"""Role -> the function that lists its planned changes. failover and drill need none: ``expected_master`` and ``target`` enforce their plan."""
 
 
 def planned_changes(window: Result) -> list[str]:
-    """What a run would do. ``window`` has its ``role``, its ``guard`` and its ``plan``."""
-    if window["role"] not in _CHANGES:
+    """The changes that a role plans, one string each. ``window`` has the ``role``, the result of its ``guard`` task, and its ``plan``."""
+    if window["role"] not in _CHANGES_BY_ROLE:
         return []
     options = window["guard"]["options"]
-    settings = (f"use {name}={options[name]}" for name in _BINDING_OPTIONS if options.get(name))
-    return list(dict.fromkeys([*_CHANGES[window["role"]](window["plan"]), *settings]))
+    settings = (f"use {name}={options[name]}" for name in _OPTIONS_NEEDING_APPROVAL if options.get(name))
+    return list(dict.fromkeys([*_CHANGES_BY_ROLE[window["role"]](window["plan"]), *settings]))
 
 
 def pinned_moves(plan: Result) -> dict[str, Any]:
-    """The ``masters`` and ``targets`` that hold the module failover or drain to its plan, by the name of each master.
+    """The current and the planned address of each master, as ``masters`` and ``targets``, so that the real run follows the dry run.
 
-    Without a fence, Sentinel chooses the replica, and a target may be refused.
+    Only the strategy ``fenced`` gets a target. With the others Sentinel chooses the replica, and a target may be refused.
     """
     moves = [move for move in _planned_moves(plan) if move.destination not in ("", move.old_master)]
     return {
@@ -120,7 +120,7 @@ def review(window: Result, confirmed: Result) -> dict[str, Any]:
 
 
 def _approved_changes(approval: Result, is_drain: bool) -> list[str] | None:
-    """The changes of an earlier job's plan; ``None`` if none are known. A plan without a format number has only its moves."""
+    """The changes approved in an earlier AWX job; ``None`` if none are known. Plans of older releases list only moves."""
     if is_drain and "masters" in approval:
-        return list(_moves_away(approval["masters"]))
+        return list(_describe_moves(approval["masters"]))
     return approval.get("changes")

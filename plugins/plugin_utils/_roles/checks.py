@@ -18,11 +18,11 @@ from .._terminal.checks import check_lines
 from .._terminal.clients import client_lines
 
 CURED_BY_A_MOVE = ("master_writable",)
-"""Checks that fail because of the master's own host. They never keep the master from leaving it."""
+"""Checks that fail because of the master's host. A switchover fixes them, so they do not block it."""
 
 
 def waivers_for_a_move(health: Health, waivers: Sequence[str]) -> list[str]:
-    """The waivers of a pre-check that a move follows."""
+    """The user's waivers, plus the failed checks that the switchover itself will fix."""
     failed = {check.name for check in health.problems}
     return [*waivers, *(name for name in CURED_BY_A_MOVE if name in failed and name not in waivers)]
 
@@ -62,7 +62,7 @@ def precheck_artifacts(health: Health, options: Result) -> dict[str, Any]:
 
 
 def postcheck(health: Result, options: Result, wait: Result, marker: Result, is_brief: bool = False) -> dict[str, Any]:
-    """As ``precheck``. The wait for the replicas and the marker are checks like the others, and can be waived like them."""
+    """The ``lines`` and the ``failure`` message of the post-check. The wait for replicas and the test write count as checks, and can be waived."""
     if "checks" not in health:
         return {"lines": [], "failure": f"The post-check did not run: {health.get('msg') or NOT_KNOWN_WHY}"}
     checks = [*(wait.get("unsettled") or ()), *_marker_checks(unless_skipped(marker)), *health["checks"]]

@@ -1,9 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Writes every command for the run that prints it: those of remedies, the failback, and the one that resumes a run.
+"""Renders the commands that a run prints for the operator to paste: remedies, the failback, and the command to resume.
 
-They reach the deployment as that run did, and hold no secret. Pure. This module is private to the collection redis_ha.sentinel.
+They use the inventory and connection options of the current run, and contain no secret.
+
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -42,23 +44,23 @@ NOT_INHERITED = frozenset(
         ),
     }
 )
-"""Options that say what one run is to do. A failback or a remedy does something else, so it takes none of them over."""
+"""Options that apply only to the current run, and are not copied into a printed failback or remedy command."""
 
 
 @dataclass(frozen=True)
-class Names:
-    """The variables of one playbook.
+class PlaybookVariables:
+    """The names of the variables that one playbook accepts.
 
     Attributes:
         spellings: Option -> the variables that set it, the preferred one first. It has every option that the playbook follows.
-        of_the_collection: The variables of all playbooks.
+        all_variables: The variables of all playbooks.
     """
 
     spellings: Mapping[str, tuple[str, ...]]
-    of_the_collection: Collection[str]
+    all_variables: Collection[str]
 
     def option_of(self, variable: str) -> str:
-        """The option that a variable sets; empty if the playbook does not follow it."""
+        """The option that a variable sets; empty if the playbook does not use the variable."""
         return next((option for option, names in self.spellings.items() if variable in names), "")
 
 
@@ -69,11 +71,11 @@ class Invocation:
     Attributes:
         names_of: Gives the variables of a playbook of this collection.
         playbooks: The playbooks on the command line. Empty in AWX, whose jobs cannot be repeated from a shell.
-        arguments: The words for the inventory, the files of variables, the vault and the connection to hosts.
-        scope: The words for check mode and tags.
+        arguments: The command-line arguments for the inventory, the files of variables, the vault and the connection to hosts.
+        scope: The command-line arguments for check mode and tags.
         limit: The value of ``--limit``.
         deployment_limit: The limit with which a playbook of this collection selects the same deployment.
-        in_files: The names of the variables in those files.
+        in_files: The names of the variables in the ``-e @file`` files.
         inline: The other extra variables, if they belong to this collection and are not secret.
         withheld: The names of the remaining extra variables, and the options of Ansible, whose values may be secret.
         inherited: Option -> value, for the options that a further command needs as this run did. A secret is a reference.
@@ -81,7 +83,7 @@ class Invocation:
         ad_hoc_host: The host of the module, if the user has called it directly. Then commands are ad-hoc calls.
     """
 
-    names_of: Callable[[str], Names]
+    names_of: Callable[[str], PlaybookVariables]
     playbooks: tuple[str, ...] = ()
     arguments: tuple[str, ...] = ()
     scope: tuple[str, ...] = ()
@@ -105,7 +107,7 @@ class Invocation:
 
 
 def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_host: str = "") -> dict[str, Any]:
-    """The result of a module with its commands written for this run, and with ``remedy_commands`` beside each remedy that has some.
+    """Adapt the commands in a module's result to how Ansible was started, and list those of each remedy in ``remedy_commands``.
 
     Args:
         result: What the module has returned.
@@ -115,7 +117,7 @@ def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_
     """
     by_line = {command["line"]: command for command in commands}
     steps = {
-        with_reminder(command["line"], command.get("secrets", ())): _step(command, run)
+        with_reminder(command["line"], command.get("secrets", ())): _render_command(command, run)
         for command in commands
         if not command.get("is_failback")
     }
@@ -133,7 +135,7 @@ def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_
         if isinstance(value, list):
             return [rewritten(part) for part in value]
         if key == "way_back" and value in by_line:
-            return _step(by_line[value], run)[0]
+            return _render_command(by_line[value], run)[0]
         for old, new in steps.items() if isinstance(value, str) else ():
             value = value.replace(old, places.get(old, "") + with_reminder(*new))
         return value
@@ -141,8 +143,8 @@ def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_
     return dict(rewritten(result))
 
 
-def _step(command: Result, run: Invocation) -> tuple[str, Sequence[str]]:
-    """The line of a command for this run, and the names of what the operator must add to it."""
+def _render_command(command: Result, run: Invocation) -> tuple[str, Sequence[str]]:
+    """The command line to print, and the names of the possibly secret values that were left out of it."""
     if "module" not in command or is_masked(command["line"]):
         return command["line"], command.get("secrets", ())
     module, options = command["module"], command["options"]
@@ -154,11 +156,11 @@ def _step(command: Result, run: Invocation) -> tuple[str, Sequence[str]]:
         return line, list(dict.fromkeys([*(name for name in command["secrets"] if name not in secrets), *run.withheld]))
     # A remedy moves the master of a deployment that is not healthy. The module makes the checks that a move needs.
     unchecked = {"precheck": False, "postcheck": False} if module == "failover" and not command["is_failback"] else {}
-    return _playbook_run(module, {**options, **unchecked}, run), run.withheld
+    return _render_playbook_command(module, {**options, **unchecked}, run), run.withheld
 
 
 def origins(moves: Sequence[Move]) -> dict[str, tuple[str, str]]:
-    """Where each master was before its first move and where it is now, for those that are elsewhere and can go back."""
+    """Master name -> (original address, current address), for each master that has moved and can be failed back."""
     made = [move for move in moves if move.moved]
     was = {move.name: move.old_master for move in reversed(made)}
     now = {move.name: move.new_master for move in made}
@@ -179,9 +181,11 @@ def failback(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> st
     if not places or is_masked(json.dumps(places)):
         return ""
     if not has_one_master:
-        return _playbook_run("move_back", {"targets": {name: was for name, (was, _now) in places.items()}}, run)
+        return _render_playbook_command(
+            "move_back", {"targets": {name: was for name, (was, _now) in places.items()}}, run
+        )
     ((name, (was, now)),) = places.items()
-    return _playbook_run("failover", {"master_name": name, "target": was, "expected_master": now}, run)
+    return _render_playbook_command("failover", {"master_name": name, "target": was, "expected_master": now}, run)
 
 
 def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: str = "") -> str:
@@ -202,27 +206,29 @@ def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: st
         given = sorted({"sentinels", "redis_ha_sentinels"} & {*run.in_files, *run.inline})
         variables.update(dict.fromkeys(given or ["sentinels"], run.inherited["sentinels"]))
     return playbook_command(
-        first, {**variables, **_required(run)}, [*further, *run.arguments, *run.scope, *_limit(run.limit)]
+        first,
+        {**variables, **_required_variables_marker(run)},
+        [*further, *run.arguments, *run.scope, *_limit_arguments(run.limit)],
     )
 
 
-def _playbook_run(playbook: str, options: Mapping[str, Any], run: Invocation) -> str:
+def _render_playbook_command(playbook: str, options: Mapping[str, Any], run: Invocation) -> str:
     names = run.names_of(playbook)
-    variables = _variables(run, names, {**run.inherited, **options})
-    required = _required(run) if any(map(names.option_of, run.hooks)) else {}
+    variables = _extra_variables_for(run, names, {**run.inherited, **options})
+    required = _required_variables_marker(run) if any(map(names.option_of, run.hooks)) else {}
     return playbook_command(
-        f"{COLLECTION}.{playbook}", {**variables, **required}, [*run.arguments, *_limit(run.deployment_limit)]
+        f"{COLLECTION}.{playbook}", {**variables, **required}, [*run.arguments, *_limit_arguments(run.deployment_limit)]
     )
 
 
-def _limit(pattern: str) -> list[str]:
+def _limit_arguments(pattern: str) -> list[str]:
     return ["--limit", pattern] if pattern else []
 
 
-def _required(run: Invocation) -> dict[str, str]:
-    """The variable that makes a run ask for the withheld ones. Without them, a hook might act on something else.
+def _required_variables_marker(run: Invocation) -> dict[str, str]:
+    """The extra variable that makes a pasted command fail until the variables omitted as possible secrets are added again.
 
-    A password is not asked for, because it may come from anywhere, and the login fails without it.
+    Hooks may depend on them. Passwords are exempt: they may come from elsewhere, and the login fails without them anyway.
     """
     names = [
         name for name in run.withheld if name.isidentifier() and name.removeprefix("redis_ha_") not in SECRET_OPTIONS
@@ -230,12 +236,12 @@ def _required(run: Invocation) -> dict[str, str]:
     return {REQUIRED_VARIABLES: ",".join(names)} if names else {}
 
 
-def _variables(run: Invocation, names: Names, wanted: Mapping[str, Any]) -> dict[str, Any]:
-    """The extra variables that give a playbook these options, whatever the files of the run set."""
+def _extra_variables_for(run: Invocation, names: PlaybookVariables, wanted: Mapping[str, Any]) -> dict[str, Any]:
+    """The ``-e`` variables that set the ``wanted`` options, and override conflicting values in the run's ``-e @file`` files."""
 
     def applies(variable: str) -> bool:
         option = names.option_of(variable)
-        is_ours = variable in names.of_the_collection
+        is_ours = variable in names.all_variables
         return not is_ours or (option != "" and option not in NOT_INHERITED and option not in wanted)
 
     # A blank extra variable counts as not given.
@@ -245,7 +251,7 @@ def _variables(run: Invocation, names: Names, wanted: Mapping[str, Any]) -> dict
         spellings = names.spellings.get(option, ())
         in_files = [name for name in spellings if name in run.in_files]
         is_pinned = option in (*NOT_INHERITED, "sentinels", "master_name")
-        if in_files and not is_pinned and not set(spellings) & set(run.inline) and _is_of_connection(spellings):
+        if in_files and not is_pinned and not set(spellings) & set(run.inline) and _is_connection_option(spellings):
             # The file has the value that the run has used, and may be encrypted.
             variables = {name: kept for name, kept in variables.items() if name not in in_files}
         else:
@@ -253,6 +259,6 @@ def _variables(run: Invocation, names: Names, wanted: Mapping[str, Any]) -> dict
     return variables
 
 
-def _is_of_connection(spellings: Sequence[str]) -> bool:
-    """Whether an option is one of the connection. All roles read those alike, so no role's own variable can have beaten the file."""
+def _is_connection_option(spellings: Sequence[str]) -> bool:
+    """Whether these variable names belong to a connection option. No role has its own variable for such an option."""
     return tuple(spellings) == (spellings[0], f"redis_ha_{spellings[0]}")

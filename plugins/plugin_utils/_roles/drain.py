@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the role drain goes on, and whether it has failed.
+"""Decides whether the role drain continues after its plan, and builds its error message and its artifact.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -67,8 +67,8 @@ def drain_failure(plan: Drain, moved: Drain, after: Drain) -> str:
     last = moved or plan
     if moved and "masters" not in moved.raw and not moved.error:
         # The module was killed or lost its connection. Ansible's message does not say what to do next, so this one does.
-        said = moved.reason.strip().partition("\n")[0].rstrip(".")
-        return f"The drain ended without a result ({said}). Run it again: the run finishes what was begun, and moves the rest."
+        reason = moved.reason.strip().partition("\n")[0].rstrip(".")
+        return f"The drain ended without a result ({reason}). Run it again: the run finishes what was begun, and moves the rest."
     if last.has_failed:
         return f"{last.msg or 'The module ended without a result.'} {last.remedy}".strip()
     left_hosts = {host_part(move.old_master) for move in moved.masters if move.outcome == "switched"}
@@ -91,15 +91,15 @@ def must_stop(plan: Drain, stop_on_failure: bool) -> bool:
 
 
 def drain_summary(result: Drain, stay: Sequence[str] = ()) -> dict[str, Any]:
-    """The result that the next node of a workflow gets."""
+    """The artifact that a drain exports to the next job of an AWX workflow."""
     return {
         "changed": result.changed,
         "counts": dict(result.counts),
-        "left": [master.name for master in result.masters if master.is_left],
+        "left": [master.name for master in result.masters if master.needs_attention],
         "not_asked_for": list(stay),
         "error": result.error or None,
         "moved": {
             master.name: {"old_master": master.old_master, "new_master": master.new_master}
-            for master in result.of_outcome("switched")
+            for master in result.moves_with_outcome("switched")
         },
     }

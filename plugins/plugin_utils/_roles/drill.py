@@ -96,7 +96,7 @@ def refusal(run: DrillRun) -> str:
 
 
 def plan_lines(run: DrillRun) -> list[str]:
-    """What is about to happen, for a person."""
+    """The drill's plan for the terminal: the stop and start commands, the expected write pause, and the writes at risk."""
     down_after_s = max((sentinel.down_after_ms / 1000 for sentinel in run.precheck.snapshot.sentinels), default=0)
     lines = [
         f"{run.master_name}: a drill of the automatic failover",
@@ -112,7 +112,7 @@ def plan_lines(run: DrillRun) -> list[str]:
 
 
 def conclude(run: DrillRun) -> dict[str, Any]:
-    """The result of the drill: what the watch saw, whether the master was given back, and a switchover to compare with."""
+    """The role's result: the timings from watch_failover, whether the failback succeeded, and a switchover to compare with."""
     watch, back = run.watch, run.back
     return {
         "changed": bool(run.stop),
@@ -126,7 +126,7 @@ def conclude(run: DrillRun) -> dict[str, Any]:
         "missing_bytes": watch.missing_bytes,
         "timeline": list(watch.raw.get("timeline") or ()),
         "given_back": back.new_master == run.old_master if back else None,
-        "planned": _comparison(run),
+        "planned": _reference_switchover(run),
         "error": (watch.error or "drill_failed") if run.failed else None,
         "msg": _failure_message(run) if run.failed else "",
     }
@@ -153,8 +153,8 @@ def _failure_message(run: DrillRun) -> str:
     return text
 
 
-def _comparison(run: DrillRun) -> dict[str, Any] | None:
-    """The switchover to compare the drill with: the one that gave the master back, else the newest one of this master in the history."""
+def _reference_switchover(run: DrillRun) -> dict[str, Any] | None:
+    """The switchover to compare the drill with: its failback, else this master's latest switchover in the history file."""
     stored = (read_move(line) for line in read_history(run.history).moves if line.get("master_name") == run.master_name)
     for move in reversed([*stored, run.back]):
         if move.outcome == "switched":
@@ -164,13 +164,13 @@ def _comparison(run: DrillRun) -> dict[str, Any] | None:
 
 
 def history_moves(result: Result, back: Result) -> list[dict[str, Any]]:
-    """What the history keeps of a drill: the failover that Sentinel made, which can prove no absence of loss, and the move back."""
+    """The history entries of a drill: the automatic failover, which never counts as lossless, and the failback."""
     drilled = {**result, "outcome": "drilled" if result["proven"] else "not_proven", "lossless": False}
     return [{**move, "name": result["master_name"]} for move in (drilled, back) if move.get("outcome")]
 
 
 def window(run: DrillRun, result: Result) -> dict[str, Any]:
-    """What the action ``close_window`` needs to know of a drill that has ended with this result."""
+    """The input of the action ``close_window``, which writes the drill's report and history."""
     ended = {"failure": result["msg"], **({} if run.check_mode else {"artifact": result})}
     if not result["changed"]:
         dry_run = {"lines": ["Nothing was stopped."], "skips_report": True}
@@ -187,7 +187,7 @@ def window(run: DrillRun, result: Result) -> dict[str, Any]:
 
 
 def flow(results: Result) -> dict[str, Any]:
-    """Everything that the tasks of the role need to know, derived from what they have seen so far."""
+    """The variables that drive the role's tasks: any refusal, the host to stop, the plan, and the result so far."""
     run = parse(DrillRun, results)
     result = conclude(run)
     return {

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The entry that each deployment of a fleet exports for the report on all of them.
+"""Builds the summary that each deployment of a fleet exports for the fleet report.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -47,19 +47,19 @@ class DeploymentRun:
     waivers: Names
 
 
-def fleet_entry(seen: Mapping[str, Any]) -> dict[str, Any]:
-    """The entry, and the name of the variable that exports it."""
-    return {"entry": entry(seen), "handed_on_as": artifact_name(str(seen["deployment"]))}
+def fleet_entry(results: Mapping[str, Any]) -> dict[str, Any]:
+    """One deployment's summary for the fleet report, and the name of the artifact that exports it."""
+    return {"entry": entry(results), "handed_on_as": artifact_name(str(results["deployment"]))}
 
 
 def entry(results: Result) -> dict[str, Any]:
-    """The entry that one deployment exports. It is small, and has the same keys for every role."""
+    """One deployment's summary: its failure, a row for each master, and the path of its report. The keys are the same for every role."""
     run = parse(DeploymentRun, results)
     return {
         "deployment": run.deployment,
         "role": run.role,
-        "failure": _inert(run.failure),
-        "masters": [_row(move) for move in _moves(run)],
+        "failure": _template_safe_line(run.failure),
+        "masters": [_master_row(move) for move in _moves(run)],
         "report": run.report_files.get("html") or next(iter(run.report_files.values()), ""),
     }
 
@@ -91,7 +91,7 @@ def _moves(run: DeploymentRun) -> list[Move]:
     return [checked] if "checks" in run.precheck.raw else []
 
 
-def _row(move: Move) -> dict[str, Any]:
+def _master_row(move: Move) -> dict[str, Any]:
     return {
         "name": move.name,
         "outcome": move.outcome,
@@ -99,11 +99,11 @@ def _row(move: Move) -> dict[str, Any]:
         "new_master": move.destination,
         "write_gap_ms": move.write_gap_ms,
         "lossless": move.lossless,
-        "msg": _inert(move.msg) if move.is_left else "",
-        "remedy": _inert(move.remedy) if move.is_left else "",
+        "msg": _template_safe_line(move.msg) if move.needs_attention else "",
+        "remedy": _template_safe_line(move.remedy) if move.needs_attention else "",
     }
 
 
-def _inert(text: Any) -> str:
-    """The text as one line for a later job."""
+def _template_safe_line(text: Any) -> str:
+    """The text as one line with Jinja delimiters broken up, so that a later AWX job cannot evaluate it."""
     return inert(clean(text, LONGEST_MESSAGE))

@@ -45,7 +45,7 @@ class Pending:
 
     def with_results(self, results: Iterable[Move]) -> Pending:
         """Replace each intent whose result is known."""
-        known = [move.of_run(self.run) for move in results if move.outcome != "unknown"]
+        known = [move.with_run_id(self.run) for move in results if move.outcome != "unknown"]
         names = {move.name for move in known}
         kept = [move for move in self.moves if move.name not in names]
         return replace(self, moves=(*kept, *(move for move in known if move.outcome != "unchanged")))
@@ -64,17 +64,17 @@ class Pending:
         first = {move.name: move for move in reversed(seen)} if is_ours else {}
         found, left = [], []
         for move in self.moves:
-            later = next((other for other in recorded if self._follows(other, move)), first.get(move.name))
+            later = next((other for other in recorded if self._is_later_move(other, move)), first.get(move.name))
             if move.outcome != BEGUN:
                 found.append(move)
             elif later and (made := completed(move, later.old_master)):
                 found.append(made)
-            elif not later or (later.is_left and not later.moved):
+            elif not later or (later.needs_attention and not later.moved):
                 # The move may be half done.
                 left.append(move)
         return (found, replace(self, moves=tuple(left))) if is_ours else ([], self)
 
-    def _follows(self, other: Move, begun: Move) -> bool:
+    def _is_later_move(self, other: Move, begun: Move) -> bool:
         """Whether a recorded move is a later one of the same master."""
         is_later = (time_s(other.started_at) or 0.0) > (
             time_s(begun.started_at) or 0.0

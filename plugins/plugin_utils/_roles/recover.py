@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which masters the role recover looks at and recovers, and what it says of them.
+"""Selects the masters that the role recover works on, and builds its messages and its result.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -16,11 +16,11 @@ from .._common.text import address
 from .._records.move import read_move
 from .window import failure_of, labelled
 
-_ANSIBLES_OWN = ("item", "ansible_loop_var", "invocation", "diff")
+_ANSIBLE_RESULT_KEYS = ("item", "ansible_loop_var", "invocation", "diff")
 
 
-def course(seen: Result) -> dict[str, Any]:
-    """What the role does next.
+def flow(seen: Result) -> dict[str, Any]:
+    """The variables that drive the role's tasks: the masters to recover, their plans, and the input of ``close_window``.
 
     Args:
         seen: The role's ``options``; the ``status`` of all masters, unless one is named; the results of the loops ``plans`` and ``runs``;
@@ -31,27 +31,29 @@ def course(seen: Result) -> dict[str, Any]:
     unhealthy = [name for name, master in masters.items() if master["status"] != "ok"]
     # Nothing says to which of several healthy masters a named node belongs, so it is examined, but not held or recovered.
     only_examines = bool(options["nodes"]) and len(masters) > 1 and not unhealthy
-    plans = _by_name(seen.get("plans"))
-    rows = list({**plans, **_by_name(seen.get("runs"))}.values())
+    plans = _loop_results_by_master(seen.get("plans"))
+    rows = list({**plans, **_loop_results_by_master(seen.get("runs"))}.values())
     planned = [row for row in plans.values() if row.get("outcome") == "planned"]
     is_dry_run = seen.get("check_mode") or only_examines
-    notes = _unexamined(options, [name for name in masters if name not in unhealthy], unhealthy)
-    losses = [_planned_loss(row) for row in rows if row.get("outcome") == "planned" and row.get("lossless_reason")]
-    refusal = _refusal(options, masters, rows if only_examines else [])
+    notes = _skipped_masters_notes(options, [name for name in masters if name not in unhealthy], unhealthy)
+    losses = [
+        _write_loss_warning(row) for row in rows if row.get("outcome") == "planned" and row.get("lossless_reason")
+    ]
+    refusal = _missing_master_name_error(options, masters, rows if only_examines else [])
     return {
         "refusal": refusal,
-        "names": _names(options, list(masters), unhealthy),
+        "names": _masters_to_plan(options, list(masters), unhealthy),
         "only_examines": only_examines,
         "lines": [line for row in plans.values() for line in _plan_lines(row)] or ["No master needs a recovery."],
         "planned": planned,
         "approved": {row["name"]: [address(row["new_master"]), *row["discarded"]] for row in planned},
-        "holds": _holds(rows),
+        "holds": _held_nodes_message(rows),
         "result": {row["name"]: row for row in rows},
         "window": {
-            "results": [{**row, "notes": _notes(row)} for row in rows],
-            "failure": refusal or _failure(seen, rows),
+            "results": [{**row, "notes": _notes_with_unreachable_nodes(row)} for row in rows],
+            "failure": refusal or _failure_message(seen, rows),
             "planned_loss": " ".join(losses),
-            "postscript": _holds(rows),
+            "postscript": _held_nodes_message(rows),
             "notes": notes,
             "changed": not is_dry_run and any(row.get("changed") for row in (*plans.values(), *rows)),
             "steps": [f"{row['name']}: {line}" for row in rows for line in row.get("progress") or ()],
@@ -60,15 +62,15 @@ def course(seen: Result) -> dict[str, Any]:
     }
 
 
-def _names(options: Result, masters: list[str], unhealthy: list[str]) -> list[str]:
-    """The masters to plan for. A master looks healthy to the Sentinels although a node that they do not list is a second master."""
+def _masters_to_plan(options: Result, masters: list[str], unhealthy: list[str]) -> list[str]:
+    """The named master, else the unhealthy ones, else all if ``target`` or ``nodes`` is set: Sentinel cannot see a split brain with an unlisted node."""
     if options["master_name"]:
         return [options["master_name"]]
     return unhealthy or (masters if options["target"] or options["nodes"] else [])
 
 
-def _refusal(options: Result, masters: Result, examined: Sequence[Result]) -> str:
-    """Why the run needs ``master_name``; empty if it does not."""
+def _missing_master_name_error(options: Result, masters: Result, examined: Sequence[Result]) -> str:
+    """The error message if ``target`` or ``nodes`` is ambiguous without ``master_name``; otherwise empty."""
     if options["target"] and len(masters) > 1:
         return "target needs master_name, because the Sentinels monitor several masters."
     if names := ", ".join(row["name"] for row in examined if row.get("outcome") != "unchanged"):
@@ -79,29 +81,29 @@ def _refusal(options: Result, masters: Result, examined: Sequence[Result]) -> st
     return ""
 
 
-def _unexamined(options: Result, healthy: list[str], unhealthy: list[str]) -> list[str]:
+def _skipped_masters_notes(options: Result, healthy: list[str], unhealthy: list[str]) -> list[str]:
     if not (options["nodes"] and healthy and unhealthy):
         return []
     return [f"the named nodes were examined only for {', '.join(unhealthy)}. For another master, set master_name"]
 
 
 def _plan_lines(row: Result) -> list[str]:
-    """The message of a plan. The verdict has no notes of a master that stays unchanged, such as why a named node is ignored."""
+    """The terminal lines for one master's plan. They include the notes of an unchanged master, which the final summary omits."""
     notes = row.get("notes") or () if row.get("outcome") == "unchanged" else ()
     return [read_move(row).problem, *(labelled("note", note) for note in notes)]
 
 
-def _planned_loss(row: Result) -> str:
+def _write_loss_warning(row: Result) -> str:
     return f"The plan for {row['name']} may lose writes: with {address(row['new_master'])} as the master, {row['lossless_reason']}."
 
 
-def _holds(rows: Sequence[Result]) -> str:
+def _held_nodes_message(rows: Sequence[Result]) -> str:
     held = ", ".join(node for row in rows for node in row.get("held") or ())
     return f"These nodes keep their data and do not replicate, until recover ends their hold: {held}." if held else ""
 
 
-def _failure(seen: Result, rows: Sequence[Result]) -> str:
-    """Why the run has failed. A failed loop repeats the messages of its masters."""
+def _failure_message(seen: Result, rows: Sequence[Result]) -> str:
+    """The role's error message: the error of each master without its remedy, and that of any other failed task; empty on success."""
     failures = [f"{row['name']}: {read_move(row).problem}" for row in rows if row.get("error") or "outcome" not in row]
     cause = seen.get("failure") or {}
     if not (failures and "results" in cause):
@@ -111,17 +113,17 @@ def _failure(seen: Result, rows: Sequence[Result]) -> str:
     return " ".join(filter(None, failures))
 
 
-def _by_name(loop: Result | None) -> dict[str, dict[str, Any]]:
+def _loop_results_by_master(loop: Result | None) -> dict[str, dict[str, Any]]:
     results = (result for result in (loop or {}).get("results") or () if not result.get("skipped"))
     return {
         result["item"]: {
             "name": result["item"],
-            **{key: value for key, value in result.items() if key not in _ANSIBLES_OWN},
+            **{key: value for key, value in result.items() if key not in _ANSIBLE_RESULT_KEYS},
         }
         for result in results
     }
 
 
-def _notes(row: Result) -> list[str]:
+def _notes_with_unreachable_nodes(row: Result) -> list[str]:
     silent = row.get("silent") or ()
     return [*(row.get("notes") or ()), *(f"{node['address']} does not answer. {node['advice']}" for node in silent)]

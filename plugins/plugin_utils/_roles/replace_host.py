@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""What the replacement of a host comes to: its plan in words, the steps that were taken, and its verdict.
+"""Builds the plan, the list of completed steps and the summary of the role replace_host.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -59,7 +59,7 @@ def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) ->
         "has_work": bool(planned),
         "plan": [*planned, *plan.notes] or [plan.msg],
         "window": {
-            "summary": _summary(plan, options, keeps_sentinel, _state(failure, check_mode, planned, changed)),
+            "summary": _summary(plan, options, keeps_sentinel, _overall_outcome(failure, check_mode, planned, changed)),
             "steps": list(dict.fromkeys([*(planned if check_mode else _steps_taken(tasks)), *notes])),
             "changed": changed,
             "is_unfinished": keeps_sentinel,
@@ -97,7 +97,7 @@ def _steps_taken(tasks: Mapping[str, TaskResult]) -> list[str]:
     return [step.msg for step in steps if step and step.msg and not step.failed]
 
 
-def _state(failure: str, check_mode: bool, planned: list[str], changed: bool) -> str:
+def _overall_outcome(failure: str, check_mode: bool, planned: list[str], changed: bool) -> str:
     if failure:
         return "stopped" if changed else "refused"
     if not planned:

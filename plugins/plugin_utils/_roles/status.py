@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the playbook status exports.
+"""Builds the artifact that the playbook status exports with ``set_stats``.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -17,7 +17,7 @@ from .._common.results import Result
 def artifact(results: Mapping[str, Result]) -> dict[str, Any]:
     """The masters and their health, from the result of ``status_info`` on each host of the play.
 
-    Deployments may share a master's name, so among several it is ``host/name``. One that could not be asked is unhealthy, by its host.
+    With several deployments, masters are keyed as ``host/name``. An unreachable deployment is listed as unhealthy under its host's name.
     """
     rows = {
         f"{host}/{name}" if len(results) > 1 else name: row

@@ -34,8 +34,8 @@ def find(options: Result, role: str, search_path: Sequence[str], playbooks: Sequ
     """
     own = [folder for folder in map(str, search_path) if not _is_of_the_collection(folder)]
     beside = [os.path.dirname(os.path.abspath(path)) for path in playbooks if os.path.isfile(path)]
-    folders = [*(os.path.join(it, below) for it in own for below in ("tasks", "")), os.getcwd(), *beside]
-    folders = [it for it in dict.fromkeys(map(os.path.normpath, folders)) if os.path.isdir(it)]
+    folders = [*(os.path.join(folder, below) for folder in own for below in ("tasks", "")), os.getcwd(), *beside]
+    folders = [folder for folder in dict.fromkeys(map(os.path.normpath, folders)) if os.path.isdir(folder)]
     missing = {name: "" for name in options if name.endswith("_tasks")}
     files = {}
     for option in missing:
@@ -43,7 +43,9 @@ def find(options: Result, role: str, search_path: Sequence[str], playbooks: Sequ
         if not asked or (option == "maintenance_tasks" and asked in READY_MADE):
             files[option] = asked and f"maintenance_{asked}.yml"
             continue
-        places = list(dict.fromkeys(os.path.abspath(os.path.join(it, os.path.expanduser(asked))) for it in folders))
+        places = list(
+            dict.fromkeys(os.path.abspath(os.path.join(folder, os.path.expanduser(asked))) for folder in folders)
+        )
         files[option] = next(filter(os.path.isfile, places), places[0])
         if not os.path.isfile(files[option]):
             missing[option] = f"{role}_{option}: the file {asked} was not found. Searched: {', '.join(places)}."

@@ -91,19 +91,19 @@ class Verdict:
         return [*self.window.visits, *rest]
 
 
-def read_window(said: Result, master_name: str = "", check_mode: bool = False) -> Window:
-    """Read what a role says of its run. ``master_name`` is the master of a result that names none."""
-    results = [result for result in map(unless_skipped, said.get("results") or ()) if result]
+def read_window(description: Result, master_name: str = "", check_mode: bool = False) -> Window:
+    """Parse the option ``window`` of the action ``close_window``. ``master_name`` is used for results that name no master."""
+    results = [result for result in map(unless_skipped, description.get("results") or ()) if result]
     moves = read_moves(results, master_name)
-    state = said.get("state") or {}
-    check_mode = check_mode or bool(said.get("only_plans"))
+    state = description.get("state") or {}
+    check_mode = check_mode or bool(description.get("only_plans"))
     return parse(
         Window,
-        said,
+        description,
         check_mode=check_mode,
         moves=tuple(_not_begun(move) if move.outcome == "planned" and not check_mode else move for move in moves),
         recorded=tuple(map(read_move, state.get("moves") or ())),
-        failure=failure_of(said.get("failure")),
+        failure=failure_of(description.get("failure")),
         is_open_ended=any(not {"masters", "outcome", "error"} & result.keys() for result in results),
         hosts=tuple(state.get("hosts") or ()),
         done=tuple(state.get("done") or ()),
@@ -152,7 +152,7 @@ def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
 
 
 def _outcome(moves: Sequence[Move], window: Window) -> str:
-    touched = window.visits or window.changed or any(it.changed and it.outcome != "planned" for it in moves)
+    touched = window.visits or window.changed or any(move.changed and move.outcome != "planned" for move in moves)
     if window.failure:
         return "stopped" if touched or window.is_open_ended else "refused"
     if window.check_mode:

@@ -19,13 +19,13 @@ _COMMAND = re.compile(r"\b(?:ansible|ansible-playbook|redis-cli|valkey-cli) ")
 _SERVER = re.compile(r"(?<![^\s(])(?<! -\w )(\[[\w:.%]+\]|[\w.-]+):\d{1,5}(?=[.,;:)]*(?:\s|$))")
 """``host:port`` as a word of a sentence, and not as the value of an option or a part of a URL."""
 _LEADING_HOST = re.compile(r"^([\w-]*[.:][\w.:-]*\w)(?=: |$)")
-"""A host without a port counts only as a label or a cell. Within a sentence it may be part of a setting."""
+"""Matches a host without a port, but only as a line's label or a whole table cell. Within a sentence it may be part of a setting."""
 _HEADER = re.compile(r"( *)[A-Z]+(?: [A-Z]+)*  +(?=[A-Z][A-Z ]*$)")
 """The indent and the first column of the header of a table."""
 
 
 class HostNames:
-    """The names of addresses. One that several hosts share has none, because a wrong name is worse.
+    """Annotates addresses with their inventory hostnames. An address that several hosts share is left alone.
 
     Args:
         hosts: Inventory host -> its addresses.
@@ -35,31 +35,33 @@ class HostNames:
         owners: dict[str, set[str]] = {}
         for name, addresses in hosts.items():
             for address in (name, *addresses):
-                owners.setdefault(_comparable(address), set()).add(name)
+                owners.setdefault(_normalize_host(address), set()).add(name)
         self._names = {
             address: inert(clean(name, 120))
             for address, (name, *others) in owners.items()
             # The inventory plugin calls a server host_port, which would only repeat the address.
-            if not others and not re.fullmatch(rf"{re.escape(address)}(_\d+)?", _comparable(name))
+            if not others and not re.fullmatch(rf"{re.escape(address)}(_\d+)?", _normalize_host(name))
         }
 
     def in_text(self, line: str) -> str:
         """The line with ``192.0.2.21:6379 (redis-a)`` for ``192.0.2.21:6379``. From the start of a command on, nothing is changed."""
         command = _COMMAND.search(line)
         end = command.start() if command else len(line)
-        return _LEADING_HOST.sub(self._named, _SERVER.sub(self._named, line[:end])) + line[end:]
+        return _LEADING_HOST.sub(self._append_hostname, _SERVER.sub(self._append_hostname, line[:end])) + line[end:]
 
     def in_lines(self, lines: Sequence[str]) -> list[str]:
-        """As ``in_text`` for each line. The columns of a table grow with their cells."""
+        """Add the inventory hostname to each address in the lines, and realign any tables among them."""
         named: list[str] = []
         while len(named) < len(lines):
             first = lines[len(named)]
             header = _HEADER.match(first)
-            named += self._in_table(lines[len(named) :], header[1], header.end()) if header else [self.in_text(first)]
+            named += (
+                self._annotate_table(lines[len(named) :], header[1], header.end()) if header else [self.in_text(first)]
+            )
         return named
 
-    def _in_table(self, lines: Sequence[str], indent: str, second_column: int) -> list[str]:
-        """The table with which these lines begin."""
+    def _annotate_table(self, lines: Sequence[str], indent: str, second_column: int) -> list[str]:
+        """Add hostnames to the table at the start of ``lines``, and return only that table's lines, realigned."""
         is_row = re.compile(rf"{indent}\S.{{{second_column - len(indent) - 3}}}  \S").match
         body = list(takewhile(lambda line: is_row(line) and not _HEADER.match(line), lines[1:]))
         header = re.split("  +", lines[0].strip())
@@ -67,12 +69,12 @@ class HostNames:
         named = [[self.in_text(cell) for cell in row] for row in rows]
         return table(header, named, indent) if named != rows else [lines[0], *body]
 
-    def _named(self, match: re.Match[str]) -> str:
-        name = self._names.get(_comparable(match[1]))
+    def _append_hostname(self, match: re.Match[str]) -> str:
+        name = self._names.get(_normalize_host(match[1]))
         return f"{match[0]} ({name})" if name and name != match[0] else match[0]
 
 
-def _comparable(host: str) -> str:
+def _normalize_host(host: str) -> str:
     return host.strip("[]").lower()
 
 

@@ -22,11 +22,11 @@ from .clients import arrival_line, client_lines
 
 
 def failover_lines(result: Switchover, master_name: str, headline: str = "") -> list[str]:
-    """What a person reads at the end, the headline first."""
+    """The summary of a switchover for the terminal: the headline, then one labelled line for each fact."""
     facts = [
-        ("loss", _failover_loss(result)),
-        ("writes", _writes(result)),
-        ("when", _when(result)),
+        ("loss", _write_loss_text(result)),
+        ("writes", _write_pause_text(result)),
+        ("when", _timestamps_text(result)),
         *(("plan", line) for line in _plan_lines(result)),
         *(("clients", line) for line in _client_lines(result)),
         *(("note", note) for note in result.notes),
@@ -44,7 +44,7 @@ def _failover_headline(result: Switchover, master_name: str) -> str:
     return f"{master_name}: {result.outcome}{way}"
 
 
-def _failover_loss(result: Switchover) -> str:
+def _write_loss_text(result: Switchover) -> str:
     if result.lossless is None or not result.lossless_reason:
         return ""
     if result.lossless:
@@ -52,12 +52,12 @@ def _failover_loss(result: Switchover) -> str:
     return f"NOT RULED OUT: {result.lossless_reason}"
 
 
-def _writes(result: Switchover) -> str:
+def _write_pause_text(result: Switchover) -> str:
     gap_ms = result.write_gap_ms
     return "" if gap_ms is None else f"paused for {gap_ms:g} ms"
 
 
-def _when(result: Switchover) -> str:
+def _timestamps_text(result: Switchover) -> str:
     steps = (("started", result.started_at), ("writes paused", result.fenced_at), ("ended", result.ended_at))
     return ", ".join(f"{label} {moment}" for label, moment in steps if moment)
 
@@ -86,7 +86,7 @@ def drain_lines(result: Drain) -> list[str]:
             lines += master_lines(master, actions.get(master.name, ""))
     lines += [f"{master.name}: restored: {setting}" for master in masters for setting in master.repaired]
     lines += [_host_line(host, masters) for host in result.hosts]
-    lines += client_lines(row for master in result.of_outcome("planned") for row in master.clients)
+    lines += client_lines(row for master in result.moves_with_outcome("planned") for row in master.clients)
     unknown = result.unknown_hosts
     return lines + ([f"No server is on {', '.join(unknown)}."] if unknown else [])
 
@@ -96,7 +96,7 @@ def _drain_headline(result: Drain) -> str:
 
 
 def master_lines(master: Move, action: str = "") -> list[str]:
-    """What became of one master, and what to do about it.
+    """The terminal lines for one master: the outcome of its move, and the remedy if it failed.
 
     Args:
         master: Its row in the result.
@@ -107,13 +107,13 @@ def master_lines(master: Move, action: str = "") -> list[str]:
         other = "wait for the failover in progress" if action == "join" else "restore leftover settings"
         return [f"{master.name}  {master.old_master} -> {master.planned_master or other}"]
     if master.outcome == "switched":
-        return [f"{way}  {_write_stop_and_loss(master)}"]
+        return [f"{way}  {_write_pause_and_loss_text(master)}"]
     lines = [f"{master.name}  {master.outcome.upper()}  {master.problem}"]
     parts = steps_of(f"What to do: {master.remedy}", master.remedy_commands) if master.remedy else []
     return lines + [f"{'    ' if is_command else '  '}{part}" for part, is_command in parts]
 
 
-def _write_stop_and_loss(master: Move) -> str:
+def _write_pause_and_loss_text(master: Move) -> str:
     kept = "nothing lost" if master.lossless else f"LOSS POSSIBLE: {master.lossless_reason}"
     gap_ms = master.write_gap_ms
     return kept if gap_ms is None else f"write pause {gap_ms:g} ms, {kept}"
@@ -135,24 +135,26 @@ def _masters_gained(master: Move, host: str) -> int:
 
 
 def drill_lines(drill: Drill) -> list[str]:
-    """What a person reads at the end, the headline first."""
+    """The summary of a drill for the terminal: the headline, the time of each phase, lost writes and the failback."""
     moved = f"Sentinel moved the master by itself from {drill.old_master} to {drill.new_master}"
     headline = f"{drill.master_name}: {moved if drill.new_master else 'not proven'}"
-    rows = [(text, _ms(at_ms)) for part, text in PARTS if (at_ms := drill.figures_ms.get(part)) is not None]
-    rows += [("write pause", _ms(drill.write_gap_ms))] if drill.write_gap_ms else []
+    rows = [(text, _format_ms(at_ms)) for part, text in PARTS if (at_ms := drill.figures_ms.get(part)) is not None]
+    rows += [("write pause", _format_ms(drill.write_gap_ms))] if drill.write_gap_ms else []
     if drill.planned.write_gap_ms is not None:
         loss = "nothing lost" if drill.planned.lossless else "no proof that nothing was lost"
-        rows.append((f"beside it, {drill.planned.what}: write pause", f"{_ms(drill.planned.write_gap_ms)}, {loss}"))
+        rows.append(
+            (f"beside it, {drill.planned.what}: write pause", f"{_format_ms(drill.planned.write_gap_ms)}, {loss}")
+        )
     width = max((len(text) for text, _figure in rows), default=0)
     return [
         headline,
         *(f"  {text.ljust(width)}  {figure}" for text, figure in rows),
-        *_drill_loss(drill),
-        *_failback(drill),
+        *_drill_write_loss_lines(drill),
+        *_failback_lines(drill),
     ]
 
 
-def _drill_loss(drill: Drill) -> Sequence[str]:
+def _drill_write_loss_lines(drill: Drill) -> Sequence[str]:
     missing = drill.missing_bytes
     if missing is None:
         return ()
@@ -161,12 +163,12 @@ def _drill_loss(drill: Drill) -> Sequence[str]:
     return (f"  lost: at least {missing} bytes of the replication stream had not reached the new master",)
 
 
-def _failback(drill: Drill) -> Sequence[str]:
+def _failback_lines(drill: Drill) -> Sequence[str]:
     if drill.given_back is None:
         return ()
     old = drill.old_master
     return (f"  the master is on {old} again" if drill.given_back else f"  the master is NOT on {old} again",)
 
 
-def _ms(value: float) -> str:
+def _format_ms(value: float) -> str:
     return f"{value:,.0f} ms"

@@ -22,21 +22,21 @@ _RANKING = "by settings that match the master's, then replica-priority, version,
 
 
 def status_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """The table, and the details below it."""
+    """One table row for each master, followed by the topology and the checks of those that have details."""
     if not masters:
         return ["The Sentinels monitor no master."]
-    lines = table(HEADER, [_row(name, row) for name, row in masters.items()], indent="")
+    lines = table(HEADER, [_master_row(name, row) for name, row in masters.items()], indent="")
     if cordoned := [address for row in masters.values() for address in row["cordoned"]]:
         lines += ["", f"Cordoned: {', '.join(cordoned)}"]
     for name, row in masters.items():
         if row["details"]:
-            lines += ["", *_details(name, row["details"])]
+            lines += ["", *_detail_lines(name, row["details"])]
     if more := sum(bool(row["findings"]) and not row["details"] for row in masters.values()):
         lines += ["", f"Unhealthy masters without details here: {more} more. Name one with master_name."]
     return lines
 
 
-def _row(name: str, row: Mapping[str, Any]) -> tuple[str, ...]:
+def _master_row(name: str, row: Mapping[str, Any]) -> tuple[str, ...]:
     names = list(dict.fromkeys(check["name"] for check in row["findings"]))
     worst = f": {names[0]}" if names else ""
     return (
@@ -50,40 +50,44 @@ def _row(name: str, row: Mapping[str, Any]) -> tuple[str, ...]:
     )
 
 
-def _details(name: str, details: Mapping[str, Any]) -> list[str]:
+def _detail_lines(name: str, details: Mapping[str, Any]) -> list[str]:
     plan, refusal = parse(MovePlan, details["plan"]), details["refusal"] or ""
     # The checks below show their remedies.
     for check in details["checks"]:
         refusal = refusal.removesuffix(f" {check['remedy']}")
-    said = [*candidate_lines(plan, refusal, details["checks"]), *check_lines(details["checks"])]
-    return [*topology_lines({name: details["topology"]}), *(f"  {line}" for line in said)]
+    description = [*candidate_lines(plan, refusal, details["checks"]), *check_lines(details["checks"])]
+    return [*topology_lines({name: details["topology"]}), *(f"  {line}" for line in description)]
 
 
 def candidate_lines(plan: MovePlan, refusal: str, checks: Sequence[Mapping[str, str]]) -> list[str]:
     """The lines: which replica would be promoted, how long the write pause would be, and why each other replica would not be promoted."""
     chosen = plan.new_master if plan.action == "move" else ""
     reason = refusal or f"a run would {plan.action} first"
-    lines = [f"would be promoted: {chosen}{_write_stop(plan)}" if chosen else f"no replica would be promoted: {reason}"]
+    lines = [
+        f"would be promoted: {chosen}{_write_pause_forecast(plan)}"
+        if chosen
+        else f"no replica would be promoted: {reason}"
+    ]
     for check in checks:
         words = check["detail"].split(" ", 2)
         if check["name"] == "replica" and len(words) == 3 and words[1] != chosen:
-            lines.append(f"{words[1]} was passed over: {_why_not(words[2], bool(chosen))}")
+            lines.append(f"{words[1]} was passed over: {_rejection_reason(words[2], bool(chosen))}")
     return lines + [f"note: {note}" for note in plan.notes]
 
 
-def _why_not(said: str, is_another_chosen: bool) -> str:
-    if said.startswith("is not eligible: "):
-        return said[len("is not eligible: ") :]
+def _rejection_reason(description: str, is_another_chosen: bool) -> str:
+    if description.startswith("is not eligible: "):
+        return description[len("is not eligible: ") :]
     if not is_another_chosen:
-        return f"the move is not possible, although it {said}"
-    reservations = said.partition("is eligible, but: ")[2]
+        return f"the move is not possible, although it {description}"
+    reservations = description.partition("is eligible, but: ")[2]
     return f"it is eligible, but ranks lower ({_RANKING})" + (f"; {reservations}" if reservations else "")
 
 
-def _write_stop(plan: MovePlan) -> str:
+def _write_pause_forecast(plan: MovePlan) -> str:
     expected, worst = plan.expected_write_stop_ms, plan.worst_case_write_stop_ms
-    said = f"; the write pause would be about {expected:g} ms" if expected else ""
-    return said + (f", {worst:g} ms at most" if said and worst else "")
+    description = f"; the write pause would be about {expected:g} ms" if expected else ""
+    return description + (f", {worst:g} ms at most" if description and worst else "")
 
 
 def topology_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
@@ -95,33 +99,33 @@ def topology_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
         lines.append(f"{name}: master {named}, reachable replicas {replicas}, Sentinels {len(view['sentinels'])}")
         lines += table(
             ("NODE", "ROLE", "FOLLOWS", "LINK", "LAG BYTES", "PRIORITY", "VERSION", "USED MEMORY BYTES"),
-            [_node(node) for node in view["nodes"]],
+            [_node_row(node) for node in view["nodes"]],
         )
         lines += table(
             ("SENTINEL", "REPORTED MASTER", "EPOCH", "QUORUM", "REPLICAS", "SENTINELS", "STATE"),
-            [_sentinel(sentinel) for sentinel in view["sentinels"]],
+            [_sentinel_row(sentinel) for sentinel in view["sentinels"]],
         )
     return lines
 
 
-def _node(node: Mapping[str, Any]) -> tuple[str, ...]:
+def _node_row(node: Mapping[str, Any]) -> tuple[str, ...]:
     if node["error"]:
         return (node["address"], f"cannot be queried: {node['error']}")
     replication = node["replication"] or {}
     link_up = replication.get("link_up")
     return (
         node["address"],
-        _text(node["role"]) + (", held" if node.get("held") else ""),
-        _text(replication.get("master")),
-        NO_VALUE if link_up is None else "up" if link_up else _text(node["link"]),
+        _cell_text(node["role"]) + (", held" if node.get("held") else ""),
+        _cell_text(replication.get("master")),
+        NO_VALUE if link_up is None else "up" if link_up else _cell_text(node["link"]),
         number(replication.get("lag_bytes")),
-        "cordoned" if node.get("cordoned") else _text(replication.get("priority")),
+        "cordoned" if node.get("cordoned") else _cell_text(replication.get("priority")),
         f"{node['product']} {node['version']}",
         number(node["used_memory_bytes"]),
     )
 
 
-def _sentinel(sentinel: Mapping[str, Any]) -> tuple[str, ...]:
+def _sentinel_row(sentinel: Mapping[str, Any]) -> tuple[str, ...]:
     if sentinel["error"]:
         return (sentinel["address"], f"cannot be queried: {sentinel['error']}")
     state = []
@@ -133,14 +137,14 @@ def _sentinel(sentinel: Mapping[str, Any]) -> tuple[str, ...]:
         state.append(str(sentinel["quorum_detail"]))
     return (
         sentinel["address"],
-        _text(sentinel["master"]),
-        _text(sentinel["config_epoch"]),
-        _text(sentinel["quorum"]),
+        _cell_text(sentinel["master"]),
+        _cell_text(sentinel["config_epoch"]),
+        _cell_text(sentinel["quorum"]),
         str(len(sentinel["replicas"] or ())),
         str(1 + len(sentinel["sentinels"] or ())),
         ", ".join(state) or "ok",
     )
 
 
-def _text(value: object) -> str:
+def _cell_text(value: object) -> str:
     return NO_VALUE if value is None or value == "" else str(value)

@@ -31,7 +31,7 @@ CRASH: dict[str, Any] = {
 
 @dataclass(frozen=True)
 class Conclusion:
-    """The conclusion from a run of the role.
+    """The final result of the role failover, and the details of its failure.
 
     Attributes:
         result: The outcome of the whole run, in the form of the module's result.
@@ -43,26 +43,26 @@ class Conclusion:
 
 
 def conclude(results: TaskResults, failed: bool) -> Conclusion:
-    """Draw the conclusion from a run of the role.
+    """Build the final result of the role from the results of its tasks.
 
     Args:
-        results: What was seen.
+        results: The results of the role's tasks.
         failed: Whether a task has failed. If none has, the result of the module decides.
     """
     result = module_result(results)
-    if not failed and (result.outcome in DONE or results.checked_after):
+    if not failed and (result.outcome in DONE or results.postcheck_started):
         if result.awaits_replicas:
-            result = result.updated(**_after_late_replicas(result, results.finish))
+            result = result.updated(**_late_sync_overrides(result, results.finish))
         return Conclusion({**EMPTY_RESULT, **result.raw, "failed": False}, {})
     stage = stage_of(results)
-    messages = _messages(results, result, failed)
+    messages = _failure_messages(results, result, failed)
     started = results.plan if stage in ("plan", "confirm", "before") else result
     concluded = {
         **EMPTY_RESULT,
         **started.raw,
         "failed": True,
         "msg": messages[-1],
-        **_verdict(stage, results, result),
+        **_failure_overrides(stage, results, result),
     }
     task = results.error.task if failed else "Move"
     return Conclusion(concluded, {"stage": stage, "task": task, "msg": "\n".join(dict.fromkeys(messages))})
@@ -73,7 +73,7 @@ def stage_of(results: TaskResults) -> str:
     if results.hook_failed:
         return "after"
     if results.first or results.move:
-        return "postcheck" if results.checked_after else "failover"
+        return "postcheck" if results.postcheck_started else "failover"
     if not results.plan:
         return "precheck"
     if results.plan.outcome not in DONE:
@@ -81,7 +81,7 @@ def stage_of(results: TaskResults) -> str:
     return "confirm" if results.confirm and not results.confirmed else "before"
 
 
-def _messages(results: TaskResults, result: Switchover, failed: bool) -> list[str]:
+def _failure_messages(results: TaskResults, result: Switchover, failed: bool) -> list[str]:
     # The module's message about what is left comes first, then the message of the check after the move.
     message = [result.msg] if result.msg and (result.awaits_replicas or not failed) else []
     if failed or not message:
@@ -96,18 +96,20 @@ def message_of(cause: TaskResult | Switchover, results: TaskResults) -> str:
     return text
 
 
-def _verdict(stage: str, results: TaskResults, result: Switchover) -> dict[str, Any]:
-    """What a failure in this stage changes in the result. If the module itself has failed with an outcome, that outcome stands."""
+def _failure_overrides(stage: str, results: TaskResults, result: Switchover) -> dict[str, Any]:
+    """The result keys to override after a failure in this stage. An outcome that the module itself has returned is kept."""
     return {
-        "precheck": _refused(
+        "precheck": _refusal_result(
             "precheck",
             results.error.cause.error or "precheck_failed",
             results.error.cause.remedy or "Fix the failed checks, or waive them by name in precheck_waivers.",
         ),
         "plan": {} if results.plan.outcome else {**CRASH, "changed": False, "outcome": "refused", "phase": "plan"},
-        "confirm": _refused("confirm", "not_confirmed", "Run it again and type yes, or run it without confirm."),
-        "before": _refused(
-            "before", _invalid(results) or "vetoed", "Check the output of failover_before_tasks, and run it again."
+        "confirm": _refusal_result("confirm", "not_confirmed", "Run it again and type yes, or run it without confirm."),
+        "before": _refusal_result(
+            "before",
+            _missing_hook_error(results) or "vetoed",
+            "Check the output of failover_before_tasks, and run it again.",
         ),
         "failover": {} if result.outcome else CRASH,
         "postcheck": {
@@ -124,17 +126,17 @@ def _verdict(stage: str, results: TaskResults, result: Switchover) -> dict[str, 
     }[stage]
 
 
-def _invalid(results: TaskResults) -> str:
-    """The error of a task file that was not found; empty after any other failure."""
+def _missing_hook_error(results: TaskResults) -> str:
+    """The error code if a hook's task file was not found; empty after any other failure."""
     return "option_invalid" if results.error.cause.error == "option_invalid" else ""
 
 
-def _refused(phase: str, error: str, remedy: str) -> dict[str, Any]:
+def _refusal_result(phase: str, error: str, remedy: str) -> dict[str, Any]:
     return {"changed": False, "outcome": "refused", "phase": phase, "error": error, "remedy": remedy}
 
 
-def _after_late_replicas(result: Switchover, restore: Switchover) -> dict[str, Any]:
-    """What changes in a result if the replicas came after the module had run out of time."""
+def _late_sync_overrides(result: Switchover, restore: Switchover) -> dict[str, Any]:
+    """The result keys that turn ``incomplete`` into ``switched`` when the replicas caught up after the module's timeout."""
     replicas = [
         row if row.get("excused") else {**row, "following": True, "detail": "follows after a delay"}
         for row in result.raw.get("replicas", ())
@@ -152,7 +154,7 @@ def _after_late_replicas(result: Switchover, restore: Switchover) -> dict[str, A
 
 
 def without_masked_failback(result: Result) -> dict[str, Any]:
-    """What changes in the result if Ansible has masked a part of the command that moves the master back. Nobody could run that command."""
+    """The result keys that drop the failback command if ``no_log`` has masked a part of it; otherwise empty."""
     if not is_masked(result.get("way_back")):
         return {}
     note = "the failback command is not shown, because Ansible masks a part of it that looks like a password"

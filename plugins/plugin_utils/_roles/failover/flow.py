@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the tasks of the role failover need to know: what the result of the module calls for, and with which values.
+"""Computes the conditions and arguments of the tasks of the role failover from the results registered so far.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -18,20 +18,20 @@ from ..._records.switchover import Switchover
 from ..checks import postcheck, waived_for_a_move
 from .conclusion import conclude, message_of, without_masked_failback
 from .results import DONE, Failure, TaskResults
-from .retry import is_location_in_doubt, module_result, second_request
+from .retry import module_result, must_verify_target, second_request
 
 MOVED = frozenset({"switched", "incomplete"})
 
-AFTER_THE_MOVE = ("retry", "wait_for_replicas", "snapshot_after", "postcheck")
-"""What may follow the move."""
+FOLLOW_UP_STEPS = ("retry", "wait_for_replicas", "snapshot_after", "postcheck")
+"""The optional steps that the role may run after the module failover."""
 
 
-def flow(seen: Result) -> dict[str, Any]:
-    """Everything that the tasks of the role need to know, derived from what they have seen so far."""
-    results = parse(TaskResults, seen)
+def flow(registered: Result) -> dict[str, Any]:
+    """The variables that drive the role's tasks: which steps to run next, their arguments, and the role's result so far."""
+    results = parse(TaskResults, registered)
     now = module_result(results)
-    needed = [] if results.check_mode else _needed(now, results.has_retried, results.want_postcheck)
-    checked = _postcheck(results)
+    needed = [] if results.check_mode else _required_follow_ups(now, results.has_retried, results.want_postcheck)
+    checked = _postcheck_verdict(results)
     if results.hook_failed:
         results = replace(results, error=results.hook_error)
     elif checked["failure"] and not results.error.raw:
@@ -41,19 +41,19 @@ def flow(seen: Result) -> dict[str, Any]:
     result = {**concluded.result, **without_masked_failback(concluded.result), "failure": concluded.failure}
     before = waived_for_a_move(results.before, results.precheck_waivers)
     return {
-        "needs": {step: step in needed for step in AFTER_THE_MOVE},
+        "needs": {step: step in needed for step in FOLLOW_UP_STEPS},
         "is_unfinished": bool(set(needed) - {"postcheck"}),
         "confirmed": results.confirmed,
         "plan_refused": "" if results.plan.outcome in DONE else message_of(results.plan, results),
         "second_request": second_request(results),
-        "place_in_doubt": is_location_in_doubt(results),
+        "place_in_doubt": must_verify_target(results),
         "put_back": _needs_restore(now, bool(results.wait.raw.get("settled"))),
         "baseline": results.before.snapshot.raw if now.outcome in MOVED else {},
         "excused": [replica.address for replica in now.replicas if replica.excused],
         "new_master": now.new_master,
         "result": result,
         "seen_before": before,
-        "hook_failure": concluded.failure["msg"] if results.hook_failed else _second_failure(results.hook_error),
+        "hook_failure": concluded.failure["msg"] if results.hook_failed else _failure_hook_message(results.hook_error),
         "window": {
             "result": result,
             "before": before,
@@ -64,26 +64,26 @@ def flow(seen: Result) -> dict[str, Any]:
     }
 
 
-def _second_failure(hook_error: Failure) -> str:
+def _failure_hook_message(hook_error: Failure) -> str:
     return f"Besides, failover_failure_tasks have failed: {hook_error.cause.reason}" if hook_error.raw else ""
 
 
-def _postcheck(results: TaskResults) -> dict[str, Any]:
+def _postcheck_verdict(results: TaskResults) -> dict[str, Any]:
     if not results.postcheck:
         return {"lines": [], "failure": ""}
     options = {"master_name": results.master_name, "waivers": results.postcheck_waivers}
     return postcheck(results.postcheck.raw, options, results.wait.raw, results.marker, is_brief=True)
 
 
-def _needed(now: Switchover, ran_again: bool, wants_postcheck: bool) -> list[str]:
-    """What the result of the module calls for, of ``AFTER_THE_MOVE``.
+def _required_follow_ups(now: Switchover, ran_again: bool, wants_postcheck: bool) -> list[str]:
+    """The steps of ``FOLLOW_UP_STEPS`` that must run after this result of the module.
 
     Args:
         now: The result of the module.
         ran_again: Whether the module has run twice. It never runs a third time.
         wants_postcheck: Whether the checks after the move are wanted.
     """
-    if now.has_unknown_end and not ran_again:
+    if now.has_unknown_outcome and not ran_again:
         return ["retry"]
     if wants_postcheck and (now.outcome in DONE or now.awaits_replicas):
         # If the module returned "switched", it has just seen every replica follow. Then there is nothing to wait for.
@@ -93,7 +93,7 @@ def _needed(now: Switchover, ran_again: bool, wants_postcheck: bool) -> list[str
 
 
 def _needs_restore(result: Switchover, settled: bool) -> bool:
-    """Whether to run the module again, because replicas that came late may have settings that it could not restore before.
+    """Whether to rerun the module to restore the settings of replicas that caught up only after it had timed out.
 
     The module needs the address of the new master for that, so Ansible must not have masked it.
     """

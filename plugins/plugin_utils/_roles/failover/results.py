@@ -67,7 +67,7 @@ class Failure:
 
 @dataclass(frozen=True)
 class Request:
-    """Where the caller wants the master."""
+    """The role's options that constrain the old and the new master."""
 
     raw: Result
     target: str
@@ -87,7 +87,7 @@ class TaskResults:
         move: What the module returned in its last run.
         place: What the module returned in check mode after its second run, when it was asked for ``target`` and ``avoid`` again.
         finish: What the module returned when it was called to restore what was left.
-        look: The snapshot that stands for a pre-check that is switched off. ``look_after`` stands for the post-check.
+        look: The topology snapshot taken if the pre-check is off. ``look_after`` is the same for the post-check.
         look_now: The snapshot before the second run.
         error: The task that failed before the window was closed.
         hook_error: The task that failed in a hook after that.
@@ -129,7 +129,7 @@ class TaskResults:
         return bool(self.first and self.move)
 
     @property
-    def checked_after(self) -> bool:
+    def postcheck_started(self) -> bool:
         """Whether the post-check was begun."""
         return bool(self.wait or self.postcheck)
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The second run of the module, after a first one whose end is not known: what it is asked for, and what its result means.
+"""Retries the module failover after a run with an unknown outcome: builds the retry's options, and merges both results.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -20,35 +20,35 @@ from ..._records.parser import parse
 from ..._records.switchover import Switchover
 from .results import DONE, EMPTY_RESULT, TaskResults
 
-ELSEWHERE: dict[str, Any] = {
+WRONG_MASTER_OVERRIDES: dict[str, Any] = {
     "outcome": "incomplete",
     "error": "master_elsewhere",
     "remedy": ERRORS["master_elsewhere"].remedy,
 }
-"""What changes in a result if the master is not where the caller wants it."""
+"""The result keys to override if the new master violates ``target`` or ``avoid``."""
 
-STAYS = frozenset({"nothing", "repair"})
+ACTIONS_WITHOUT_MOVE = frozenset({"nothing", "repair"})
 """The actions of a plan in which the master stays where it is."""
 
 
 def second_request(results: TaskResults) -> dict[str, Any]:
     """The options for the second run of the module, which finishes what the first one began and never moves the master again."""
-    if moved_to := _moved_to(results):
+    if moved_to := _new_master_before_retry(results):
         # If the module is asked for the current master, it moves nothing and restores what is left.
         return {"target": moved_to, "expected_master": moved_to, "avoid": []}
     return {**results.request.raw, "expected_master": _master_before(results) or _reported_master(results.look_now)}
 
 
-def is_location_in_doubt(results: TaskResults) -> bool:
-    """Whether the caller has said where the master should be, and the second run is not told."""
-    return bool((results.request.target or results.request.avoid) and _moved_to(results))
+def must_verify_target(results: TaskResults) -> bool:
+    """Whether the interrupted run has moved the master, so that ``target`` and ``avoid`` must be verified separately from the retry."""
+    return bool((results.request.target or results.request.avoid) and _new_master_before_retry(results))
 
 
 def _master_before(results: TaskResults) -> str:
     return _reported_master(results.before) or results.request.expected_master
 
 
-def _moved_to(results: TaskResults) -> str:
+def _new_master_before_retry(results: TaskResults) -> str:
     """The address of the master if it was moved before the second run; otherwise empty."""
     before, now = _master_before(results), _reported_master(results.look_now)
     return now if before and now != before else ""
@@ -66,11 +66,11 @@ def _reported_master(health: Health) -> str:
 
 def module_result(results: TaskResults) -> Switchover:
     """The result of the module. If it has run twice, this is the second result, with a note about the first run."""
-    if not results.first.has_unknown_end or not results.has_retried:
+    if not results.first.has_unknown_outcome or not results.has_retried:
         return parse(Switchover, _without_success_message(results.first or results.move))
-    result = _after_second_run(results)
+    result = _merge_retry_result(results)
     if results.place and (result.outcome in DONE or result.awaits_replicas):
-        result = result.updated(**_misplaced(results, result))
+        result = result.updated(**_wrong_master_overrides(results, result))
     if results.first.lossless is False:
         # The second run sees only what is left. It cannot take back what the first one has seen.
         return result.updated(lossless=False, lossless_reason=results.first.lossless_reason)
@@ -78,12 +78,12 @@ def module_result(results: TaskResults) -> Switchover:
 
 
 def _without_success_message(result: Switchover) -> dict[str, Any]:
-    """The role's ``msg`` says what went wrong. What the module says of a run that ended well may be untrue of the role as a whole."""
+    """The module's result, without ``msg`` if it succeeded. The role's ``msg`` is only for errors, and a later task may still fail."""
     has_succeeded = result.outcome in DONE and not result.error
     return {key: value for key, value in result.raw.items() if key != "msg" or not has_succeeded}
 
 
-def _after_second_run(results: TaskResults) -> Switchover:
+def _merge_retry_result(results: TaskResults) -> Switchover:
     if not results.move.outcome:
         return results.first.updated(**results.move.raw)
     first = (results.first.msg or NOT_KNOWN_WHY).strip().partition("\n")[0]
@@ -111,12 +111,12 @@ def _after_second_run(results: TaskResults) -> Switchover:
             lossless=False,
             lossless_reason="the run that moved the master ended without a result, and left no proof; the post-check compares with the earlier snapshot",
         )
-        return moved.updated(**_unsaved(moved.raw))
+        return moved.updated(**_rewrite_failure_overrides(moved.raw))
     return retry
 
 
-def _unsaved(retry: Result) -> dict[str, Any]:
-    """What changes in the result if a node cannot save the role that the first run gave it. The second run has moved nothing, and only warns."""
+def _rewrite_failure_overrides(retry: Result) -> dict[str, Any]:
+    """The result keys that mark the move ``incomplete`` if the retry warns that CONFIG REWRITE fails on a node; otherwise empty."""
     unsaved = [text for text in warnings_of(retry) if ROLE_NOT_SAVED in text]
     if not unsaved:
         return {}
@@ -129,9 +129,9 @@ def _unsaved(retry: Result) -> dict[str, Any]:
     }
 
 
-def _misplaced(results: TaskResults, result: Switchover) -> dict[str, Any]:
-    """What changes in the result of the second run, unless the module has seen the master where the caller wants it."""
-    if results.place.plan.action in STAYS:
+def _wrong_master_overrides(results: TaskResults, result: Switchover) -> dict[str, Any]:
+    """The result keys that mark the retry ``incomplete`` unless the master was verified to satisfy ``target`` and ``avoid``."""
+    if results.place.plan.action in ACTIONS_WITHOUT_MOVE:
         return {}
     hosts = ", ".join(results.request.avoid)
     asked = " and ".join(filter(None, (results.request.target, hosts and f"to leave {hosts}")))
@@ -140,4 +140,4 @@ def _misplaced(results: TaskResults, result: Switchover) -> dict[str, Any]:
         message.append(f"a check of that request has failed: {results.place.msg or NOT_KNOWN_WHY}")
     if result.awaits_replicas:
         message.append(result.msg)
-    return {**ELSEWHERE, "msg": "; ".join(message)}
+    return {**WRONG_MASTER_OVERRIDES, "msg": "; ".join(message)}

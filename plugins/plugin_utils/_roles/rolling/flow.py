@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The flow of the role rolling: whether the next host may go, and what is left to do.
+"""Decides for each batch of the role rolling whether its hosts may be taken down, and computes the next content of the state file.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -23,9 +23,9 @@ from .moves import finishing_drains, with_results
 from .order import (
     RefusalError,
     expected,
+    named_hosts_first,
     read_groups,
     targets,
-    these_first,
     why_not,
 )
 from .plan import failed_checks, too_late
@@ -41,7 +41,7 @@ class Batch:
         lost: Those that Ansible can no longer reach.
         hosts: Inventory host -> its addresses.
         state: The text of the state file.
-        run: What tells this visit of the hosts from all others.
+        run: A unique id of this attempt at the batch.
         finished: The drains that have finished the moves of an interrupted run.
         health: The post-check of each master.
         task_failures: The messages of the user's failed tasks, by host and stage.
@@ -68,9 +68,9 @@ class Batch:
     task_failures: Mapping[str, Mapping[str, Message]]
 
 
-def step(seen: Batch) -> dict[str, Any]:
-    """What to do with the hosts of this batch, or why to stop."""
-    batch = seen.batch
+def step(progress: Batch) -> dict[str, Any]:
+    """Plan one batch: the masters to move off its hosts, their targets and the servers to wait for, or the reason to refuse it."""
+    batch = progress.batch
     found: dict[str, Any] = {
         "refusal": "",
         "leave": [],
@@ -82,18 +82,18 @@ def step(seen: Batch) -> dict[str, Any]:
         "is_down": False,
         "lines": [],
     }
-    if "masters" not in seen.topology.raw:
-        return {**found, "refusal": seen.topology.reason}
+    if "masters" not in progress.topology.raw:
+        return {**found, "refusal": progress.topology.reason}
     try:
-        record = read_record(seen.state)
+        record = read_record(progress.state)
     except RefusalError as refusal:
         return {**found, "refusal": str(refusal)}
-    groups = read_groups(seen.topology.masters, these_first(record.hosts, seen.hosts))
+    groups = read_groups(progress.topology.masters, named_hosts_first(record.hosts, progress.hosts))
     leaving = [group for group in groups if group.master_on(batch)]
     chosen = targets(groups, batch, record.done)
-    back = expected(groups, batch, seen.min_sentinels)
+    back = expected(groups, batch, progress.min_sentinels)
     return {
-        "refusal": why_not(groups, batch, seen.min_replicas),
+        "refusal": why_not(groups, batch, progress.min_replicas),
         "leave": sorted({host_part(node.address) for group in groups for node in group.on(batch)}),
         "master_names": [group.name for group in leaving],
         "targets": chosen,
@@ -105,12 +105,12 @@ def step(seen: Batch) -> dict[str, Any]:
         "is_down": record.is_drained and not leaving and any(group.is_down_on(batch) for group in groups),
         "lines": [
             f"{', '.join(batch)}: {len(record.done)} of {len(record.hosts)} hosts are done",
-            *(f"  {group.name} leaves {group.master}{_to(chosen.get(group.name))}" for group in leaving),
+            *(f"  {group.name} leaves {group.master}{_target_suffix(chosen.get(group.name))}" for group in leaving),
         ],
     }
 
 
-def _to(target: str | None) -> str:
+def _target_suffix(target: str | None) -> str:
     return f" for {target}" if target else ""
 
 
@@ -130,49 +130,51 @@ STAGES = {
 """Stage at which the maintenance of a host can stop -> how the message names it."""
 
 
-def stop(seen: Batch) -> dict[str, str]:
+def stop(progress: Batch) -> dict[str, str]:
     """Where the maintenance has stopped (``stage``) and why (``msg``); both are empty if it has not."""
     found = [
-        ("late", too_late(seen.not_after, seen.began_at)),
-        ("drain", "; ".join(filter(None, map(_left_masters, seen.finished)))),
-        ("look", step(seen)["refusal"]),
-        ("lost", ", ".join(seen.lost)),
-        ("before", _task_failures(seen, "before")),
-        ("cordon", seen.cordon.failure(final_key="nodes")),
-        ("drain", _left_masters(seen.drain)),
-        ("maintenance", _task_failures(seen, "maintenance")),
-        ("wait", seen.wait.failure(final_key="settled")),
-        ("postcheck", _postcheck_failures(seen)),
-        ("after", _task_failures(seen, "after")),
-        ("uncordon", seen.uncordon.failure(final_key="nodes")),
+        ("late", too_late(progress.not_after, progress.began_at)),
+        ("drain", "; ".join(filter(None, map(_drain_failures, progress.finished)))),
+        ("look", step(progress)["refusal"]),
+        ("lost", ", ".join(progress.lost)),
+        ("before", _task_failures(progress, "before")),
+        ("cordon", progress.cordon.failure(final_key="nodes")),
+        ("drain", _drain_failures(progress.drain)),
+        ("maintenance", _task_failures(progress, "maintenance")),
+        ("wait", progress.wait.failure(final_key="settled")),
+        ("postcheck", _postcheck_failures(progress)),
+        ("after", _task_failures(progress, "after")),
+        ("uncordon", progress.uncordon.failure(final_key="nodes")),
     ]
     return next(({"stage": stage, "msg": text} for stage, text in found if text), {"stage": "", "msg": ""})
 
 
-def _postcheck_failures(seen: Batch) -> str:
-    return "; ".join(f"{health.item}: {text}" for health in seen.health for text in failed_checks(health, seen.waivers))
+def _postcheck_failures(progress: Batch) -> str:
+    return "; ".join(
+        f"{health.item}: {text}" for health in progress.health for text in failed_checks(health, progress.waivers)
+    )
 
 
-def _task_failures(seen: Batch, stage: str) -> str:
+def _task_failures(progress: Batch, stage: str) -> str:
     """The messages of the failed tasks of a stage, host by host."""
-    return "; ".join(f"{host}: {failed[stage]}" for host, failed in seen.task_failures.items() if failed.get(stage))
+    return "; ".join(f"{host}: {failed[stage]}" for host, failed in progress.task_failures.items() if failed.get(stage))
 
 
-def _left_masters(drain: Drain) -> str:
+def _drain_failures(drain: Drain) -> str:
     """Which masters could not be moved, and why."""
-    left = [f"{move.name}: {move.outcome}: {move.msg}" for move in drain.masters if move.is_left]
+    left = [f"{move.name}: {move.outcome}: {move.msg}" for move in drain.masters if move.needs_attention]
     return "; ".join(left) or drain.failure(final_key="masters")
 
 
-def conclude(seen: Batch) -> dict[str, Any]:
-    """The record after this batch, and the message if the maintenance has stopped."""
+def conclude(progress: Batch) -> dict[str, Any]:
+    """The content of the state file after this batch, the hosts done and remaining, and the error message if the batch failed."""
     try:
-        record = with_moves(read_record(seen.state), seen)
+        record = with_moves(read_record(progress.state), progress)
     except RefusalError as refusal:
         return {"state": {}, "done": [], "left": [], "stage": "look", "msg": str(refusal)}
-    where = stop(seen)
-    batch = list(seen.batch)
-    after = _visited(record if where["stage"] else finish(record, batch), seen, where["stage"])
+    where = stop(progress)
+    batch = list(progress.batch)
+    after = _with_batch_timing(record if where["stage"] else finish(record, batch), progress, where["stage"])
     left = [host for host in after.hosts if host not in after.done]
     message = ""
     if where["stage"]:
@@ -184,63 +186,67 @@ def conclude(seen: Batch) -> dict[str, Any]:
     return {"state": after.as_result(), "done": list(after.done), "left": left, "stage": where["stage"], "msg": message}
 
 
-def _visited(record: Record, seen: Batch, stage: str) -> Record:
-    """The record with the time that this batch took, unless nothing was done to its hosts."""
-    if stage in ("late", "look") or not seen.began_at:
+def _with_batch_timing(record: Record, progress: Batch, stage: str) -> Record:
+    """Add the start time, end time and outcome of this batch to the state, unless it stopped before touching its hosts."""
+    if stage in ("late", "look") or not progress.began_at:
         return record
     visit = {
-        "hosts": list(seen.batch),
+        "hosts": list(progress.batch),
         "outcome": f"stopped {STAGES[stage]}" if stage else "done",
-        "began_at": seen.began_at,
-        "ended_at": seen.now,
+        "began_at": progress.began_at,
+        "ended_at": progress.now,
     }
     return replace(record, visits=(*record.visits, visit))
 
 
-def with_moves(record: Record, seen: Batch) -> Record:
-    """The record with what the drains of this batch have returned so far."""
-    run = seen.run
-    own = [move for move in record.pending if move == move.of_run(run)]
+def with_moves(record: Record, progress: Batch) -> Record:
+    """Add the moves that this batch's drains have made so far to the state."""
+    run = progress.run
+    own = [move for move in record.pending if move == move.with_run_id(run)]
     earlier = [move for move in record.pending if move not in own]
     record = with_results(
-        record, earlier, [move for drain in seen.finished for move in drain.masters], f"{run} finished", is_later=True
+        record,
+        earlier,
+        [move for drain in progress.finished for move in drain.masters],
+        f"{run} finished",
+        is_later=True,
     )
-    drain = seen.drain
+    drain = progress.drain
     record = with_results(record, own, drain.masters, run, is_later=False)
-    return replace(record, is_drained=True) if drain and not _left_masters(drain) else record
+    return replace(record, is_drained=True) if drain and not _drain_failures(drain) else record
 
 
-def _begun(record: Record, seen: Batch, to_do: Result) -> Record:
-    """The record with the hosts of this batch in hand, and with an intent for each master that is to leave them."""
-    began_at, run = seen.began_at, seen.run
+def _with_batch_started(record: Record, progress: Batch, to_do: Result) -> Record:
+    """Mark the batch's hosts as in progress in the state, and store the moves that are about to be made as pending."""
+    began_at, run = progress.began_at, progress.run
     intents = (intent(name, old, began_at, to_do["targets"].get(name, "")) for name, old in to_do["places"].items())
     return replace(
         record,
-        in_hand=seen.batch,
+        in_hand=progress.batch,
         is_drained=to_do["is_down"] or not to_do["touched"],
-        pending=tuple(move.of_run(run) for move in intents),
+        pending=tuple(move.with_run_id(run) for move in intents),
     )
 
 
 def flow(results: Result) -> dict[str, Any]:
-    """Everything that the tasks of a host need to know: what to do, whether to stop, and the state to store at each point."""
-    seen = parse(Batch, results)
-    to_do, ended = step(seen), conclude(seen)
-    found = {"step": to_do, "stop": stop(seen), "end": ended, "finish": [], "begun": {}, "drained": {}}
+    """The plan of a batch, its failure if any, and the content of the state file before the drain, after it, and at the end."""
+    progress = parse(Batch, results)
+    to_do, ended = step(progress), conclude(progress)
+    found = {"step": to_do, "stop": stop(progress), "end": ended, "finish": [], "begun": {}, "drained": {}}
     if not ended["state"]:
         return found
-    stored = read_record(seen.state)
-    record = with_moves(stored, seen)
+    stored = read_record(progress.state)
+    record = with_moves(stored, progress)
     return {
         **found,
         "finish": finishing_drains(stored.pending),
-        "begun": _begun(record, seen, to_do).as_result(),
+        "begun": _with_batch_started(record, progress, to_do).as_result(),
         "drained": record.as_result(),
     }
 
 
 def end(state: object, now: str, has_failed: bool = False) -> dict[str, Any]:
-    """The record of a maintenance that ends now.
+    """The content of the state file at the end of the run. The maintenance is marked as finished only if all hosts are done.
 
     Args:
         state: The state file, as ``read_record`` takes it.

@@ -50,8 +50,8 @@ def with_results(record: Record, intents: Sequence[Move], rows: Sequence[Move], 
         row = by_name[begun.name]
         made = completed(begun, row.old_master) if is_later else None
         found += [made] if made else []
-        settled += [begun] if made or row.moved or not (is_later and row.is_left) else []
-    new = [row.of_run(f"{run} {row.outcome}") if run else row for row in concerned(rows)]
+        settled += [begun] if made or row.moved or not (is_later and row.needs_attention) else []
+    new = [row.with_run_id(f"{run} {row.outcome}") if run else row for row in concerned(rows)]
     known = {move.id for move in record.moves if move.id}
     return replace(
         record,

@@ -138,12 +138,12 @@ def named_hosts(asked: Any, groups: Mapping[str, Iterable[str]], inventory: Sequ
     return [host for host in inventory if host in named]
 
 
-def these_first(names: Iterable[str], hosts: Mapping[str, Iterable[str]]) -> dict[str, Iterable[str]]:
+def named_hosts_first(names: Iterable[str], hosts: Mapping[str, Iterable[str]]) -> dict[str, Iterable[str]]:
     """The hosts with the named ones first. If a machine has several names in the inventory, a server belongs to the first one."""
     return {**{name: hosts[name] for name in names if name in hosts}, **hosts}
 
 
-def refuse_second_names(masters: Mapping[str, MasterView], hosts: Mapping[str, Iterable[str]]) -> None:
+def refuse_duplicate_addresses(masters: Mapping[str, MasterView], hosts: Mapping[str, Iterable[str]]) -> None:
     """Refuse two hosts with one address. Only one of them would be maintained.
 
     Args:

@@ -25,20 +25,20 @@ from .order import (
     batches,
     cordoned_hosts,
     named_hosts,
+    named_hosts_first,
     read_groups,
-    refuse_second_names,
-    these_first,
+    refuse_duplicate_addresses,
     wanted_hosts,
 )
 from .state_file import Record, read_record, resume_or_begin, stored_sentinels
 
-OLD_AFTER_S = 7 * 86_400
-"""A maintenance may take several nights, or go on in next week's window."""
+STALE_STATE_AGE_S = 7 * 86_400
+"""The age from which a state file is resumed only with ``rolling_resume``. A maintenance may continue in next week's window."""
 
 
 @dataclass(frozen=True)
 class PlanInput:
-    """The options of the role, and what it has seen before the first host.
+    """The options of the role rolling, and the topology and checks gathered before the first host is maintained.
 
     Attributes:
         wanted: The option ``hosts``.
@@ -72,43 +72,45 @@ class PlanInput:
 
 
 def plan(results: Result) -> dict[str, Any]:
-    """The order of the hosts, or why there is none."""
-    seen = parse(PlanInput, results)
-    inventory = list(seen.hosts)
+    """Plan the rolling maintenance: the batches of hosts and the initial state, or a ``refusal`` with the reason."""
+    inputs = parse(PlanInput, results)
+    inventory = list(inputs.hosts)
     nothing: dict[str, Any] = {"refusal": "", "batches": [], "order": [], "serial": [1], "lines": [], "state": {}}
     try:
-        if not seen.maintenance:
+        if not inputs.maintenance:
             raise RefusalError(
                 "Set rolling_maintenance_tasks to restart, reboot, upgrade, or the path of your own task file."
             )
-        if missing := seen.missing:
+        if missing := inputs.missing:
             raise RefusalError(" ".join(missing))
-        named = named_hosts(seen.wanted, seen.groups, inventory)
-        refuse_second_names(seen.masters, {name: seen.hosts[name] for name in named or inventory})
-        groups = read_groups(seen.masters, these_first(named, seen.hosts))
-        wanted = wanted_hosts(seen.wanted, named, inventory, groups)
-        record = read_record(seen.state)
+        named = named_hosts(inputs.wanted, inputs.groups, inventory)
+        refuse_duplicate_addresses(inputs.masters, {name: inputs.hosts[name] for name in named or inventory})
+        groups = read_groups(inputs.masters, named_hosts_first(named, inputs.hosts))
+        wanted = wanted_hosts(inputs.wanted, named, inventory, groups)
+        record = read_record(inputs.state)
         stored = record
-        record = resume_or_begin(record, seen.maintenance, wanted, groups, seen.now, seen.give_back)
-        said = _state_file_lines(seen, record, is_resumed=record is stored)
-        _refuse_late(seen, seen.now)
+        record = resume_or_begin(record, inputs.maintenance, wanted, groups, inputs.now, inputs.give_back)
+        description = _state_file_lines(inputs, record, is_resumed=record is stored)
+        _refuse_after_deadline(inputs, inputs.now)
         left = [host for host in wanted if host not in record.done]
-        _refuse_outside_limit(left, seen.selected or left)
-        cordoned = cordoned_hosts(groups, left) if seen.cordon else []
+        _refuse_outside_limit(left, inputs.selected or left)
+        cordoned = cordoned_hosts(groups, left) if inputs.cordon else []
         if record is not stored:
-            _refuse_earlier_cordons(cordoned)
-        _refuse_holds(seen)
-        order = _order(seen, groups, record, cordoned)
+            _refuse_existing_cordons(cordoned)
+        _refuse_held_nodes(inputs)
+        order = _remaining_batches(inputs, groups, record, cordoned)
     except RefusalError as refusal:
         return {**nothing, "refusal": f"{refusal} Nothing was done."}
     sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
-    record = replace(record, is_open=True, sentinels=tuple(sentinels), asked_sentinels=_asked(seen.sentinels))
+    record = replace(
+        record, is_open=True, sentinels=tuple(sentinels), asked_sentinels=_normalize_sentinels(inputs.sentinels)
+    )
     return {
         **nothing,
         "batches": order,
         "order": [host for batch in order for host in batch],
         "serial": [len(batch) for batch in order] or [1],
-        "lines": [*said, *_plan_lines(groups, order, record)],
+        "lines": [*description, *_plan_lines(groups, order, record)],
         "state": record.as_result(),
         "sentinels": sentinels,
     }
@@ -116,15 +118,17 @@ def plan(results: Result) -> dict[str, Any]:
 
 def connection(options: Result, state: object) -> dict[str, Any]:
     """The options of the connection for the plan. A run that resumes asks every Sentinel, because the named one may be stopped."""
-    sentinels = stored_sentinels(state, _asked(options.get("sentinels")))
+    sentinels = stored_sentinels(state, _normalize_sentinels(options.get("sentinels")))
     return {**options, **({"sentinels": sentinels} if sentinels else {})}
 
 
-def _asked(sentinels: Any) -> tuple[str, ...]:
+def _normalize_sentinels(sentinels: Any) -> tuple[str, ...]:
     return tuple(map(str, addresses.sentinels(sentinels or "", tls=True)))
 
 
-def _order(seen: PlanInput, groups: Sequence[MasterGroup], record: Record, cordoned: Sequence[str]) -> list[list[str]]:
+def _remaining_batches(
+    inputs: PlanInput, groups: Sequence[MasterGroup], record: Record, cordoned: Sequence[str]
+) -> list[list[str]]:
     """The hosts that are left, in batches. Those that an earlier run has begun come first.
 
     The checks of a master that this maintenance itself has left unhealthy do not count. The run finishes its move and its host, and waits for it.
@@ -135,13 +139,13 @@ def _order(seen: PlanInput, groups: Sequence[MasterGroup], record: Record, cordo
     in_hand = [host for host in record.in_hand if host not in record.done]
     moving = {move.name: move.old_master for move in record.pending}
     unfinished = {*moving, *(group.name for group in groups if group.is_down_on(in_hand))}
-    health = [result for result in seen.health if result.item not in unfinished]
+    health = [result for result in inputs.health if result.item not in unfinished]
     own_cordon = [group.name for group in groups if _has_cordoned_replica_in_sync(group, cordoned)]
-    _refuse_unhealthy(health, [*seen.waivers, *CURED_BY_A_MOVE], own_cordon)
+    _refuse_unhealthy(health, [*inputs.waivers, *CURED_BY_A_MOVE], own_cordon)
     restored = [group.restored(in_hand, moving.get(group.name, "")) for group in groups]
-    others = [host for host in seen.hosts if host in record.hosts and host not in (*record.done, *in_hand)]
+    others = [host for host in inputs.hosts if host in record.hosts and host not in (*record.done, *in_hand)]
     # No master can move to a host at which the run has stopped, until that host is done and its cordon is lifted.
-    later = batches(restored, others, max(1, seen.serial), seen.min_replicas, first=cordoned)
+    later = batches(restored, others, max(1, inputs.serial), inputs.min_replicas, first=cordoned)
     return [in_hand, *later] if in_hand else later
 
 
@@ -156,8 +160,8 @@ def _refuse_outside_limit(hosts: Sequence[str], selected: Sequence[str]) -> None
         )
 
 
-def _refuse_earlier_cordons(cordoned: Sequence[str]) -> None:
-    """Refuse to begin a maintenance that would lift a cordon which it has not set."""
+def _refuse_existing_cordons(cordoned: Sequence[str]) -> None:
+    """Refuse a new maintenance if a host is cordoned already, because the run would uncordon it afterwards."""
     if cordoned:
         raise RefusalError(
             f"rolling_cordon would lift the cordon that is on {', '.join(cordoned)} already. "
@@ -165,46 +169,46 @@ def _refuse_earlier_cordons(cordoned: Sequence[str]) -> None:
         )
 
 
-def _state_file_lines(seen: PlanInput, record: Record, is_resumed: bool) -> list[str]:
-    """The line that says what the state file means for this run.
+def _state_file_lines(inputs: PlanInput, record: Record, is_resumed: bool) -> list[str]:
+    """A line for the plan if the run resumes from the state file, or if that file is empty.
 
     Raises:
         RefusalError: The maintenance was left long ago. Its hosts may have changed since, so the operator must say that it goes on.
     """
     if not is_resumed:
-        is_empty = seen.has_state_file and not str(seen.state or "").strip()
+        is_empty = inputs.has_state_file and not str(inputs.state or "").strip()
         return ["the state file is empty, so no host counts as done"] if is_empty else []
-    last_s, now_s = time_s(record.worked_on_at), time_s(seen.now)
+    last_s, now_s = time_s(record.worked_on_at), time_s(inputs.now)
     age_s = None if last_s is None or now_s is None else now_s - last_s
-    age = "at an unknown time" if age_s is None else f"{_rounded(age_s)} ago"
-    said = f"the maintenance that was begun at {record.began_at} and last worked on {age}"
-    if not seen.resume and (age_s is None or age_s > OLD_AFTER_S):
+    age = "at an unknown time" if age_s is None else f"{_format_age(age_s)} ago"
+    description = f"the maintenance that was begun at {record.began_at} and last worked on {age}"
+    if not inputs.resume and (age_s is None or age_s > STALE_STATE_AGE_S):
         raise RefusalError(
-            f"rolling_state_file belongs to {said}. To resume it, set rolling_resume=true. To maintain every host again, remove the file."
+            f"rolling_state_file belongs to {description}. To resume it, set rolling_resume=true. To maintain every host again, remove the file."
         )
-    return [f"resumes {said}"]
+    return [f"resumes {description}"]
 
 
-def _rounded(seconds: float) -> str:
+def _format_age(seconds: float) -> str:
     size, unit = next((span for span in ((86_400, "days"), (3600, "hours")) if seconds >= 2 * span[0]), (60, "minutes"))
     return f"{max(seconds, 0) / size:.0f} {unit}"
 
 
 def too_late(not_after: str, now: str) -> str:
-    """Why no host may be begun at this time; empty if the window is open. Both times have one form, so they compare as texts."""
+    """An error message if the deadline ``not_after`` has passed; otherwise empty. Both times are ISO 8601 in UTC, and compare as strings."""
     return f"it is past not_after ({not_after})" if not_after and now >= not_after else ""
 
 
-def _refuse_late(seen: PlanInput, now: str) -> None:
-    if why := too_late(seen.not_after, now):
+def _refuse_after_deadline(inputs: PlanInput, now: str) -> None:
+    if why := too_late(inputs.not_after, now):
         raise RefusalError(f"No host was started: {why}.")
 
 
-def _refuse_holds(seen: PlanInput) -> None:
-    """A restart may lose the data of a held node, and no wait for it would end."""
-    for health in seen.health:
+def _refuse_held_nodes(inputs: PlanInput) -> None:
+    """Refuse the maintenance while ``recover`` keeps a node from replicating. A restart may lose that node's data, and it would never sync."""
+    for health in inputs.health:
         for check in health.of_status("warning"):
-            if check.name == "no_hold" and check.name not in seen.waivers:
+            if check.name == "no_hold" and check.name not in inputs.waivers:
                 raise RefusalError(f"{check.detail}. {check.remedy}")
 
 

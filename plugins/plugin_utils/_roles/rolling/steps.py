@@ -54,7 +54,7 @@ class Steps:
         {"check": self._check, "drain": self._drain, "verify": self._verify, "release": self._release}[step]()
 
     def stopped_result(self) -> dict[str, Any]:
-        """The result of the role after a ``StopError``. If the state file could not be written, it has no stage, and says what that file says."""
+        """The role's result after a ``StopError``. If writing the state file was the failure, it reports the state that was last stored."""
         end: dict[str, Any] = self._decisions()["end"]
         if end["stage"]:
             return end
@@ -63,60 +63,62 @@ class Steps:
         return {**end, "state": stored.as_result(), "done": list(stored.done), "left": left}
 
     def _decisions(self) -> dict[str, Any]:
-        """What follows from the results so far."""
+        """The batch's plan, failure and state, recomputed from the module results so far."""
         return flow({**self.seen, "now": self.now()})
 
     def _check(self) -> None:
         """Find out whether the hosts can be taken down. A move that an interrupted run left half done is finished first: it may block writes."""
         self.seen["finished"] = [
-            self._move(hosts=[drain["host"]], master_names=drain["master_names"], prefer=drain["prefer"])
+            self._run_drain(hosts=[drain["host"]], master_names=drain["master_names"], prefer=drain["prefer"])
             for drain in self._decisions()["finish"]
         ]
         self.seen["topology"] = self.run_module("topology_info", {})
-        self.show(self._unless_stopped()["step"]["lines"])
+        self.show(self._decide_or_stop()["step"]["lines"])
 
     def _drain(self) -> None:
         """Cordon the hosts, and move every master off them."""
-        self._store(self._unless_stopped()["begun"])
+        self._save_state(self._decide_or_stop()["begun"])
         step = self._decisions()["step"]
         if step["touched"] and not step["is_down"]:
             self.seen["cordon"] = self._cordon(step["leave"], "present")
-            self._unless_stopped()
+            self._decide_or_stop()
             # Also the masters that are elsewhere: Sentinel may have moved one to these hosts since the snapshot.
-            self.seen["drain"] = self._move(hosts=step["leave"], master_names=step["touched"], targets=step["targets"])
-        self._store(self._decisions()["drained"])
-        self._unless_stopped()
+            self.seen["drain"] = self._run_drain(
+                hosts=step["leave"], master_names=step["touched"], targets=step["targets"]
+            )
+        self._save_state(self._decisions()["drained"])
+        self._decide_or_stop()
 
     def _verify(self) -> None:
         """Wait until every server is back and in sync. Then run the post-check of each master that has a node on the hosts."""
-        step = self._unless_stopped()["step"]
+        step = self._decide_or_stop()["step"]
         limits = self._options("rewrite_config", "max_lag_bytes", "timeout", "stall_timeout", "poll_interval")
         self.seen["wait"] = self.run_module(
             "wait_for_servers", {**limits, "expected": step["expected"], "demote": True}
         )
-        self._unless_stopped()
+        self._decide_or_stop()
         if self.options["postcheck"]:
             self.seen["health"] = [self._postcheck(name) for name in step["touched"]]
-            self._unless_stopped()
+            self._decide_or_stop()
 
     def _release(self) -> None:
         """Lift the cordon, and record that the hosts are done."""
-        self.seen["uncordon"] = self._cordon(self._unless_stopped()["step"]["leave"], "absent")
-        self._store(self._unless_stopped()["end"]["state"])
+        self.seen["uncordon"] = self._cordon(self._decide_or_stop()["step"]["leave"], "absent")
+        self._save_state(self._decide_or_stop()["end"]["state"])
 
-    def _unless_stopped(self) -> dict[str, Any]:
-        """The decisions. Raises ``StopError`` if anything has failed so far."""
+    def _decide_or_stop(self) -> dict[str, Any]:
+        """Recompute and return the batch's plan and state. Raises ``StopError`` if any step has failed so far."""
         decisions = self._decisions()
         if decisions["stop"]["msg"]:
             raise StopError(decisions["stop"]["msg"])
         return decisions
 
-    def _store(self, state: Result) -> None:
+    def _save_state(self, state: Result) -> None:
         if failure := self.store(state):
             raise StopError(failure)
         self.seen["state"] = state
 
-    def _move(self, **arguments: Any) -> Result:
+    def _run_drain(self, **arguments: Any) -> Result:
         return self.run_module("drain", {**self.move_options, **self._options("max_parallel"), **arguments})
 
     def _cordon(self, hosts: list[str], state: str) -> Result:

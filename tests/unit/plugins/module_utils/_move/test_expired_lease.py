@@ -118,7 +118,7 @@ def test_a_copy_that_came_before_the_roll_back_is_told_as_a_loss() -> None:
     result = run(world)
     assert world.lost() > 0
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "writes_lost", False)
-    assert not parse(Switchover, result).has_unknown_end, (
+    assert not parse(Switchover, result).has_unknown_outcome, (
         "the role would run the module again, and show only the second result"
     )
     assert_truthful(world, result)

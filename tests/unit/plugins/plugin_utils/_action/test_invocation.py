@@ -116,7 +116,7 @@ def test_only_a_run_with_hooks_asks_for_withheld_variables():
 
 
 def test_a_resumed_run_has_the_limit_and_the_resolved_sentinels():
-    reader().note_sentinels("10.0.0.1:26379")
+    reader().cache_sentinels("10.0.0.1:26379")
     assert resume(reader().of_role("", {})).endswith(" --limit staging -e sentinels=10.0.0.1:26379")
     assert resume(reader({"sentinels": "other"}).of_role("", {})).endswith("=other:26379")
     context.CLIARGS.update(args=("all_deployments.yml",))

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.moves import moves_report
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.recover import course
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.recover import flow
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.window import judge, read_window, verdict_lines
 
 PLANNED = {"outcome": "planned", "new_master": {"host": "b", "port": 1}, "discarded": []}
@@ -15,7 +15,7 @@ STATUS = {"masters": {"cart": {"status": "critical"}, "jobs": {"status": "ok"}, 
 
 
 def of(master_name="", target="", nodes=(), **seen):
-    return course({"options": {"master_name": master_name, "target": target, "nodes": nodes}, **seen})
+    return flow({"options": {"master_name": master_name, "target": target, "nodes": nodes}, **seen})
 
 
 def loop(**results):
