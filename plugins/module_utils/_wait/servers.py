@@ -13,13 +13,14 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from .._checks.access import STALLED_SENTINEL
 from .._checks.node_remedies import node_remedy
 from .._checks.node_state import SILENT as SILENT_NODE
 from .._checks.node_state import node_state
 from .._checks.sentinels import CALLED_DOWN
 from .._model.address import Address
 from .._model.condition import Condition
-from .._model.errors import LinkError
+from .._model.errors import ErrorKind, LinkError
 from .._model.snapshot import SentinelView, Snapshot
 from .deadline import Deadline, Verdict, in_vain
 from .replicas import unsettled_master
@@ -79,7 +80,12 @@ def everything(snapshot: Snapshot) -> Expected:
 
 def no_sentinel(error: LinkError) -> Missing:
     """What is missing as long as none of the named Sentinels can be asked. The error is that of one of them."""
-    return Missing("", error.address, f"is a Sentinel that does not answer ({error.message})", SILENT, True)
+    detail = f"is a Sentinel that does not answer ({error.message})"
+    return Missing("", error.address, detail, _silent_sentinel_remedy(error.kind), True)
+
+
+def _silent_sentinel_remedy(kind: ErrorKind) -> str:
+    return STALLED_SENTINEL if kind == ErrorKind.NO_REPLY else SILENT
 
 
 def missing(snapshot: Snapshot, expected: Expected, max_lag_bytes: int) -> list[Missing]:
@@ -98,7 +104,7 @@ def missing(snapshot: Snapshot, expected: Expected, max_lag_bytes: int) -> list[
         rows += _of_node(snapshot, address, max_lag_bytes)
     for address in expected.sentinels:
         detail, remedy = _of_sentinel(snapshot, expected, address)
-        rows += [Missing(name, str(address), detail, remedy, remedy == SILENT)] if detail else []
+        rows += [Missing(name, str(address), detail, remedy, remedy in (SILENT, STALLED_SENTINEL))] if detail else []
     return rows
 
 
@@ -123,7 +129,7 @@ def _of_sentinel(snapshot: Snapshot, expected: Expected, address: Address) -> tu
     if view is None:
         return "is a Sentinel that no other lists", TIME
     if not view.reachable:
-        return f"is a Sentinel that does not answer ({view.error})", SILENT
+        return f"is a Sentinel that does not answer ({view.error})", _silent_sentinel_remedy(view.error_kind)
     if view.master is None:
         return "is a Sentinel that does not know this master", TIME
     if view.master.failover_in_progress:

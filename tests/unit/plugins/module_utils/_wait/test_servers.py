@@ -12,7 +12,12 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import AuthError, LinkError, RefusedError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import (
+    AuthError,
+    ErrorKind,
+    LinkError,
+    RefusedError,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.deadline import Verdict
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.servers import (
@@ -255,3 +260,14 @@ def test_a_sentinel_that_has_not_started_is_waited_for(monkeypatch: pytest.Monke
 def test_a_sentinel_that_refuses_the_login_is_not_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(RefusedError, match="wrong password"):
         look_at(AuthError(str(L0), "wrong password"), monkeypatch)
+
+
+def test_a_stalled_server_is_not_to_be_started(monkeypatch: pytest.MonkeyPatch) -> None:
+    stalled: dict[str, Any] = {"error": "timed out", "error_code": "unreachable", "error_kind": ErrorKind.NO_REPLY}
+    (node,) = missing(with_node(NodeView(S, **stalled)), ALL, 0)
+    (sentinel,) = missing(snapshot([sentinel_view(L0), sentinel_view(L1), SentinelView(L2, **stalled)]), ALL, 0)
+    (only_sentinel,) = look_at(LinkError(str(L0), "timed out", kind=ErrorKind.NO_REPLY), monkeypatch)["missing"]
+    for row in (node.as_result(), sentinel.as_result(), only_sentinel):
+        assert row["silent"]
+        assert "stalled, not down" in row["remedy"]
+        assert "Start" not in row["remedy"]
