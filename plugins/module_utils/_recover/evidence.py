@@ -28,7 +28,7 @@ from .history import (
     replication_of,
     was_promoted,
 )
-from .members import follows, is_established, is_linked, loads_a_transfer
+from .members import follows, has_copied, is_established, is_linked, loads_a_transfer
 
 LOPSIDED = 10
 """A node is likely the better one if it has this many keys of its own for each key in which the other may be newer."""
@@ -50,7 +50,9 @@ class Compared:
 
     def _is_unchanged(self, node: NodeView) -> bool:
         signs = ("run_id", "rdb_changes_since_last_save", "rdb_last_save_time", "rdb_saves")
-        return all(node.info.get(sign) == self.before[node.address].info.get(sign) for sign in signs)
+        before = self.before[node.address]
+        # A full sync replaces the data without counting a change.
+        return all(node.info.get(sign) == before.info.get(sign) for sign in signs) and not has_copied(before, node)
 
 
 @dataclass(frozen=True)

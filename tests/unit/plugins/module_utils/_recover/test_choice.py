@@ -198,3 +198,12 @@ ENDANGERED = {
 @pytest.mark.parametrize(("nodes", "expected"), ENDANGERED.values(), ids=ENDANGERED)
 def test_who_is_held(nodes, expected):
     assert [view.address for view in endangered(evidence(*nodes))] == expected
+
+
+@pytest.mark.parametrize("resynced", [B, C])
+def test_a_full_sync_voids_the_proof_of_equal_data(resynced):
+    nodes = {B: node(B, A), C: node(C, A, **UNRELATED)}
+    proof = compared(nodes[B], nodes[C], same=5)
+    assert proof.proves_covered(nodes[B], nodes[C])
+    nodes[resynced] = node(resynced, A, master_replid="of a third node")
+    assert not proof.proves_covered(nodes[B], nodes[C])
