@@ -303,6 +303,8 @@ class Triage:
                 self.holds.save(node.address, "the end of its fence")
             except ServerError as error:
                 self.job.note(warning(f"{node.address} may still refuse writes ({error.message}): rerun to restore it"))
+        for address in sorted(self._fenced - {node.address for node in fenced}):
+            self.job.note(warning(f"{address} may still refuse writes (it does not answer): rerun to restore it"))
         self._fenced.clear()
 
     def compare(self) -> None:

@@ -800,3 +800,11 @@ def test_nodes_that_were_held_beside_a_working_master_do_not_replace_it_unasked(
     assert model.recover()["error"] == "loss_not_accepted"
     assert model.recover(accept_loss=True)["outcome"] == "switched"
     assert (model.node(1).settings, model.node(2).settings) == (USUAL, USUAL)
+
+
+def test_a_fence_that_stays_on_an_unreachable_master_is_reported():
+    model = empty_master_and_loading_replicas(loading_s=30)
+    model.events.append((model.time_s + 1, lambda: model.cut_off.add(NODES[0])))
+    result = model.recover()
+    assert model.node(0).settings["min-replicas-to-write"] == "2000000000"
+    assert any(f"{A} may still refuse writes" in note for note in result["notes"])
