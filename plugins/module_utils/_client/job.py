@@ -24,7 +24,7 @@ from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .clock import Clock
 from .connection import NO_FILE
 from .pool import ConnectionPool
-from .views import text_and_code
+from .views import error_fields
 
 
 class ProgressLine(NamedTuple):
@@ -169,7 +169,7 @@ class Job:
 def refusal_of(kind: str, address: Address, error: ServerError) -> FailoverError:
     """The refusal for a ``sentinel`` or a ``node`` that could not be asked, or that refuses a command."""
     view = SentinelView if kind == "sentinel" else NodeView
-    return refuse([access_check(view(address, *text_and_code(error)))])
+    return refuse([access_check(view(address, *error_fields(error)))])
 
 
 def _failed(error: FailoverError) -> dict[str, Any]:

@@ -25,7 +25,7 @@ from .._model.snapshot import Host, NodeView, SentinelView, Snapshot
 from .connection import Client
 from .error_translation import ClosedError
 from .pool import ConnectionPool
-from .views import ask_node_and_hold, ask_sentinel, ask_settings, master_count, not_a_sentinel, text_and_code
+from .views import ask_node_and_hold, ask_sentinel, ask_settings, error_fields, master_count, not_a_sentinel
 
 HELLO_WAIT_S = 2.5
 """Every Sentinel publishes a hello on each node every 2 s, one for each master name (``sentinel_publish_period``, plus its ticks)."""
@@ -165,7 +165,7 @@ def _first_of_each(pool: ConnectionPool, addresses: Iterable[Address]) -> list[A
 
 def _silent_sentinel(pool: ConnectionPool, address: Address, error: ServerError) -> SentinelView:
     """The view of a Sentinel that could not be asked. Whoever forgot to name one must not be told to start one at the default address."""
-    text, code, kind = text_and_code(error)
+    text, code, kind = error_fields(error)
     is_default = pool.options.is_default and address in pool.options.sentinels and code == "unreachable"
     if is_default and kind != ErrorKind.NOT_A_SENTINEL:
         text = f"{text.rstrip('.')}; no Sentinel was given, and this is the default address"
@@ -318,7 +318,7 @@ def _ask_nodes(
                 client.close()
 
     return [
-        NodeView(address, *text_and_code(answer)) if isinstance(answer, ServerError) else answer
+        NodeView(address, *error_fields(answer)) if isinstance(answer, ServerError) else answer
         for address, answer in pool.gather(addresses, ask_one).items()
     ]
 

@@ -66,8 +66,8 @@ MOST_MASTERS_LISTED = MOST_ELEMENTS // 50
 """``SENTINEL MASTERS`` has up to 50 elements for each master. A longer list is not asked for: hellos show a second name, too."""
 
 
-def text_and_code(error: ServerError) -> tuple[str, str, ErrorKind]:
-    """The text, the code and the kind of an error, as a snapshot carries them."""
+def error_fields(error: ServerError) -> tuple[str, str, ErrorKind]:
+    """The fields ``error``, ``error_code`` and ``error_kind`` for the view of a server whose query has failed."""
     if isinstance(error, ReplyError):
         return (
             f"{error.prefix} {error.message}",

@@ -21,7 +21,7 @@ from .._client.job import Job, refusal_of
 from .._client.logins import try_logins
 from .._client.polling import polling_loop
 from .._client.snapshots import take_snapshot
-from .._client.views import ask_node, ask_settings, text_and_code
+from .._client.views import ask_node, ask_settings, error_fields
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ServerError, failure
@@ -180,7 +180,7 @@ def _progress(job: Job, request: AttachRequest) -> Progress:
     try:
         node = ask_node(job.pool.node(address))
     except ServerError as error:
-        node = NodeView(address, *text_and_code(error))
+        node = NodeView(address, *error_fields(error))
     snapshot = with_node(job, take_snapshot(job.pool, request.master_name), node)
     others = [it.address for it in snapshot.nodes if not snapshot.same(it.address, address)]
     progress = replication_progress(snapshot, request.max_lag_bytes, others)

@@ -17,7 +17,7 @@ from .._checks.limits import require_few_servers
 from .._checks.node_state import is_loading
 from .._client.pool import ConnectionPool
 from .._client.snapshots import snapshot_of, take_snapshot
-from .._client.views import ask_node, ask_sentinel, ask_settings, master_count, text_and_code
+from .._client.views import ask_node, ask_sentinel, ask_settings, error_fields, master_count
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import ServerError
 from .._model.identity import is_name
@@ -108,7 +108,7 @@ def _leads(nodes: Iterable[NodeView]) -> list[Address]:
 
 
 def _view(address: Address, answer: NodeView | ServerError) -> NodeView:
-    return NodeView(address, *text_and_code(answer)) if isinstance(answer, ServerError) else answer
+    return NodeView(address, *error_fields(answer)) if isinstance(answer, ServerError) else answer
 
 
 def _with_details(pool: ConnectionPool, node: NodeView) -> NodeView:
@@ -150,7 +150,7 @@ def ask_again(pool: ConnectionPool, snapshot: Snapshot, nodes: Sequence[NodeView
 
     answers = pool.gather([*before, *(view.address for view in snapshot.monitoring_sentinels)], ask)
     sentinels = tuple(
-        SentinelView(view.address, *text_and_code(answer)) if isinstance(answer, ServerError) else answer
+        SentinelView(view.address, *error_fields(answer)) if isinstance(answer, ServerError) else answer
         for view in snapshot.sentinels
         if not isinstance(answer := answers.get(view.address, view), NodeView)
     )

@@ -17,7 +17,7 @@ from .._model.address import Address
 from .._model.errors import LinkError, ServerError
 from .._model.replies import Event, parse_info, parse_replication
 from .._model.snapshot import Snapshot
-from .timing import SILENT_S, LastAnswer, NodeState, Watched, replicas_to_wait_for
+from .timing import SILENT_S, LastAnswer, NodeSample, Watched, replicas_to_wait_for
 
 POLL_EVERY_S = 0.02
 ANSWER_WITHIN_S = 0.5
@@ -40,7 +40,7 @@ class Poller:
         self._began_s = time.monotonic()
         self._over = threading.Event()
         self._lock = threading.Lock()
-        self._states: dict[Address, list[NodeState]] = {}
+        self._states: dict[Address, list[NodeSample]] = {}
         self._last: dict[Address, LastAnswer] = {}
         self._ended_at: dict[Address, int] = {}
         self._named: dict[Address, list[tuple[float, Address | None]]] = {}
@@ -106,7 +106,7 @@ class Poller:
         except ServerError:
             silent_s = self._silent_since_s(address)
             if silent_s is not None:
-                self._note_node(address, NodeState(silent_s, answers=False))
+                self._note_node(address, NodeSample(silent_s, answers=False))
             return
         answered_s = time.monotonic()
         found = parse_replication(parse_info(reply))
@@ -117,7 +117,9 @@ class Poller:
             if found.is_master and found.second_offset >= 0:
                 # ``second_offset`` is the first offset of the new replid.
                 self._ended_at[address] = found.second_offset - 1
-        self._note_node(address, NodeState(answered_s, True, found.is_master, self._known(found.master), found.link_up))
+        self._note_node(
+            address, NodeSample(answered_s, True, found.is_master, self._known(found.master), found.link_up)
+        )
 
     def _silent_since_s(self, address: Address) -> float | None:
         """When a server answered last, in monotonic seconds. ``None`` if that is less than ``SILENT_S`` ago."""
@@ -128,7 +130,7 @@ class Poller:
         """The address as the snapshot spells it. A node may know its master by another name."""
         return None if master is None else self._spelled.get(self._pool.endpoint(master), master)
 
-    def _note_node(self, address: Address, state: NodeState) -> None:
+    def _note_node(self, address: Address, state: NodeSample) -> None:
         with self._lock:
             rows = self._states.setdefault(address, [])
             if not rows or _differ(rows[-1], state):
@@ -155,7 +157,7 @@ class Poller:
                 rows.append((at_s, named))
 
 
-def _differ(one: NodeState, other: NodeState) -> bool:
+def _differ(one: NodeSample, other: NodeSample) -> bool:
     return (one.answers, one.is_master, one.follows, one.link_up) != (
         other.answers,
         other.is_master,

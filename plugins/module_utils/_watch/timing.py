@@ -52,7 +52,7 @@ class WatchState(TextEnum):
 
 
 @dataclass(frozen=True)
-class NodeState:
+class NodeSample:
     """What a node said at ``at_s``, in monotonic seconds. If ``answers`` is false, the node was silent from then on, for at least ``SILENT_S``."""
 
     at_s: float
@@ -90,7 +90,7 @@ class Watched:
     master_name: str
     old_master: Address
     began_s: float
-    states: Mapping[Address, tuple[NodeState, ...]] = field(default_factory=dict)
+    states: Mapping[Address, tuple[NodeSample, ...]] = field(default_factory=dict)
     last_answers: Mapping[Address, LastAnswer] = field(default_factory=dict)
     named: Mapping[Address, tuple[tuple[float, Address | None], ...]] = field(default_factory=dict)
     events: tuple[tuple[Address, float, Event], ...] = ()
@@ -224,7 +224,7 @@ def timeline_of(watched: Watched, since_s: float) -> list[dict[str, Any]]:
     ]
 
 
-def _state_text(state: NodeState) -> str:
+def _state_text(state: NodeSample) -> str:
     if not state.answers:
         return "does not answer"
     if state.is_master:

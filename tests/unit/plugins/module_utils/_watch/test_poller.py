@@ -16,7 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event, parse_event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.poller import Poller
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.timing import SILENT_S, LastAnswer, NodeState
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.timing import SILENT_S, LastAnswer, NodeSample
 from unit.builders import L0, L1, L2, NAME, OM, R, S, snapshot
 from unit.scripted import Answer, ScriptedFleet
 from unit.situations import dead, nodes, unreachable, views
@@ -105,9 +105,9 @@ def test_what_stays_as_it_is_is_noted_once(watch: Watch) -> None:
         watch.poll()
         seen = poller.watched()
     assert seen.states == {
-        OM: (NodeState(BEGAN_S, True, is_master=True),),
-        R: (NodeState(BEGAN_S, True, follows=OM, link_up=True),),
-        S: (NodeState(BEGAN_S, True, follows=OM, link_up=True),),
+        OM: (NodeSample(BEGAN_S, True, is_master=True),),
+        R: (NodeSample(BEGAN_S, True, follows=OM, link_up=True),),
+        S: (NodeSample(BEGAN_S, True, follows=OM, link_up=True),),
     }
     assert seen.named == dict.fromkeys((L0, L1, L2), ((BEGAN_S, OM),))
     assert seen.last_answers[OM] == LastAnswer(BEGAN_S + 0.5, 700)
@@ -144,11 +144,11 @@ def test_a_silence_counts_from_the_last_answer_and_only_where_it_is_long(watch: 
         watch.pool.servers[OM] = silence
         watch.now_s += SILENT_S - 0.01
         watch.poll()
-        assert poller.watched().states[OM] == (NodeState(BEGAN_S, True, is_master=True),)
+        assert poller.watched().states[OM] == (NodeSample(BEGAN_S, True, is_master=True),)
         watch.now_s += 0.02
         watch.poll()
         seen = poller.watched()
-    assert seen.states[OM][1:] == (NodeState(BEGAN_S + 7.0, answers=False),)
+    assert seen.states[OM][1:] == (NodeSample(BEGAN_S + 7.0, answers=False),)
     assert seen.last_answers[OM] == LastAnswer(BEGAN_S + 7.0, 700)
 
 
@@ -175,7 +175,7 @@ def test_a_server_that_never_answers_is_silent_since_the_watch_began(watch: Watc
         watch.now_s += SILENT_S
         watch.poll()
         seen = poller.watched()
-    assert seen.states[S] == (NodeState(BEGAN_S, answers=False),)
+    assert seen.states[S] == (NodeSample(BEGAN_S, answers=False),)
     assert seen.named[L2] == ((BEGAN_S, None),)
     assert seen.asked == {L0, L1}, "who answers nothing cannot name the new master"
 
@@ -187,7 +187,7 @@ def test_a_server_that_answers_with_an_error_is_as_good_as_silent(watch: Watch) 
         watch.now_s += SILENT_S
         watch.poll()
         seen = poller.watched()
-    assert seen.states[R] == (NodeState(BEGAN_S, answers=False),)
+    assert seen.states[R] == (NodeSample(BEGAN_S, answers=False),)
     assert seen.asked == {L0, L2}
 
 
@@ -205,12 +205,12 @@ def test_a_promotion_is_noted_with_the_end_of_the_old_replid(watch: Watch) -> No
         watch.pool.servers[S] = as_node(R)
         watch.poll()
         seen = poller.watched()
-    assert seen.states[R][1:] == (NodeState(BEGAN_S + 1.0, True, is_master=True),)
+    assert seen.states[R][1:] == (NodeSample(BEGAN_S + 1.0, True, is_master=True),)
     assert seen.replid_ended_at == 700, "its own history begins with the next byte"
     assert seen.named[L0] == ((BEGAN_S, OM), (BEGAN_S + 1.0, R))
     assert seen.states[S][1:] == (
-        NodeState(BEGAN_S + 2.0, True, follows=R, link_up=False),
-        NodeState(BEGAN_S + 3.0, True, follows=R, link_up=True),
+        NodeSample(BEGAN_S + 2.0, True, follows=R, link_up=False),
+        NodeSample(BEGAN_S + 3.0, True, follows=R, link_up=True),
     )
 
 

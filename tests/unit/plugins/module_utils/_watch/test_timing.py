@@ -12,7 +12,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.timing import (
     LastAnswer,
-    NodeState,
+    NodeSample,
     Watched,
     WatchState,
     figures_ms,
@@ -29,8 +29,8 @@ S1, S2 = Address("192.0.2.11", 26379), Address("192.0.2.12", 26379)
 ABOUT = f"master shop {OLD.host} {OLD.port}"
 
 
-def follows(at_s: float, master: Address, link_up: bool = True) -> NodeState:
-    return NodeState(at_s, True, False, master, link_up)
+def follows(at_s: float, master: Address, link_up: bool = True) -> NodeSample:
+    return NodeSample(at_s, True, False, master, link_up)
 
 
 def whole() -> Watched:
@@ -40,8 +40,8 @@ def whole() -> Watched:
         old_master=OLD,
         began_s=9.0,
         states={
-            OLD: (NodeState(9.0, True, True), NodeState(10.0, False)),
-            NEW: (follows(9.0, OLD), NodeState(15.5, True, True)),
+            OLD: (NodeSample(9.0, True, True), NodeSample(10.0, False)),
+            NEW: (follows(9.0, OLD), NodeSample(15.5, True, True)),
             OTHER: (follows(9.0, OLD), follows(16.5, NEW, False), follows(16.6, NEW)),
         },
         last_answers={OLD: LastAnswer(10.0, 700), NEW: LastAnswer(17.0, 690), OTHER: LastAnswer(17.0, 690)},
@@ -92,9 +92,9 @@ def test_a_sentinel_that_fell_silent_with_the_master_is_not_waited_for() -> None
     assert new_master(replace(whole(), named={**whole().named, S2: ((9.0, OLD),)}, asked=frozenset({S1}))) == NEW
 
 
-ANSWERING = replace(whole(), states={OLD: (NodeState(9.0, True, True),)}, named={}, events=())
-SILENT = replace(ANSWERING, states={OLD: (NodeState(9.0, True, True), NodeState(10.0, False))})
-BACK = replace(ANSWERING, states={OLD: (*SILENT.states[OLD], NodeState(12.0, True, True))})
+ANSWERING = replace(whole(), states={OLD: (NodeSample(9.0, True, True),)}, named={}, events=())
+SILENT = replace(ANSWERING, states={OLD: (NodeSample(9.0, True, True), NodeSample(10.0, False))})
+BACK = replace(ANSWERING, states={OLD: (*SILENT.states[OLD], NodeSample(12.0, True, True))})
 BACK_AFTERWARDS = replace(whole(), states={**whole().states, OLD: (*whole().states[OLD], follows(16.9, NEW))})
 
 
@@ -121,7 +121,7 @@ def test_the_last_answer_is_the_one_before_the_silence() -> None:
 
 def test_an_old_master_that_falls_silent_again_as_a_replica_did_not_stop_later() -> None:
     """A replica that drops its old data for a full synchronization may be silent for seconds."""
-    again = (*BACK_AFTERWARDS.states[OLD], NodeState(17.0, False))
+    again = (*BACK_AFTERWARDS.states[OLD], NodeSample(17.0, False))
     assert stopped_s(replace(BACK_AFTERWARDS, states={**BACK_AFTERWARDS.states, OLD: again})) == 10.0
 
 
