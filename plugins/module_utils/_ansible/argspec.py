@@ -59,7 +59,7 @@ REPLICA: dict[str, dict[str, Any]] = {
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
     "accept_loss": {"type": "bool", "default": False},
     "min_replicas": {"type": "int", "default": 1},
-    "max_lag_bytes": {"type": "int", "default": 10 * 1024 * 1024},
+    "max_lag_bytes": MOVE_OPTIONS["max_lag_bytes"].spec(),
     "rewrite_config": {"type": "bool", "default": True},
     "timeout": {"type": "float", "default": 3600.0},
     "stall_timeout": {"type": "float", "default": 300.0},
@@ -93,7 +93,7 @@ REPLACE_HOST: dict[str, dict[str, Any]] = {
 """The options of ``replace_host_info`` alone."""
 
 WAITING: dict[str, dict[str, Any]] = {
-    "max_lag_bytes": {"type": "int", "default": 10 * 1024 * 1024},
+    "max_lag_bytes": MOVE_OPTIONS["max_lag_bytes"].spec(),
     "timeout": {"type": "float", "default": 3600.0},
     "stall_timeout": {"type": "float", "default": 300.0},
     "poll_interval": {"type": "float", "default": 2.0},
@@ -141,7 +141,7 @@ HEALTH: dict[str, dict[str, Any]] = {
     "phase": {"type": "str", "choices": ["before", "after"], "default": "before"},
     "min_sentinels": {"type": "int"},
     "min_fit_replicas": {"type": "int", "default": 1},
-    "max_lag_bytes": {"type": "int", "default": 10 * 1024 * 1024},
+    "max_lag_bytes": MOVE_OPTIONS["max_lag_bytes"].spec(),
     "max_info_age": {"type": "float", "default": 30.0},
     "max_link_silence": {"type": "float", "default": 30.0},
     "baseline": {"type": "dict"},

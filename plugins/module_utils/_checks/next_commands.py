@@ -27,8 +27,8 @@ def failover_command(snapshot: Snapshot, request: Request, strategy: str = "") -
         strategy=strategy,
         min_sentinels=len(answering) if len(answering) < len(snapshot.sentinels) else None,
         target=request.target,
-        avoid=",".join(request.avoid),
-        waivers=",".join(request.waivers),
+        avoid=request.avoid,
+        waivers=request.waivers,
         rewrite_config="" if request.rewrite_config else "false",
     )
 

@@ -70,7 +70,7 @@ def hold_remedy(snapshot: Snapshot) -> str:
         return Remedy("Only recover ends a hold. To finish the recovery, run:", recover_command(snapshot))
     return Remedy(
         f"Copy what you need from {joined(node.address for node in held)}. Then this overwrites those data, and ends the hold:",
-        recover_command(snapshot, target=master.address, accept_loss="true"),
+        recover_command(snapshot, target=master.address, accept_loss=True),
     )
 
 

@@ -36,9 +36,9 @@ class Request:
     accept_loss: bool = False
     not_after: str = ""
     not_after_s: float | None = None
-    max_lag_bytes: int = 10 * 1024 * 1024
-    catch_up_timeout_s: float = 1.0
-    timeout_s: float = 120.0
+    max_lag_bytes: int = MOVE_OPTIONS["max_lag_bytes"].default
+    catch_up_timeout_s: float = MOVE_OPTIONS["catch_up_timeout"].default
+    timeout_s: float = MOVE_OPTIONS["timeout"].default
     in_drain: bool = False
     is_proposal: bool = False
     is_late: bool = False
