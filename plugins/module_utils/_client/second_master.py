@@ -14,8 +14,8 @@ from contextlib import suppress
 from .._model.address import Address
 from .._model.errors import LinkError, ServerError
 from .._model.profile import parse_commands
+from .clients import demote_node
 from .connection import KILL_CLIENTS, Client
-from .demotion import demote_node
 
 
 def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewrite: bool) -> bool:

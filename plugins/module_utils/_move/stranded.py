@@ -12,10 +12,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Callable
 
-from .._client.client_list import other_connections
+from .._client.clients import closing, other_connections
 from .._client.clock import Clock
 from .._client.connection import Client
-from .._client.demotion import closing
 from .._client.polling import polling_loop
 from .._model.address import Address
 from .._model.errors import ServerError

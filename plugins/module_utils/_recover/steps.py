@@ -15,8 +15,8 @@ from typing import Any
 from .._checks.markers import own_priority
 from .._checks.node_state import is_loading, node_state
 from .._checks.result import joined
+from .._client.clients import closing_blocked_workers
 from .._client.connection import KILL_CLIENTS, NO_FILE, raise_first_error
-from .._client.demotion import closing_blocked_workers
 from .._client.job import Job
 from .._client.polling import polling_loop
 from .._model.address import CLOSED_PORT, Address

@@ -14,7 +14,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.demotion import demote_node
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clients import demote_node
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access, ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address

@@ -12,17 +12,17 @@ import contextlib
 from collections.abc import Sequence
 
 from ..._checks.commands import may
-from ..._client.client_list import other_connections
+from ..._client.clients import closing, other_connections
 from ..._client.connection import KILL_CLIENTS, Client
-from ..._client.demotion import closing
 from ..._client.lock import LOCK_NAME
 from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.errors import ServerError
 from ..._model.libraries import ACTIVE_S, library_of, with_libraries
-from ..._model.refusals import may_write, parse_refusals
+from ..._model.refusals import may_write, parse_refusals, writers
 from ..._model.release import may_split_transaction
 from ..._model.replies import ClientRow, parse_client_list
+from ..._plan.clients import with_arrivals
 from ..._plan.plan import Plan
 from ..context import Run, Wait
 from ..queries.nodes import FAST_ANSWER_S
@@ -161,6 +161,23 @@ def wait_until_clients_left(run: Run) -> bool:
         run.note(note)
     run.stranded, run.refused_clients = None, stranded.still_refused
     return is_pending
+
+
+def notice_arrivals(run: Run, old_master: Address, master: Address) -> None:
+    """Record which of the old master's clients have connected to the new one by now, and which are still refused."""
+    if not run.record.clients or run.refused_clients is None:
+        return
+    try:
+        own_id, rows = other_connections(run.pool.node(master), FAST_ANSWER_S)
+        stayed = other_connections(run.pool.node(old_master), FAST_ANSWER_S)[1]
+    except ServerError as error:
+        run.note(f"it is not known which clients have reached {master}: {error}")
+        return
+    # The ids of connections grow, and the run's own is as old as the run at most.
+    arrived = [row for row in rows if row.id > own_id]
+    refused = [*run.refused_clients, *writers(stayed)]
+    named = (with_libraries(found, run.request.client_libraries) for found in (arrived, stayed, refused))
+    run.record.clients_seen(with_arrivals(run.record.clients, *named))
 
 
 def _wait_until_safe_to_close(run: Run, client: Client) -> list[ClientRow]:

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ..._checks.commands import is_asked
-from ..._client.demotion import closing_blocked_workers
+from ..._client.clients import closing_blocked_workers
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ServerError

@@ -11,7 +11,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from ..._checks.commands import is_asked
-from ..._client.demotion import demote_node
+from ..._client.clients import demote_node
 from ..._model.address import Address
 from ..._model.errors import FailoverError, ReplyError, ServerError, failure
 from ..commands.config_files import rewrite

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Action, Plan
+from ..commands.disconnect_clients import notice_arrivals
 from ..commands.replica_priority import PriorityOverrides
 from ..context import Run
 from ..faults.crash import spare_last_copy
-from ..queries.clients import notice_arrivals
 from ..queries.lossless import record_promotion
 from ..steps.agree import agree
 from ..steps.follow import follow, follow_in_turn

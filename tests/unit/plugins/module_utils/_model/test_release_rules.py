@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.demotion import closing
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clients import closing
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.libraries import (
     parse_library_rules,
     with_libraries,

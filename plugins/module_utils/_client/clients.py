@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Makes a master a replica without ending the workers that wait on it in a blocking read.
+"""Lists and closes a node's client connections, and demotes a master without crashing its blocked workers.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -20,6 +20,16 @@ NOBODY = 2**63 - 1
 """The id of no connection. To close it shows whether the node permits closing."""
 CLOSING_BUDGET_MS = 500
 """How long closing workers may delay a demotion that has no lease."""
+
+
+def other_connections(client: Client, timeout_s: float) -> tuple[int, list[ClientRow]]:
+    """The id of this connection, and all other connections of the node.
+
+    Raises:
+        ServerError: The node cannot be asked.
+    """
+    own, listing = client.query_many([("CLIENT", "ID"), ("CLIENT", "LIST")], timeout_s=timeout_s)
+    return own, [row for row in parse_client_list(listing) if row.id != own]
 
 
 def closing(rows: Iterable[ClientRow], in_one_command: bool = False) -> list[tuple[object, ...]]:
