@@ -329,7 +329,7 @@ from ..module_utils._membership.module import job_of
 from ..module_utils._model.address import Address
 from ..module_utils._recover.choice import RecoverRequest
 from ..module_utils._recover.main import recover
-from ..module_utils._recover.result import nothing_found
+from ..module_utils._recover.result import empty_result
 
 
 def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
@@ -354,7 +354,7 @@ def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    run_module(RECOVER, run, {**nothing_found(), "notes": [], "progress": []}, OF_RECOVER)
+    run_module(RECOVER, run, {**empty_result(), "notes": [], "progress": []}, OF_RECOVER)
 
 
 if __name__ == "__main__":

@@ -41,7 +41,9 @@ def with_addresses(
         found["sentinels"] = names.replaced(found["sentinels"], evidence)
     if any(entry.host in names.hosts for entry in entries_in(found["sentinels"])):
         with closing(connect(connection_options(found))) as pool:
-            found["sentinels"] = _as_announced(pool, found["sentinels"], names, trimmed(found.get("master_name")))
+            found["sentinels"] = _sentinels_as_announced(
+                pool, found["sentinels"], names, trimmed(found.get("master_name"))
+            )
     with closing(connect(connection_options(found))) as pool:
         listed = functools.cache(lambda: _hosts_of_servers(pool, trimmed(found.get("master_name"))))
         evidence = Evidence(lambda it: bool(_spellings(pool, it.host) & listed()), functools.partial(_is_known, pool))
@@ -50,8 +52,11 @@ def with_addresses(
     return found
 
 
-def _as_announced(pool: ConnectionPool, sentinels: Any, names: InventoryNames, master_name: str) -> Any:
-    """Name each Sentinel as the others list it, if DNS leads to its loopback or to the network of SSH. It would seem to be a further one."""
+def _sentinels_as_announced(pool: ConnectionPool, sentinels: Any, names: InventoryNames, master_name: str) -> Any:
+    """Replace each Sentinel's inventory name by the address under which its peers list it.
+
+    DNS may resolve the name to a loopback or management address, and the Sentinel would then be counted twice.
+    """
     try:
         of_each = ask_sentinels(pool, [master_name] if master_name else watched_masters(pool))
     except FailoverError:
@@ -106,7 +111,10 @@ def locate_hosts(pool: ConnectionPool, addresses: Sequence[str], master_name: st
 
 
 def _hosts_of_servers(pool: ConnectionPool, master_name: str) -> set[str]:
-    """The run itself reports why Sentinels cannot be asked."""
+    """The hosts of all servers that the Sentinels list.
+
+    Empty if they cannot be queried; the module reports that later.
+    """
     try:
         return _listed_hosts(pool, [master_name] if master_name else watched_masters(pool))
     except FailoverError:

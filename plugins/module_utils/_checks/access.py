@@ -15,7 +15,7 @@ from .._model.condition import Condition
 from .._model.errors import ErrorKind
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .context import CheckContext
-from .node_state import has_only_its_files, heard_by, node_state
+from .node_state import heard_by, is_unlinked_since_start, node_state
 from .result import CRITICAL, WARNING, Check, counted, finding, ok
 from .spec import CheckSpec
 
@@ -112,7 +112,7 @@ def node_check(snapshot: Snapshot, node: NodeView) -> Check:
     if node.error_kind in (ErrorKind.OTHER_SERVICE, ErrorKind.NO_REPLY):
         return check
     master = snapshot.node(snapshot.master_address)
-    start = _MAY_BE_NEWER if master is not None and has_only_its_files(master) else _START_IT
+    start = _MAY_BE_NEWER if master is not None and is_unlinked_since_start(master) else _START_IT
     return replace(check, remedy=_REACH_IT if heard_by(snapshot, node.address) else start)
 
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the replicas have the time of the master.
+"""Checks the clock skew between the master and its replicas, which shifts key expiry after a promotion.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -27,9 +27,9 @@ _REMEDY = (
 
 
 def clock_ahead_ms(replica: NodeView, master: NodeView) -> int | None:
-    """By how much a replica's clock is at least ahead of the master's; negative if it is behind, ``None`` if one of them does not tell.
+    """How far a replica's clock is at least ahead of the master's; negative if behind, ``None`` if unknown.
 
-    The time that the answers took counts in favour of equal clocks, so a slow answer never looks like a wrong clock.
+    The round-trip times are subtracted, so a slow reply never looks like clock skew.
     """
     if replica.clock_offset_ms is None or master.clock_offset_ms is None:
         return None
@@ -38,7 +38,10 @@ def clock_ahead_ms(replica: NodeView, master: NodeView) -> int | None:
 
 
 def compare_clocks(pair: Pair) -> Iterator[Difference]:
-    """The difference of the clocks. It is slight if nothing on the master has a TTL."""
+    """Report clock skew between a replica and its master.
+
+    It counts as harmful only if the master has keys with a TTL.
+    """
     ahead_ms = clock_ahead_ms(pair.replica, pair.master) or 0
     if abs(ahead_ms) >= CLOCKS_APART_MS:
         weight = Weight.HARMFUL if _has_ttls(pair.master) else Weight.SLIGHT

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The nodes that ``recover`` holds. Every other module shows them, and neither promotes them nor ends their hold.
+"""The check for nodes whose replication ``recover`` has blocked to protect their data (a hold).
+
+Other modules report such nodes, and never promote or release them.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -26,20 +28,20 @@ from .spec import CheckSpec
     codes=("node_held",),
 ).of_snapshot
 def check_no_hold(snapshot: Snapshot) -> list[Check]:
-    found = [(node, _refusal(snapshot, node)) for node in snapshot.nodes if is_held(node)]
+    found = [(node, _node_held_refusal(snapshot, node)) for node in snapshot.nodes if is_held(node)]
     checks = [finding(WARNING, check.detail, check.remedy) if is_kept(node) else check for node, check in found]
     return checks or [ok("no node is held")]
 
 
 def require_no_hold(snapshot: Snapshot, nodes: Iterable[NodeView]) -> None:
-    """Refuse to touch these nodes if one of them is held.
+    """Fail if ``recover`` holds one of these nodes to protect its data.
 
     Raises:
-        RefusedError: One is.
+        RefusedError: A node is held.
     """
-    if held := [_refusal(snapshot, node) for node in nodes if is_held(node)]:
+    if held := [_node_held_refusal(snapshot, node) for node in nodes if is_held(node)]:
         raise refuse(held)
 
 
-def _refusal(snapshot: Snapshot, node: NodeView) -> Check:
+def _node_held_refusal(snapshot: Snapshot, node: NodeView) -> Check:
     return refusal("node_held", f"{node.address} {hold_cause(node)}", hold_remedy(snapshot))

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""When replacing a master that is silent or loading would be worse than doing nothing.
+"""Detects when failing over an unreachable or loading master would lose more writes than waiting for it.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -14,7 +14,7 @@ from .._model.identity import own_nodes
 from .._model.request import Request
 from .._model.snapshot import NodeView, Snapshot
 from .eligibility import assess_replicas
-from .node_state import has_only_its_files, is_loading
+from .node_state import is_loading, is_unlinked_since_start
 from .result import joined
 
 
@@ -27,20 +27,23 @@ def is_stalled(snapshot: Snapshot, address: Address | None) -> bool:
 
 
 def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
-    """Why the replica that a failover would promote may lack writes that are safe on a disk. Empty if it has only missed the master's last moments."""
+    """Why a failover could promote a replica with older data than another node has on disk.
+
+    Empty if only ordinary replication lag would be lost.
+    """
     master = snapshot.node(snapshot.master_address)
     if master is None or (master.reachable and not is_loading(master)):
         return ""
     if master.config.get("appendonly") == "yes":
         return f"{master.address} loads an append-only file, which may have writes that no replica has"
-    candidates = _candidates(snapshot, request)
-    if not candidates or not all(map(has_only_its_files, candidates)):
+    candidates = _promotion_candidates(snapshot, request)
+    if not candidates or not all(map(is_unlinked_since_start, candidates)):
         return ""
     others = [node.address for node in own_nodes(snapshot) if node not in candidates]
     return f"{joined(node.address for node in candidates)} has had no link to the master since it started, so newer data may be on {joined(others)}"
 
 
-def _candidates(snapshot: Snapshot, request: Request) -> list[NodeView]:
+def _promotion_candidates(snapshot: Snapshot, request: Request) -> list[NodeView]:
     """The replicas among which Sentinel would choose by offset. If none is eligible, all that answer."""
     answering = [
         (replica, node)

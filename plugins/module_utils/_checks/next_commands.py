@@ -34,7 +34,9 @@ def failover_command(snapshot: Snapshot, request: Request, strategy: str = "") -
 
 
 def recover_command(snapshot: Snapshot, answering: Sequence[Address] = (), **options: object) -> str:
-    """The command that recovers a deployment. By itself it waives nothing: ``recover`` first holds the nodes, and shows what a waiver would lose.
+    """The ``recover`` command to suggest in a remedy.
+
+    It accepts no loss unless ``options`` do, so ``recover`` first protects the nodes and shows what would be lost.
 
     ``answering`` has the Sentinels that answer, if that is known from a later poll.
     """

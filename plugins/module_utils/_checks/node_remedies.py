@@ -64,7 +64,10 @@ def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
 
 
 def hold_remedy(snapshot: Snapshot) -> str:
-    """How the holds of a deployment end. Overwriting is offered only beside a master that was chosen, and that still works."""
+    """The ``recover`` command that lets the held nodes replicate again.
+
+    It overwrites their data only if a recovery has already chosen another master, and that master is still up.
+    """
     held, master = [node for node in snapshot.nodes if is_held(node)], snapshot.node(snapshot.master_address)
     if master is None or not master.is_master or master in held or not all(map(is_kept, held)):
         return Remedy("Only recover ends a hold. To finish the recovery, run:", recover_command(snapshot))

@@ -83,7 +83,7 @@ def node_state(
         return NodeState(node.address, Condition.FOREIGN, f"{restarted}belongs to another deployment")
     if node.replication is None:
         return _silent(snapshot, node, max_lag_bytes)
-    if state := _held(snapshot, node) or _unreadable(snapshot, node, node.replication) or _loading(node):
+    if state := _state_if_held(snapshot, node) or _unreadable(snapshot, node, node.replication) or _loading(node):
         return state
     if snapshot.same(address, snapshot.master_address):
         return _reported(node, node.replication)
@@ -97,7 +97,7 @@ def is_loading(node: NodeView) -> bool:
     return node.info.get("loading", "0") != "0"
 
 
-def has_only_its_files(node: NodeView) -> bool:
+def is_unlinked_since_start(node: NodeView) -> bool:
     """Whether a node has had no replication link since it started. Its data may be of any age."""
     own = node.replication
     if own is None:
@@ -199,12 +199,12 @@ def _silent(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState
 
 
 def hold_cause(node: NodeView) -> str:
-    """Why a node is held, in words that follow its address."""
+    """Why ``recover`` keeps a node from replicating, as the rest of a sentence that begins with its address."""
     why = "with its own data beside the master" if is_kept(node) else "until a recovery has finished"
     return f"is held {why}, and copies no master"
 
 
-def _held(snapshot: Snapshot, node: NodeView) -> NodeState | None:
+def _state_if_held(snapshot: Snapshot, node: NodeView) -> NodeState | None:
     if not is_held(node) or snapshot.same(node.address, snapshot.master_address):
         return None
     return NodeState(node.address, Condition.HELD, hold_cause(node))

@@ -26,7 +26,7 @@ COPY_AGAIN = "force a full sync: stop it, remove its data files, start it as a r
 
 def compare_data(pair: Pair) -> Iterator[Difference]:
     """What the replica lacks of the master's data, and what it has of its own."""
-    yield from _version(pair)
+    yield from _version_differences(pair)
     yield from list(_databases(pair)) or _keys(pair)
     yield from _scripts(pair)
 
@@ -37,8 +37,11 @@ def databases_beyond(master: NodeView, databases: str) -> dict[int, int]:
     return {number: keys for number, keys in in_use.items() if databases.isdecimal() and number >= int(databases)}
 
 
-def _version(pair: Pair) -> Iterator[Difference]:
-    """Neither the number of keys nor the replica's count of errors need show what an older version has skipped."""
+def _version_differences(pair: Pair) -> Iterator[Difference]:
+    """Report writes that a replica skips because it runs an older version than its master.
+
+    Neither its key count nor its error statistics need reveal them.
+    """
     if skipped := skipped_commands(pair.replica, pair.master, pair.of_master.commands):
         yield Difference(
             DATA,

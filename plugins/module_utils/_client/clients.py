@@ -16,10 +16,10 @@ from .._model.release import ClosingCost, blocked_workers
 from .._model.replies import ClientRow, parse_client_list
 from .connection import Client
 
-NOBODY = 2**63 - 1
-"""The id of no connection. To close it shows whether the node permits closing."""
+UNUSED_CLIENT_ID = 2**63 - 1
+"""A client id that no connection has. Killing it tests the permission for ``CLIENT KILL``."""
 CLOSING_BUDGET_MS = 500
-"""How long closing workers may delay a demotion that has no lease."""
+"""How long closing blocked clients may delay a demotion that is made without a write pause."""
 
 
 def other_connections(client: Client, timeout_s: float) -> tuple[int, list[ClientRow]]:
@@ -32,7 +32,7 @@ def other_connections(client: Client, timeout_s: float) -> tuple[int, list[Clien
     return own, [row for row in parse_client_list(listing) if row.id != own]
 
 
-def closing(rows: Iterable[ClientRow], in_one_command: bool = False) -> list[tuple[object, ...]]:
+def kill_commands(rows: Iterable[ClientRow], in_one_command: bool = False) -> list[tuple[object, ...]]:
     """The commands that close these connections. One that is gone by then is no error."""
     ids = sorted(row.id for row in rows)
     if in_one_command and ids:
@@ -40,8 +40,10 @@ def closing(rows: Iterable[ClientRow], in_one_command: bool = False) -> list[tup
     return [("CLIENT", "KILL", "ID", connection_id) for connection_id in ids]
 
 
-def closing_blocked_workers(client: Client) -> list[tuple[object, ...]]:
-    """The commands to send right before ``REPLICAOF``. None if the node would refuse them, so they cannot abort a transaction.
+def kill_blocked_commands(client: Client) -> list[tuple[object, ...]]:
+    """The ``CLIENT KILL`` commands for clients in a blocking read, to send right before ``REPLICAOF``.
+
+    Empty if the node would deny them, so that they cannot abort a transaction.
 
     Raises:
         LinkError: The node cannot be asked.
@@ -50,10 +52,10 @@ def closing_blocked_workers(client: Client) -> list[tuple[object, ...]]:
         rows = parse_client_list(client.query("CLIENT", "LIST"))
         workers = blocked_workers(rows)[: ClosingCost(len(rows)).most_within(CLOSING_BUDGET_MS)]
         if workers:
-            client.query("CLIENT", "KILL", "ID", NOBODY)
+            client.query("CLIENT", "KILL", "ID", UNUSED_CLIENT_ID)
     except ReplyError:
         return []
-    return closing(workers)
+    return kill_commands(workers)
 
 
 def demote_node(client: Client, master: Address) -> None:
@@ -64,4 +66,4 @@ def demote_node(client: Client, master: Address) -> None:
     Raises:
         ServerError: The demotion has failed, or is in doubt.
     """
-    client.execute_many_once([*closing_blocked_workers(client), ("REPLICAOF", master.host, master.port)])
+    client.execute_many_once([*kill_blocked_commands(client), ("REPLICAOF", master.host, master.port)])

@@ -102,7 +102,7 @@ def watched_masters(pool: ConnectionPool) -> list[str]:
     if failures and len(failures) == len(answers):
         address, error = next(iter(failures.items()))
         is_data_node = isinstance(error, ReplyError) and "unknown command" in error.message.lower()
-        view = _silent_sentinel(pool, address, not_a_sentinel(address) if is_data_node else error)
+        view = _unreachable_sentinel_view(pool, address, not_a_sentinel(address) if is_data_node else error)
         raise refuse([access_check(view)]) from error
     return sorted({name for answer in answers.values() if not isinstance(answer, ServerError) for name in answer})
 
@@ -163,8 +163,12 @@ def _first_of_each(pool: ConnectionPool, addresses: Iterable[Address]) -> list[A
     return list(found.values())
 
 
-def _silent_sentinel(pool: ConnectionPool, address: Address, error: ServerError) -> SentinelView:
-    """The view of a Sentinel that could not be asked. Whoever forgot to name one must not be told to start one at the default address."""
+def _unreachable_sentinel_view(pool: ConnectionPool, address: Address, error: ServerError) -> SentinelView:
+    """The view of a Sentinel that could not be queried.
+
+    An error at the default address gets its own kind, so that the remedy is to set ``sentinels``, not to start a
+    Sentinel there.
+    """
     text, code, kind = error_fields(error)
     is_default = pool.options.is_default and address in pool.options.sentinels and code == "unreachable"
     if is_default and kind != ErrorKind.NOT_A_SENTINEL:
@@ -176,7 +180,7 @@ def _silent_sentinel(pool: ConnectionPool, address: Address, error: ServerError)
 def _view_of(
     pool: ConnectionPool, address: Address, answer: Mapping[str, SentinelView] | ServerError, master_name: str
 ) -> SentinelView:
-    return _silent_sentinel(pool, address, answer) if isinstance(answer, ServerError) else answer[master_name]
+    return _unreachable_sentinel_view(pool, address, answer) if isinstance(answer, ServerError) else answer[master_name]
 
 
 def _add_view(views: list[SentinelView], view: SentinelView) -> None:

@@ -217,7 +217,9 @@ def ask_node(client: Client) -> NodeView:
 
 
 def ask_node_and_hold(client: Client, is_reported: bool) -> NodeView:
-    """As :func:`ask_node`. Unless it works as a replica or as the reported master, it is also asked whether it is held, and which file it loads.
+    """Query a node as :func:`ask_node` does, and also read whether ``recover`` holds it and whether it uses an AOF.
+
+    Those settings are skipped for a working replica, and for the working master that the Sentinels report.
 
     A held node may have another history, so this must be known before it is taken for a node of another deployment.
     """

@@ -18,12 +18,12 @@ from typing import Any
 
 COLLECTION = "redis_ha.sentinel"
 COMMANDS = "_commands"
-"""The key under which a module hands the commands in its result to its action plugin."""
+"""The result key in which a module passes its suggested commands, as data, to its action plugin."""
 SECRET_OPTIONS = ("redis_password", "sentinel_password", "renamed_commands")
 
-_PLAIN = re.compile(r"""[^\s'"\\{}]*""")
+_PLAIN_VALUE = re.compile(r"""[^\s'"\\{}]*""")
 """Text that Ansible reads unchanged as the value of ``name=value``."""
-_TEMPLATE = re.compile(r"\{[{%#]")
+_JINJA_START = re.compile(r"\{[{%#]")
 
 
 class Expression(str):
@@ -31,7 +31,7 @@ class Expression(str):
 
 
 class Shell:
-    """A command of another program, as its words or as a finished line."""
+    """A shell command to suggest to the operator, built from a list of arguments or from an already quoted line."""
 
     def __init__(self, words: str | Sequence[object]) -> None:
         self.line = words if isinstance(words, str) else shlex.join(map(str, words))
@@ -41,12 +41,15 @@ class Shell:
 
 
 class Command(Shell):
-    """A call of a module of this collection. Empty options are left out, and of a secret only the name is kept."""
+    """An ad-hoc ``ansible`` command that calls a module of this collection.
+
+    Empty options are left out. Secret options are never printed: only their names are kept, to remind the operator.
+    """
 
     def __init__(self, module: str, options: Mapping[str, object], is_failback: bool = False) -> None:
         self.module, self.is_failback = module, is_failback
         self.secrets = [name for name in options if name in SECRET_OPTIONS]
-        given = {name: _flat(value) for name, value in options.items() if value is not None}
+        given = {name: _option_text(value) for name, value in options.items() if value is not None}
         self.options = {name: value for name, value in given.items() if value and name not in SECRET_OPTIONS}
         super().__init__(module_command(module, self.options))
 
@@ -56,7 +59,10 @@ class Command(Shell):
 
 
 class Remedy(str):
-    """What to do, as steps: sentences, commands and other remedies. Formatting it into another text drops ``commands``."""
+    """Advice for the operator: a string joined from sentences and commands, which also lists those in ``commands``.
+
+    Nest remedies to combine them. An f-string gives a plain string, and loses that list.
+    """
 
     commands: list[Shell]
 
@@ -67,13 +73,13 @@ class Remedy(str):
 
 
 def with_reminder(line: str, missing: Iterable[str]) -> str:
-    """A command, followed by a sentence that names what the operator must add to it."""
+    """Append to a command line a reminder of the options, such as passwords, that the operator must add."""
     names = " and ".join(missing)
     return f"{line} Give it {names} as for this run." if names else line
 
 
 def with_commands(result: Mapping[str, Any]) -> dict[str, Any]:
-    """The result of a module, with the attributes of each command that occurs in it."""
+    """Add to a module's result the commands in its remedies as data, for the action plugin to rewrite."""
     commands = {command.line: vars(command) for command in _commands_in(result)}
     return {**result, COMMANDS: list(commands.values())} if commands else dict(result)
 
@@ -91,17 +97,22 @@ def _commands_in(value: object) -> Iterator[Shell]:
 def module_command(
     module: str, options: Mapping[str, str], host: str = "localhost", arguments: Sequence[str] = ()
 ) -> str:
-    """An ad-hoc call of a module of this collection. Its options are JSON if ``name=value`` would change one of them."""
-    if all(isinstance(value, Expression) or _is_plain(value) for value in options.values()):
+    """The ad-hoc ``ansible`` command line for a module of this collection.
+
+    The options are written as JSON if Ansible would misread one of them as ``name=value``.
+    """
+    if all(isinstance(value, Expression) or _is_plain_value(value) for value in options.values()):
         words = " ".join(f"{name}={value}" for name, value in options.items())
     else:
-        marked = {name: {"__ansible_unsafe": value} if _is_unsafe(value) else value for name, value in options.items()}
+        marked = {
+            name: {"__ansible_unsafe": value} if _needs_unsafe_tag(value) else value for name, value in options.items()
+        }
         words = json.dumps(marked, ensure_ascii=False)
     return shlex.join(["ansible", host, *arguments, "-m", f"{COLLECTION}.{module}", "-a", words])
 
 
 def playbook_command(playbook: str, variables: Mapping[str, object], arguments: Sequence[str] = ()) -> str:
-    """A run of a playbook.
+    """The ``ansible-playbook`` command line that runs a playbook with these extra variables.
 
     Args:
         playbook: The full name of the playbook, or its file.
@@ -112,42 +123,42 @@ def playbook_command(playbook: str, variables: Mapping[str, object], arguments: 
 
 
 def extra_variables(variables: Mapping[str, object]) -> Iterator[str]:
-    """The words of a command line that set these variables."""
+    """The ``-e`` arguments that set these variables."""
     for name, value in variables.items():
-        is_word = not isinstance(value, (Mapping, list, tuple, type(None))) and _is_plain(_flat(value))
-        yield from ("-e", f"{name}={_flat(value)}" if is_word else _yaml({name: value}))
+        is_word = not isinstance(value, (Mapping, list, tuple, type(None))) and _is_plain_value(_option_text(value))
+        yield from ("-e", f"{name}={_option_text(value)}" if is_word else _inline_yaml({name: value}))
 
 
-def _flat(value: object) -> str:
-    """A value as the text that the modules and roles read as this value."""
+def _option_text(value: object) -> str:
+    """Format a value for ``name=value``: booleans in lower case, lists and dictionaries separated by commas."""
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, Mapping):
-        return ",".join(f"{key}={_flat(part)}" for key, part in value.items())
-    return ",".join(map(_flat, value)) if isinstance(value, (list, tuple)) else str(value)
+        return ",".join(f"{key}={_option_text(part)}" for key, part in value.items())
+    return ",".join(map(_option_text, value)) if isinstance(value, (list, tuple)) else str(value)
 
 
-def _is_plain(text: str) -> bool:
+def _is_plain_value(text: str) -> bool:
     # Ansible up to 2.18 takes text that begins with a bracket for a list.
-    return bool(_PLAIN.fullmatch(text)) and text.isprintable() and not re.fullmatch(r"\[.*\]", text)
+    return bool(_PLAIN_VALUE.fullmatch(text)) and text.isprintable() and not re.fullmatch(r"\[.*\]", text)
 
 
-def _is_unsafe(value: object) -> bool:
-    """Whether a text looks like a template, although Ansible must not evaluate it."""
-    return isinstance(value, str) and not isinstance(value, Expression) and bool(_TEMPLATE.search(value))
+def _needs_unsafe_tag(value: object) -> bool:
+    """Whether a value is literal text with Jinja delimiters, which Ansible must be told not to evaluate."""
+    return isinstance(value, str) and not isinstance(value, Expression) and bool(_JINJA_START.search(value))
 
 
-def _yaml(value: object) -> str:
-    """A value as JSON. The tag of an unsafe text makes the whole YAML."""
+def _inline_yaml(value: object) -> str:
+    """Format a value as inline YAML: JSON, with ``!unsafe`` before strings that Ansible must not template."""
     if isinstance(value, Mapping):
-        return "{" + ", ".join(f"{_yaml(str(key))}: {_yaml(part)}" for key, part in value.items()) + "}"
+        return "{" + ", ".join(f"{_inline_yaml(str(key))}: {_inline_yaml(part)}" for key, part in value.items()) + "}"
     if isinstance(value, (list, tuple)):
-        return "[" + ", ".join(map(_yaml, value)) + "]"
-    return ("!unsafe " if _is_unsafe(value) else "") + json.dumps(value, ensure_ascii=False, default=str)
+        return "[" + ", ".join(map(_inline_yaml, value)) + "]"
+    return ("!unsafe " if _needs_unsafe_tag(value) else "") + json.dumps(value, ensure_ascii=False, default=str)
 
 
 def steps_of(remedy: str, commands: Sequence[str]) -> list[tuple[str, bool]]:
-    """The parts of a remedy, and for each whether it is one of ``commands``."""
+    """Split the text of a remedy into prose and commands. Return pairs of a part and whether it is a command."""
     longest_first = "|".join(map(re.escape, sorted(commands, key=len, reverse=True)))
     parts = re.split(f" ?({longest_first}) ?", remedy) if commands else [remedy]
     return [(part, part in commands) for part in parts if part]

@@ -88,7 +88,7 @@ def failure(
 
 
 class ErrorKind(TextEnum):
-    """Why a server could not be asked, where that needs another remedy than its error code has."""
+    """The specific cause of a failed query, for causes that need another remedy than the error code's usual one."""
 
     OTHER = "other"
     NO_REPLY = "no_reply"

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The hold: how ``recover`` keeps a node from copying any master, and how everybody recognises that.
+"""The hold: a setting with which ``recover`` keeps a node from syncing with any master, and so protects its data.
 
-A held node has a ``masteruser`` that no server knows, so it cannot log in, whomever Sentinel tells it to follow. That name carries what the end of
-the hold restores. It is a stored format, since it outlasts the run in the node's configuration file::
+A held node has a ``masteruser`` that no server knows, so it cannot authenticate to any master. That name encodes the
+original settings. It is a stored format, since it outlasts the run in the node's configuration file::
 
     redis_ha.sentinel:hold:FORMAT:PRIORITY:USER
 
@@ -23,17 +23,17 @@ HOLD_FORMAT = 1
 PLACEHOLDER_AUTH = "redis_ha.sentinel:hold"
 """The ``masterauth`` of a held node that had none. Without one a replica does not log in, and ignores its ``masteruser``."""
 
-_MARKER = re.compile(rf"{re.escape(HOLD_PREFIX)}{HOLD_FORMAT}:(?:([0-9]+)(u?))?:(.*)", re.DOTALL)
+_HELD_MASTERUSER = re.compile(rf"{re.escape(HOLD_PREFIX)}{HOLD_FORMAT}:(?:([0-9]+)(u?))?:(.*)", re.DOTALL)
 
 
 @dataclass(frozen=True)
 class Hold:
-    """What the end of a hold restores.
+    """The original settings of a held node, which are encoded in its ``masteruser`` and restored on release.
 
     Attributes:
         user: The node's own ``masteruser``; empty if it had none.
-        priority: Its own ``replica-priority``, if it has priority 0 so that Sentinel never promotes it.
-        is_undecided: Whether it has that only because a master works beside it, which nobody has chosen yet. Stored as ``u`` after the priority.
+        priority: Its original ``replica-priority``, if the hold has set that to 0 to prevent a promotion.
+        is_undecided: Whether priority 0 is provisional, because the operator has not chosen a master yet. Stored as ``u`` after the priority.
     """
 
     user: str = ""
@@ -42,7 +42,7 @@ class Hold:
 
     @property
     def is_kept(self) -> bool:
-        """Whether a master was chosen, and this node keeps its own data beside it."""
+        """Whether a recovery has chosen another master, and left this node its diverged data."""
         return self.priority is not None and not self.is_undecided
 
     @property
@@ -53,19 +53,22 @@ class Hold:
 
 
 def is_kept(node: NodeView) -> bool:
-    """Whether a node is held beside a master that was chosen. Any other hold means that a recovery has not finished."""
+    """Whether a finished recovery left this node held with its diverged data. Other holds mean an unfinished one."""
     hold = hold_of(node)
     return hold is not None and hold.is_kept
 
 
 def is_held(node: NodeView | None) -> bool:
-    """Whether a node is held, by this release or a later one. False if its settings were not read."""
+    """Whether ``recover``, of this or a later release, has blocked the node's replication through ``masteruser``.
+
+    False if the node's settings were not read.
+    """
     return node is not None and node.config.get("masteruser", "").startswith(HOLD_PREFIX)
 
 
 def hold_of(node: NodeView) -> Hold | None:
-    """The hold of a node; ``None`` if it has none, or one in the format of a later release."""
-    found = _MARKER.fullmatch(node.config.get("masteruser", ""))
+    """Parse the hold in a node's ``masteruser``; ``None`` if there is none, or it has the format of a later release."""
+    found = _HELD_MASTERUSER.fullmatch(node.config.get("masteruser", ""))
     if found is None:
         return None
     return Hold(found[3], int(found[1]) if found[1] else None, bool(found[2]))

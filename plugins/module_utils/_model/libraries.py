@@ -18,12 +18,15 @@ from .replies import ClientRow
 from .text_enum import TextEnum
 
 ACTIVE_S = 1
-"""A connection that was idle for no longer than this is in use."""
+"""A connection counts as active if its ``idle`` in ``CLIENT LIST`` is at most this."""
 OTHER = "other"
 """What ``client_libraries`` calls a library that is not known here."""
-_SELECTORS = "host:ADDRESS=LIBRARY or user:NAME=LIBRARY"
-_LISTING = ("client|list", "client")
-"""The command of the module's own connection in a listing, from Redis 7.0 on and before. It must not be closed as an application's."""
+_SELECTOR_SYNTAX = "host:ADDRESS=LIBRARY or user:NAME=LIBRARY"
+_CLIENT_LIST_COMMANDS = ("client|list", "client")
+"""The ``cmd`` that ``CLIENT LIST`` shows for the module's own connection, since Redis 7.0 and before.
+
+That connection must not be taken for an application's, and closed.
+"""
 
 
 class Closed(TextEnum):
@@ -36,7 +39,7 @@ class Closed(TextEnum):
 
 @dataclass(frozen=True)
 class Library:
-    """How a library behaves at its default settings.
+    """How a client library with default settings behaves during a switchover.
 
     Attributes:
         sees: What the application sees if its connections are closed last, once the Sentinels report the new master.
@@ -55,21 +58,23 @@ class Library:
     stays_if: str = ""
 
 
-_ERRORS = "errors until its connections are closed"
+_ERRORS_UNTIL_CLOSED = "errors until its connections are closed"
 _ONE_ERROR = "about one error for each connection in use"
 _FEW_ERRORS = "a few errors for each connection in use"
 _RETRIES = "usually no error for single commands: the library retries"
 UNKNOWN = Library("depends on the library: see docs/clients.md")
 LIBRARIES = {
-    "ioredis": Library(_ERRORS, Closed.WITH_DEMOTION, may_wait=True),
-    "lettuce": Library(_ERRORS, Closed.IF_WAITING, may_wait=True, stays_if="with read-from, 5 s of errors"),
+    "ioredis": Library(_ERRORS_UNTIL_CLOSED, Closed.WITH_DEMOTION, may_wait=True),
+    "lettuce": Library(
+        _ERRORS_UNTIL_CLOSED, Closed.IF_WAITING, may_wait=True, stays_if="with read-from, 5 s of errors"
+    ),
     "redis-py": Library(_ONE_ERROR, may_wait=True, reconnects_if_refused=True),
     "valkey-py": Library(_ONE_ERROR, may_wait=True, reconnects_if_refused=True),
     "jedis": Library(_FEW_ERRORS, may_wait=True),
     "go-redis": Library(_RETRIES),
     "node-redis": Library(_RETRIES),
 }
-"""By ``lib-name``, in lower case."""
+"""The known client libraries, by their ``lib-name`` in ``CLIENT LIST``, in lower case."""
 
 
 def library_name(row: ClientRow) -> str:
@@ -108,14 +113,14 @@ def parse_library_rules(entries: Iterable[str]) -> list[LibraryRule]:
     Raises:
         ValueError: An entry is malformed, or names an unknown library. The message has the remedy.
     """
-    parsed = (_library_rule(entry, position) for position, entry in enumerate(entries, 1))
+    parsed = (_parse_library_rule(entry, position) for position, entry in enumerate(entries, 1))
     rules = sorted(dict.fromkeys(parsed), key=lambda rule: rule.is_default)
     if len({(rule.network, rule.user) for rule in rules}) < len(rules):
-        raise ValueError(f"two libraries are named for the same connections. Tell them apart with {_SELECTORS}")
+        raise ValueError(f"two libraries are named for the same connections. Tell them apart with {_SELECTOR_SYNTAX}")
     return rules
 
 
-def _library_rule(entry: str, position: int) -> LibraryRule:
+def _parse_library_rule(entry: str, position: int) -> LibraryRule:
     selector, equals, name = (part.strip() for part in entry.rpartition("="))
     kind, _colon, value = selector.partition(":")
     library = name.lower()
@@ -130,12 +135,12 @@ def _library_rule(entry: str, position: int) -> LibraryRule:
         with contextlib.suppress(ValueError):
             return LibraryRule(library, network=ip_network(value.strip("[]"), strict=False))
     raise ValueError(
-        f"entry {position} is malformed. Write LIBRARY, {_SELECTORS}; ADDRESS is an IP address or a network"
+        f"entry {position} is malformed. Write LIBRARY, {_SELECTOR_SYNTAX}; ADDRESS is an IP address or a network"
     )
 
 
 def with_libraries(rows: Sequence[ClientRow], entries: Sequence[str]) -> Sequence[ClientRow]:
-    """The connections, with the library that ``client_libraries`` names for each that shows none."""
+    """Fill in the library of each connection that has no ``lib-name``, from the option ``client_libraries``."""
     if not entries:
         return rows
     rules = parse_library_rules(entries)
@@ -146,7 +151,7 @@ def with_libraries(rows: Sequence[ClientRow], entries: Sequence[str]) -> Sequenc
 
     return [
         row
-        if row.library or not row.user or row.command in _LISTING
+        if row.library or not row.user or row.command in _CLIENT_LIST_COMMANDS
         else row._replace(library=named(row.host, row.user))
         for row in rows
     ]

@@ -22,7 +22,7 @@ LATE = "late"
 
 @dataclass(frozen=True)
 class MoveOption:
-    """One option of a move. Its texts are in the markup of ansible-doc.
+    """The definition of one option of a switchover. Its texts are in the markup of ansible-doc.
 
     Attributes:
         type: Its type, as Ansible names it. The elements of a list are strings.
@@ -45,7 +45,7 @@ class MoveOption:
     is_for_failback: bool = True
 
     def spec(self) -> dict[str, Any]:
-        """Its entry in an argument spec."""
+        """The option's entry in an Ansible argument spec."""
         return {
             "type": self.type,
             **({"elements": "str"} if self.type == "list" else {}),
@@ -210,7 +210,7 @@ MOVE_OPTIONS = {
 }
 
 REQUEST_FIELDS = {name: name + option.unit for name, option in MOVE_OPTIONS.items()}
-"""Option -> its field in ``Request``."""
+"""Maps the name of each option to the name of its field in ``Request``."""
 
 FAILBACK_OPTIONS = tuple(name for name, option in MOVE_OPTIONS.items() if option.is_for_failback)
-"""The options that a failback takes over from the move that it reverses."""
+"""The options that a failback inherits from the switchover that it reverses."""

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decides what happens to the clients of the old master: which connections the demotion closes, and whether the pause outlasts it.
+"""Decides when a switchover disconnects each client of the old master, and how long their writes stay paused.
 
 ``_move/commands/disconnect_clients.py`` carries it out. Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -16,30 +16,39 @@ from .notes import warning
 from .replies import BLOCKING_READS, ClientRow
 
 READ_TIME_MS = 50
-"""How long writes are paused before a connection in use is closed with the demotion.
+"""How long writes stay paused before active connections are closed, so that clients can read pending replies.
 
 A busy client may not have read the replies to its last writes. If it sends to a closed connection first, it loses them, and resends these writes.
 """
 SLOW_CATCH_UP_MS = 3
-"""If the demotion comes this long after the fence, the rest of the move is slow too, and a client that reconnects would be refused again."""
+"""A catch-up this long predicts a slow switchover, so writes stay paused until the Sentinels report the new master.
+
+Otherwise a client that reconnects after ``-READONLY`` would be sent to the old master again.
+"""
 
 # Measured on loopback with 9,000 connections.
 LIST_ROW_MS = 0.015
 KILL_COMMAND_MS = 0.02
 KILL_SCAN_MS = 0.000_009
-"""Each ``CLIENT KILL`` scans all connections, and needs this long for each."""
+"""The time that one ``CLIENT KILL`` takes for each open connection, since it scans them all."""
 
 LEASE_SHARE_FOR_ALL = 1 / 4
-"""The share of the lease that may be spent on closing connections. The rest is the margin for a busy host."""
+"""The share of the ``CLIENT PAUSE`` timeout (the lease) that may be spent on closing connections.
+
+The rest is the margin for a busy host.
+"""
 LEASE_SHARE_FOR_SOME = 1 / 16
-"""The same if not all can be closed. A long pause for every writer is not worth it then."""
-ALWAYS_IN_TIME = 200
-"""So few connections are closed too quickly to make a lease run out."""
+"""The smaller share of the ``CLIENT PAUSE`` timeout that is spent if there are too many connections to close all.
+
+A partial result is not worth a long pause for every writer.
+"""
+ALWAYS_CLOSABLE_CONNECTIONS = 200
+"""This many connections can always be closed before the write pause expires."""
 
 
 @dataclass(frozen=True)
 class ClosingCost:
-    """What it costs to list and close chosen connections of a node.
+    """Estimates the time that ``CLIENT LIST`` and ``CLIENT KILL`` take for selected connections of a node.
 
     Attributes:
         connections: How many connections the node has.
@@ -62,7 +71,9 @@ NO_CONNECTIONS = ClosingCost()
 
 @dataclass(frozen=True)
 class Release:
-    """How the clients of the old master are released. By default all are closed last, once the Sentinels report the new master.
+    """The plan for disconnecting the old master's clients.
+
+    By default all are closed last, once the Sentinels report the new master.
 
     Attributes:
         closes_blocked: Whether the demotion closes the connections that wait in a blocking read.
@@ -85,30 +96,36 @@ class Release:
 
     @property
     def wait_ms(self) -> int:
-        """How long the fence stands at least."""
+        """The minimum write pause before the demotion, in which clients read their pending replies."""
         return READ_TIME_MS if self.closes_resenders else 0
 
     def holds_pause(self, fenced_for_ms: float) -> bool:
+        """Whether writes stay paused after the demotion, until the Sentinels report the new master."""
         return self.holds_after_ms is not None and fenced_for_ms >= self.holds_after_ms
 
     def for_next_attempt(self) -> Release:
-        """With less work under the fence: on a busy host, the time given to clients may be why the lease ran out."""
+        """A plan that closes fewer connections, for the retry after the write pause has expired too early.
+
+        On a busy host, closing them may be what took too long.
+        """
         return replace(
-            self, closes_resenders=False, most_closed=max(self.most_closed // 8, min(self.most_closed, ALWAYS_IN_TIME))
+            self,
+            closes_resenders=False,
+            most_closed=max(self.most_closed // 8, min(self.most_closed, ALWAYS_CLOSABLE_CONNECTIONS)),
         )
 
     def to_list(self, rows: Sequence[ClientRow]) -> list[ClientRow]:
-        """Of the connections before the fence, those that the demotion may close. They are listed again under the fence."""
-        return _candidates(rows, self.closes_resenders)[: self.most_closed]
+        """Select, before writes are paused, the connections to check again with ``CLIENT LIST`` during the pause."""
+        return _closable_connections(rows, self.closes_resenders)[: self.most_closed]
 
     def to_close(self, rows: Sequence[ClientRow]) -> list[ClientRow]:
-        """Of the connections under the fence, those that the demotion closes."""
+        """Select, from the connections listed during the write pause, those to close with the demotion."""
         resenders = filter(_resends_safely, rows) if self.closes_resenders else ()
         return [*blocked_workers(rows), *sorted(resenders, key=lambda row: row.idle_s)][: self.most_closed]
 
 
 def plan_release(rows: Sequence[ClientRow], cost: ClosingCost, lease_ms: int, pause_ms: int, is_quick: bool) -> Release:
-    """Decide how the clients of a fenced master are released.
+    """Decide which clients are disconnected with the master's demotion, within the time that the write pause allows.
 
     Args:
         rows: The connections of applications.
@@ -117,14 +134,14 @@ def plan_release(rows: Sequence[ClientRow], cost: ClosingCost, lease_ms: int, pa
         pause_ms: How long writes can be paused without a renewal. 0 if the fence refuses them.
         is_quick: Whether the module promotes. If Sentinel does, writes would wait for over a second.
     """
-    resenders = sum(may_close_early(row) and row.idle_s <= ACTIVE_S and not _is_worker(row) for row in rows)
+    resenders = sum(may_close_early(row) and row.idle_s <= ACTIVE_S and not _uses_blocking_reads(row) for row in rows)
     # Spring's stream listener connects anew for each poll. The wait for resenders lets it arrive, so that it is closed and not refused.
     listens = any(row.command == "xreadgroup" and library_of(row).closed == Closed.IF_WAITING for row in rows)
-    workers = sum(map(_is_worker, rows))
+    workers = sum(map(_uses_blocking_reads, rows))
     most_closed = cost.most_within(LEASE_SHARE_FOR_ALL * lease_ms)
     closes_resenders = (resenders > 0 or listens) and pause_ms >= 4 * READ_TIME_MS and workers < most_closed
     needed = workers + (resenders if closes_resenders else 0)
-    if len(_candidates(rows, closes_resenders)) > most_closed:
+    if len(_closable_connections(rows, closes_resenders)) > most_closed:
         fitting = max(count for count in (0, workers, needed) if count <= most_closed)
         most_closed = min(most_closed, fitting + cost.most_within(LEASE_SHARE_FOR_SOME * lease_ms))
     return Release(
@@ -134,11 +151,12 @@ def plan_release(rows: Sequence[ClientRow], cost: ClosingCost, lease_ms: int, pa
         workers_left=max(0, sum(row.is_blocked for row in rows) - most_closed),
         resenders_left=max(0, needed - most_closed) if closes_resenders else 0,
         cost=cost,
-        holds_after_ms=_holds_after_ms(rows) if is_quick and pause_ms > 0 else None,
+        holds_after_ms=_extend_pause_threshold_ms(rows) if is_quick and pause_ms > 0 else None,
     )
 
 
-def _holds_after_ms(rows: Sequence[ClientRow]) -> int | None:
+def _extend_pause_threshold_ms(rows: Sequence[ClientRow]) -> int | None:
+    """The catch-up time from which writes stay paused past the demotion. ``None`` if a client library forbids that."""
     libraries = {library_of(row) for row in rows}
     # The pause is the whole server's.
     if not libraries or not all(library.may_wait for library in libraries):
@@ -157,14 +175,16 @@ def release_warnings(release: Release) -> list[str]:
     return []
 
 
-def _is_worker(row: ClientRow) -> bool:
+def _uses_blocking_reads(row: ClientRow) -> bool:
     return row.command in BLOCKING_READS
 
 
-def _candidates(rows: Sequence[ClientRow], with_resenders: bool) -> list[ClientRow]:
+def _closable_connections(rows: Sequence[ClientRow], with_resenders: bool) -> list[ClientRow]:
     """The connections that a demotion may close, the most urgent first: blocked workers, other workers, and the most recently used."""
-    found = [row for row in rows if row.is_waiting or _is_worker(row) or (with_resenders and may_close_early(row))]
-    return sorted(found, key=lambda row: (not _is_worker(row), not row.is_waiting, row.idle_s))
+    found = [
+        row for row in rows if row.is_waiting or _uses_blocking_reads(row) or (with_resenders and may_close_early(row))
+    ]
+    return sorted(found, key=lambda row: (not _uses_blocking_reads(row), not row.is_waiting, row.idle_s))
 
 
 def blocked_workers(rows: Iterable[ClientRow]) -> list[ClientRow]:
@@ -183,12 +203,15 @@ def may_split_transaction(row: ClientRow) -> bool:
 
 
 def may_close_early(row: ClientRow) -> bool:
-    """Whether the demotion may close this connection, depending on what it is doing then."""
+    """Whether a connection's library resends unanswered writes, so that it may be closed with the demotion.
+
+    Subscribers and connections that are not an application's are excluded.
+    """
     return library_of(row).closed != Closed.LAST and row.is_application and not row.is_subscriber
 
 
 def _resends_safely(row: ClientRow) -> bool:
-    """Whether a connection, listed under a pause, resends only writes that have not run if it is closed now."""
+    """Whether closing this connection during the write pause cannot make its client apply a write twice."""
     return (
         may_close_early(row)
         and not (row.is_blocked or row.is_in_transaction or row.has_output or row.command in ("wait", "waitaof"))

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a caller asks for, as a value, as one line of text, and as the command that moves the master back.
+"""The options of one switchover as a value, their one-line summary, and the command for the failback.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -86,7 +86,10 @@ def failback(request: Request, old_master: Address, new_master: Address, connect
 
 
 def inherited_options(options: Mapping[str, object]) -> dict[str, object]:
-    """Those options of a move that its failback takes over. Defaults are left out, and so is whatever accepts a loss."""
+    """The options of a switchover that its failback inherits.
+
+    Defaults and options that accept data loss are left out.
+    """
     names = (*FAILBACK_OPTIONS, *(() if options.get("strategy") == Strategy.PLAIN else ("strategy",)))
     # Where the default is empty, a role writes 0 and a request an empty tuple.
     return {
@@ -97,5 +100,5 @@ def inherited_options(options: Mapping[str, object]) -> dict[str, object]:
 
 
 def command(module: str, sentinels: Sequence[Address], master_name: str, **options: object) -> Remedy:
-    """The step of a remedy that runs a module for a master."""
+    """A remedy that consists of one ad-hoc call of ``module`` for this master."""
     return Remedy(Command(module, {"sentinels": list(sentinels), "master_name": master_name, **options}))

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Callable
 
-from .._client.clients import closing, other_connections
+from .._client.clients import kill_commands, other_connections
 from .._client.clock import Clock
 from .._client.connection import Client
 from .._client.polling import polling_loop
@@ -152,7 +152,7 @@ class Stranded:
             self._unexplained = 0
         rows = [] if new.writes == 0 else self._refused(client, new)
         if rows:
-            client.query_many(closing(rows), ANSWER_S, keep_errors=True)
+            client.query_many(kill_commands(rows), ANSWER_S, keep_errors=True)
             self.closed += len(rows)
             self._last = rows
             self._last_of_group.update({group_key(row): (self._polled_at_s, row) for row in rows})

@@ -137,7 +137,7 @@ class Promotion:
 
 @dataclass(frozen=True)
 class EarlyRelease:
-    """What the transaction that demotes does about clients.
+    """The connections that the demotion's transaction closes, and whether writes stay paused after it.
 
     Attributes:
         commands: The commands that close connections. They come first.

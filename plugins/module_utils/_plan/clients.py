@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Says who the clients of the old master are, and what they will see.
+"""Builds the table of the old master's clients, and forecasts the errors that each will see in a switchover.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -20,16 +20,19 @@ from .._model.replies import ClientRow
 from .._model.snapshot import NodeView
 
 MOST_GROUPS = 50
-"""The table has at most this many rows, and one for the rest."""
+"""The maximum number of rows in the table of clients. One more row sums up the rest."""
 LONGEST_NAME = 80
 OTHER_HOSTS = "other hosts"
-_UNNAMED = Library("depends on the library: name it with client_libraries")
-_RESENDS = "usually no error outside transactions: resends after a reconnect delay that adds to the pause"
-_REFUSED = "every write can fail until the move is over, with NOREPLICAS or READONLY"
-_NOT_YET_AT_WORK = frozenset({"NULL", "auth", "ping", "info", "role", "replconf", "psync", "quit"})
-"""The last commands of what may be a health check, or a Sentinel or a replica that is connecting."""
-_OF_REDISSONS_LOCK = frozenset({"hexists", "hincrby", "pexpire", "wait"})
-"""The commands of its scripts, and the one that follows each. Redisson does not tell its name."""
+_UNNAMED_LIBRARY = Library("depends on the library: name it with client_libraries")
+_EFFECT_OF_RESENDING = "usually no error outside transactions: resends after a reconnect delay that adds to the pause"
+_EFFECT_OF_REFUSED_WRITES = "every write can fail until the move is over, with NOREPLICAS or READONLY"
+_HANDSHAKE_COMMANDS = frozenset({"NULL", "auth", "ping", "info", "role", "replconf", "psync", "quit"})
+"""Values of ``cmd`` in ``CLIENT LIST`` that do not prove an application's traffic.
+
+Health checks send them too, as do Sentinels and replicas while connecting.
+"""
+_REDISSON_LOCK_COMMANDS = frozenset({"hexists", "hincrby", "pexpire", "wait"})
+"""The commands that Redisson's locks run. Redisson sets no ``lib-name``, so it is detected by these."""
 
 
 @dataclass(frozen=True)
@@ -50,7 +53,7 @@ class ClientGroup:
 
 
 def rows_of(master: NodeView | None) -> tuple[ClientRow, ...]:
-    """The connections of applications to a master. None if it does not tell."""
+    """The applications' connections in a master's ``CLIENT LIST``. Empty if that could not be read."""
     clients = master.profile.clients if master is not None and master.profile is not None else None
     return clients.rows if clients is not None else ()
 
@@ -63,36 +66,37 @@ def group_key(row: ClientRow) -> tuple[str, str, str]:
 def client_groups(
     rows: Iterable[ClientRow], release: Release | None, fence_refuses: bool = False
 ) -> tuple[ClientGroup, ...]:
-    """The table of who is connected, the largest group first. Without ``release`` the move has no fence, and nothing is forecast.
+    """Group connections by host, user and library, largest first, and forecast the switchover's effect on each group.
 
-    ``fence_refuses`` is for a fence by settings: no write waits, so no library bounds the number of errors.
+    ``release`` is ``None`` for a strategy without a fence, which gets no forecast. ``fence_refuses`` says that
+    ``min-replicas-to-write`` rejects writes instead of pausing them, so every write can fail, whatever the library.
     """
     grouped: dict[tuple[str, str, str], list[ClientRow]] = {}
     for row in rows:
         grouped.setdefault(group_key(row), []).append(row)
     ranked = sorted(grouped.items(), key=lambda item: (-len(item[1]), item[0]))
     groups = [
-        _group(*key, members, _effect(members, release, fence_refuses) if release else "")
+        _client_group(*key, members, _forecast_effect(members, release, fence_refuses) if release else "")
         for key, members in ranked[:MOST_GROUPS]
     ]
-    if rest := [row for _key, its in ranked[MOST_GROUPS:] for row in its]:
-        groups.append(_group(OTHER_HOSTS, "", "", rest, ""))
+    if rest := [row for _key, members in ranked[MOST_GROUPS:] for row in members]:
+        groups.append(_client_group(OTHER_HOSTS, "", "", rest, ""))
     return tuple(groups)
 
 
-def _group(host: str, user: str, library: str, rows: Sequence[ClientRow], effect: str) -> ClientGroup:
+def _client_group(host: str, user: str, library: str, rows: Sequence[ClientRow], effect: str) -> ClientGroup:
     blocked, subscribed = sum(row.is_blocked for row in rows), sum(row.is_subscriber for row in rows)
     return ClientGroup(host, user, library, len(rows), blocked, subscribed, effect)
 
 
-def _effect(rows: Sequence[ClientRow], release: Release, fence_refuses: bool) -> str:
-    library = library_of(rows[0]) if rows[0].library else _UNNAMED
+def _forecast_effect(rows: Sequence[ClientRow], release: Release, fence_refuses: bool) -> str:
+    library = library_of(rows[0]) if rows[0].library else _UNNAMED_LIBRARY
     if fence_refuses:
-        library = replace(library, sees=_REFUSED)
+        library = replace(library, sees=_EFFECT_OF_REFUSED_WRITES)
     others = [row for row in rows if not row.is_blocked and not row.is_subscriber]
     is_closed_early = release.closes_resenders and not release.resenders_left and library.closed != Closed.LAST
     in_use = any(row.idle_s <= ACTIVE_S for row in others)
-    sees = _RESENDS if is_closed_early else library.sees
+    sees = _EFFECT_OF_RESENDING if is_closed_early else library.sees
     blocked = "blocking reads are closed" if release.closes_blocked else "blocking reads fail with UNBLOCKED"
     if release.workers_left:
         blocked = "too many to close: most blocking reads fail with UNBLOCKED"
@@ -111,7 +115,7 @@ def with_arrivals(
     stayed: Iterable[ClientRow],
     refused: Iterable[ClientRow],
 ) -> tuple[ClientGroup, ...]:
-    """The table after the move.
+    """Set ``reached_new_master`` for each group of clients, from the connections seen after the switchover.
 
     Args:
         groups: The table before the move.
@@ -120,7 +124,7 @@ def with_arrivals(
         refused: The connections whose writes the old master still refuses.
     """
     reached: dict[tuple[str, str, str], bool | None] = {
-        **{group_key(row): True for row in arrived if row.is_application and row.command not in _NOT_YET_AT_WORK},
+        **{group_key(row): True for row in arrived if row.is_application and row.command not in _HANDSHAKE_COMMANDS},
         **{group_key(row): None for row in stayed if may_write(row)},
         **{group_key(row): False for row in refused},
     }
@@ -142,38 +146,45 @@ def unmatched_entry_warnings(master: NodeView | None, entries: Sequence[str]) ->
 
 
 def framework_notes(master: NodeView | None, rows: Sequence[ClientRow]) -> Iterator[str]:
-    """A note for each framework that seems to be in use, and that one refused write harms. ``rows`` have the libraries that the caller names."""
+    """Warn of Celery, Spring stream listeners and Redisson if they seem to be in use: one rejected command harms them.
+
+    ``rows`` are the connections with ``client_libraries`` applied.
+    """
     has_run = master.profile.commands if master is not None and master.profile is not None else frozenset()
     if hosts := _celery_hosts(rows):
         yield (
-            f"Celery workers seem to run on {_some(hosts)}. A worker can lose a task that it fetches as writes stop:"
+            f"Celery workers seem to run on {_abbreviate_hosts(hosts)}. A worker can lose a task that it fetches as writes stop:"
             " pause the consumers during the move (docs/clients.md)"
         )
     if hosts := _stream_listener_hosts(rows, has_run):
         yield warning(
-            f"if a Spring stream listener runs on {_some(hosts)}, one refused read ends its subscription for good."
+            f"if a Spring stream listener runs on {_abbreviate_hosts(hosts)}, one refused read ends its subscription for good."
             " Register it with cancelOnError(e -> false), or restart it after the move (docs/clients.md)"
         )
     hosts = {row.host for row in rows_of(master) if library_name(row).lower() in ("", "redisson")}
-    if hosts and has_run >= _OF_REDISSONS_LOCK:
+    if hosts and has_run >= _REDISSON_LOCK_COMMANDS:
         yield warning(
-            f"if Redisson runs on {_some(hosts)}, a lock that is taken or released during the move can stay locked."
+            f"if Redisson runs on {_abbreviate_hosts(hosts)}, a lock that is taken or released during the move can stay locked."
             " Release it as docs/clients.md shows, or pause that work for the move"
         )
 
 
 def _celery_hosts(rows: Sequence[ClientRow]) -> set[str]:
-    """A Celery worker pops with ``BRPOP``, and subscribes to a pattern for remote control."""
+    """The hosts that seem to run a Celery worker: they use ``BRPOP``, and subscribe to a pattern for remote control."""
     python = [row for row in rows if library_name(row) in ("", "redis-py")]
     popping = {row.host for row in python if row.command == "brpop"}
     return popping & {row.host for row in python if row.is_subscriber and row.command != "subscribe"}
 
 
 def _stream_listener_hosts(rows: Sequence[ClientRow], has_run: Collection[str]) -> set[str]:
-    """A listener has no connection between two polls. If none reads a group now, any host with a library of Spring may have one."""
+    """The hosts that may run a Spring stream listener, which polls with ``XREADGROUP``.
+
+    A listener disconnects between polls. So if only the command statistics show that command, every host with Lettuce,
+    Jedis or an unnamed library counts.
+    """
     reading = [row for row in rows if row.command == "xreadgroup"] or (rows if "xreadgroup" in has_run else ())
     return {row.host for row in reading if library_name(row).lower() in ("", "lettuce", "jedis")}
 
 
-def _some(hosts: Collection[str]) -> str:
+def _abbreviate_hosts(hosts: Collection[str]) -> str:
     return ", ".join(sorted(hosts)[:3]) + (f" and {len(hosts) - 3} more" if len(hosts) > 3 else "")

@@ -117,8 +117,11 @@ def _automatic(move: Move) -> Strategy:
     raise _no_lossless_way(move.snapshot, blockers)
 
 
-def _require_heard(move: Move) -> None:
-    """Refuse a handover by a master that nobody has heard for seconds. The run itself finds out about one that has only just died."""
+def _require_master_recently_seen(move: Move) -> None:
+    """Refuse a switchover if no server has had contact with the master for seconds.
+
+    A master that has only just died is detected later, during the run.
+    """
     state = deployment_state(move.snapshot)
     if state.situation == Situation.MASTER_DEAD and (silence_ms(move.snapshot, move.old_master) or 0) >= DEAD_AFTER_MS:
         raise refuse([refusal("master_silent", state.headline)])
@@ -133,7 +136,7 @@ def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check
     if asked != Strategy.PLAIN and any(check.name not in OUT_OF_OUR_REACH for check in blockers):
         raise refuse(blockers)
     if asked == Strategy.COORDINATED:
-        _require_heard(move)
+        _require_master_recently_seen(move)
     not_overridable = _not_overridable(move)
     if not_overridable and move.chosen_by_caller:
         named = ", ".join(map(str, not_overridable))

@@ -21,21 +21,24 @@ from .fence import FenceKind
 from .plan import SENTINEL_WRITE_PAUSE_MS, Plan
 
 MODULE_WRITE_PAUSE_MS = 20
-"""The gap between durable writes if the module promotes and publishes the hello (docs/benchmarks.md)."""
+"""The typical write pause if the module promotes the replica and notifies the Sentinels (docs/benchmarks.md)."""
 COORDINATED_WRITE_PAUSE_MS = 2_000
 PLAIN_WRITE_PAUSE_MS = 11_000
 NO_GOOD_REPLICA_YET_MS = 1_200
 """Before 6.2 a replica may need a second to connect to its new master. Until then a master with ``min-replicas-to-write`` refuses writes."""
 CONNECTION_MS = 0.001
-"""What each connection adds: the commands of the fence and of the demotion scan all of them."""
+"""What each open connection adds to the write pause: pausing and demoting the master both scan all connections."""
 SOCKET_CLOSE_MS = 0.025
 """How long the server needs to close a socket. It closes every blocked connection at the demotion, if the module has not."""
 SLOW_SAVING_MS = 30
-"""Below this, the disk is not told apart from a busy processor."""
+"""A Sentinel's disk counts as slow if saving its configuration takes this long. Less may be just CPU load."""
 SAVES_IN_A_PAUSE = 3
-"""How many times as long as one saving the write pause lasts, as measured with a delayed ``fsync``."""
+"""A slow disk lengthens the write pause by this many configuration saves, as measured with a delayed ``fsync``."""
 TOO_SLOW_TO_ANNOUNCE_MS = 150
-"""From here on the leader may take the hello too late, and then Sentinel promotes."""
+"""If a configuration save takes this long, the leading Sentinel may process the module's hello message too late.
+
+Sentinel then promotes the replica itself, which is slower.
+"""
 
 
 def promotion_pause_ms(snapshot: Snapshot, candidate: Address, promotion: PromotedBy) -> int:
@@ -56,7 +59,10 @@ def clients_pause_ms(rows: Sequence[ClientRow], release: Release) -> int:
 
 
 def with_slow_disk(plan: Plan, saving_ms: int) -> Plan | None:
-    """The plan with a corrected forecast and a note, if a Sentinel needed this long to save its file. ``None`` if that is quick."""
+    """Lengthen the plan's expected write pause for a Sentinel that took ``saving_ms`` to save its configuration.
+
+    Return the new plan with a note, or ``None`` if the save was fast.
+    """
     if saving_ms < SLOW_SAVING_MS:
         return None
     disk_wait_ms = SAVES_IN_A_PAUSE * saving_ms + (

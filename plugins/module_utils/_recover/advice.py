@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a recovery objects to, and the commands that lead on from there. Every objection is named at once, because one option may waive several.
+"""The reasons to refuse a recovery, and the commands that the operator can run next.
+
+All reasons are reported together, because one option such as ``accept_loss`` may override several.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -12,7 +14,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from .._checks.access import FORGET
-from .._checks.node_state import has_only_its_files, is_loading
+from .._checks.node_state import is_loading, is_unlinked_since_start
 from .._checks.result import joined
 from .._model.address import Address
 from .._model.command_line import Remedy, Shell
@@ -21,26 +23,32 @@ from .._model.hold import PLACEHOLDER_AUTH, Hold, is_kept
 from .._model.identity import holds_data
 from .._model.request import command
 from .._model.snapshot import NodeView
-from .choice import Choice, RecoverRequest, candidates, is_barred
+from .choice import Choice, RecoverRequest, candidates, is_barred_from_promotion
 from .evidence import Evidence
 from .history import replication_of
-from .members import Members, is_established, is_reported
-from .plan import is_needed
-from .settings import MIN_REPLICAS, own_hold, replicas_needed
+from .members import Members, is_agreed_master, is_reported
+from .plan import is_recovery_needed
+from .settings import MIN_REPLICAS, current_or_new_hold, replicas_needed
 
 _CLI_OPTIONS = {"--user": "redis_username"}
 _CLI_TLS_OPTIONS = {"--cacert": "ca_certs", "--cert": "client_cert_file", "--key": "client_key_file"}
 
 
-def held_start(sibling: NodeView) -> str:
-    """The lines with which a node that logs in like this one starts held."""
-    user = f"`masteruser {Hold(own_hold(sibling).user).marker}`"
+def hold_config_lines(sibling: NodeView) -> str:
+    """The redis.conf lines that make a stopped node start held, so that it cannot resync.
+
+    Its ``masteruser`` is assumed to be that of ``sibling``.
+    """
+    user = f"`masteruser {Hold(current_or_new_hold(sibling).user).marker}`"
     return f"{user} and, if it has no masterauth, `masterauth {PLACEHOLDER_AUTH}`"
 
 
 @dataclass(frozen=True)
 class Advice:
-    """The objections and commands for one state of a deployment. ``reach`` gives the address at which this host reaches a node."""
+    """Builds the errors and suggested commands of ``recover`` for one state of a deployment.
+
+    ``reach`` maps a node's announced address to the one that this host connects to.
+    """
 
     evidence: Evidence
     members: Members
@@ -50,7 +58,10 @@ class Advice:
     rewrite_config: bool
 
     def redis_cli(self, address: Address, *words: object) -> Shell:
-        """The command that sends something to a node as this run would. It takes the password from ``REDIS_PASSWORD``, and fails without."""
+        """A ``redis-cli`` command for a node, with this run's user and TLS options.
+
+        If a password is needed, the command reads it from ``REDIS_PASSWORD``, and fails if that is unset.
+        """
         given, reached = self.evidence.snapshot.connection, self.reach(address)
         names = {**_CLI_OPTIONS, **(_CLI_TLS_OPTIONS if "tls" in given else {})}
         options = [word for flag, name in names.items() if name in given for word in (flag, given[name])]
@@ -59,8 +70,11 @@ class Advice:
         login = 'REDISCLI_AUTH="${REDIS_PASSWORD:?}" ' if "redis_password" in given else ""
         return Shell(login + Shell(["redis-cli", "-h", reached.host, "-p", reached.port, *options, *words]).line)
 
-    def rerun(self, **more: object) -> str:
-        """The command of this run, without what it has chosen or waived."""
+    def rerun_command(self, **more: object) -> str:
+        """The command that runs ``recover`` again on the same servers, with the options in ``more``.
+
+        This run's ``target``, ``accept_loss``, ``keep_diverged`` and ``min_sentinels`` are not carried over.
+        """
         snapshot = self.evidence.snapshot
         named = [str(address) if address.port else address.host for address in self.request.nodes]
         named += map(str, self.members.doubtful if more.get("target") else ())
@@ -75,16 +89,19 @@ class Advice:
         )
 
     def refusal(self, choice: Choice) -> FailoverError | None:
-        """All objections to a choice as one error, which has the code of the first. ``None`` if there is none."""
-        found = [*self._about_strangers(), *self._about_data(choice)]
-        if found or is_needed(self.evidence.snapshot, choice, self.request):
-            found += [*self._about_sentinels(), *self._about_silent_nodes(choice)]
+        """One error with all reasons not to promote the chosen node, and the code of the first.
+
+        ``None`` if there is none.
+        """
+        found = [*self._foreign_master_errors(), *self._data_loss_errors(choice)]
+        if found or is_recovery_needed(self.evidence.snapshot, choice, self.request):
+            found += [*self._missing_sentinel_errors(), *self._unreachable_node_errors(choice)]
         if not found:
-            return self._unapproved(choice)
-        remedy = Remedy(*(error.remedy for error in found), *self._ways_on(choice))
+            return self._plan_changed_error(choice)
+        remedy = Remedy(*(error.remedy for error in found), *self._next_steps(choice))
         return failure(found[0].code, ". Also, ".join(error.message for error in found), remedy=remedy)
 
-    def _about_strangers(self) -> Iterator[FailoverError]:
+    def _foreign_master_errors(self) -> Iterator[FailoverError]:
         if self.members.doubtful and not self.request.keep_diverged:
             yield failure(
                 "foreign_node",
@@ -92,7 +109,7 @@ class Advice:
                 remedy=f"If it belongs to another deployment, {FORGET} at once, and end its hold by hand (docs/recover.md).",
             )
 
-    def _about_data(self, choice: Choice) -> Iterator[FailoverError]:
+    def _data_loss_errors(self, choice: Choice) -> Iterator[FailoverError]:
         request, master = self.request, choice.master.address
         reasons = "; ".join(f"{node.address} {choice.lacking[node.address]}" for node in choice.contested)
         if request.target is None and reasons:
@@ -100,9 +117,9 @@ class Advice:
                 f"{master} is likely the best: {choice.likely}" if choice.likely else "Nothing shows which is the best"
             )
             waits = any(map(is_loading, choice.contested))
-            remedy = Remedy("To wait for the nodes that load:", self.rerun()) if waits else "Choose the master."
+            remedy = Remedy("To wait for the nodes that load:", self.rerun_command()) if waits else "Choose the master."
             yield failure("target_needed", f"no node is known to have every write: {reasons}. {verdict}", remedy=remedy)
-        elif request.target is None and is_barred(self.evidence.snapshot, choice.master):
+        elif request.target is None and is_barred_from_promotion(self.evidence.snapshot, choice.master):
             why = "was kept beside another master" if is_kept(choice.master) else "has replica-priority 0"
             text = f"{master} has the newest data that can be read, but {why}"
             yield failure("target_needed", text, remedy="Name it as the target, and move the master later.")
@@ -111,11 +128,11 @@ class Advice:
             yield failure("loss_not_accepted", text, remedy="Choose another target, or say what becomes of these data.")
 
     @property
-    def _is_minority(self) -> bool:
+    def _lacks_sentinel_majority(self) -> bool:
         snapshot = self.evidence.snapshot
         return len(snapshot.monitoring_sentinels) <= len(snapshot.present_sentinels) // 2
 
-    def _about_sentinels(self) -> Iterator[FailoverError]:
+    def _missing_sentinel_errors(self) -> Iterator[FailoverError]:
         snapshot, wanted = self.evidence.snapshot, self.request.min_sentinels
         count = f"{len(snapshot.monitoring_sentinels)} of {len(snapshot.present_sentinels)} Sentinels answer"
         if wanted is not None and len(snapshot.monitoring_sentinels) < wanted:
@@ -124,7 +141,7 @@ class Advice:
                 f"{count}, and min_sentinels is {wanted}",
                 remedy="Make the others answer, or lower min_sentinels.",
             )
-        if self._is_minority and not (wanted and self.request.accept_loss):
+        if self._lacks_sentinel_majority and not (wanted and self.request.accept_loss):
             yield failure(
                 "sentinels_missing",
                 f"only {count}, so the others may have a master that takes writes",
@@ -132,45 +149,54 @@ class Advice:
             )
 
     def _why_stale(self, master: NodeView) -> str:
-        """:meth:`why_silent_may_be_newer`, unless that node is the master already."""
-        return "" if is_established(self.evidence.snapshot, master) else self.why_silent_may_be_newer(master)
+        """Why an unreachable node may have much newer data than this candidate.
 
-    def safe_start(self) -> str:
-        """How to start the silent nodes so that nothing overwrites them. Empty if there are none, or no node shows how they log in."""
+        Empty if it is the agreed master already.
+        """
+        return "" if is_agreed_master(self.evidence.snapshot, master) else self.why_silent_may_be_newer(master)
+
+    def safe_start_advice(self) -> str:
+        """Instructions for starting the unreachable nodes without a full sync overwriting them.
+
+        Empty if all nodes answer, or if none does from which to take the ``masteruser``.
+        """
         if not (self.members.silent and self.evidence.nodes):
             return ""
         silent = joined(node.address for node in self.members.silent)
         return (
-            f"To start {silent} without losing newer data there, first append {held_start(self.evidence.nodes[0])}"
+            f"To start {silent} without losing newer data there, first append {hold_config_lines(self.evidence.nodes[0])}"
             " to the configuration file. Then rerun."
         )
 
     def why_silent_may_be_newer(self, master: NodeView) -> str:
-        """Why a silent node may have far more than this one, and not just the last moments."""
+        """Why an unreachable node may be ahead of ``master`` by more than ordinary replication lag.
+
+        Empty if none may be.
+        """
         evidence = self.evidence
         if not self.members.silent:
             return ""
         if not holds_data(master):
             return "has no keys"
         is_master_silent = any(is_reported(evidence.snapshot, node) for node in self.members.silent)
-        if is_master_silent and own_hold(master).priority is not None:
+        if is_master_silent and current_or_new_hold(master).priority is not None:
             return "was held while the master went on"
         covered = [node for node in evidence.loaded if holds_data(node) and evidence.covers(master, node)]
-        return "has had no link to a master since it started" if all(map(has_only_its_files, covered)) else ""
+        return "has had no link to a master since it started" if all(map(is_unlinked_since_start, covered)) else ""
 
-    def _about_silent_nodes(self, choice: Choice) -> Iterator[FailoverError]:
+    def _unreachable_node_errors(self, choice: Choice) -> Iterator[FailoverError]:
         # An accept_loss that has not let the run pass yet must not hide what else it will waive.
-        is_waived = self.request.accept_loss and not [*self._about_data(choice), *self._about_sentinels()]
-        stale = [f"{node.address} {why}" for node in self._offered(choice) if (why := self._why_stale(node))]
+        is_waived = self.request.accept_loss and not [*self._data_loss_errors(choice), *self._missing_sentinel_errors()]
+        stale = [f"{node.address} {why}" for node in self._targets_to_offer(choice) if (why := self._why_stale(node))]
         if stale and not is_waived:
             silent = joined(node.address for node in self.members.silent)
             yield failure(
                 "loss_not_accepted",
                 f"{'; '.join(stale)}, and newer data may be on {silent}, from which there is no answer",
-                remedy=f"{self.safe_start()} Otherwise accept_loss gives up their writes.",
+                remedy=f"{self.safe_start_advice()} Otherwise accept_loss gives up their writes.",
             )
 
-    def _unapproved(self, choice: Choice) -> FailoverError | None:
+    def _plan_changed_error(self, choice: Choice) -> FailoverError | None:
         request, master = self.request, choice.master.address
         if request.approved and str(master) != request.approved[0]:
             return failure(
@@ -184,49 +210,60 @@ class Advice:
             )
         return None
 
-    def _offered(self, choice: Choice) -> list[NodeView]:
-        """The target or the proved node. Otherwise all candidates, and first the one that is likely the best."""
+    def _targets_to_offer(self, choice: Choice) -> list[NodeView]:
+        """The nodes to offer the operator as ``target``.
+
+        That is the chosen node if it was requested or has every write; otherwise all candidates, the likely best first.
+        """
         if not choice.contested or self.request.target is not None:
             return [choice.master]
         return sorted(candidates(self.evidence), key=lambda node: not (choice.likely and node is choice.master))
 
-    def _ways_on(self, choice: Choice) -> list[str]:
-        master, offered = choice.master, self._offered(choice)
+    def _next_steps(self, choice: Choice) -> list[str]:
+        master, offered = choice.master, self._targets_to_offer(choice)
         if not choice.lacking:
-            is_named = self.request.target or is_barred(self.evidence.snapshot, master) or self.members.doubtful
-            named = {"target": master.address, "keep_diverged": bool(self._waivers(master))} if is_named else {}
-            return [f"To go on with {master.address}:", self.rerun(**named, **self._waivers(master))]
-        keeping = [self.rerun(target=node.address, keep_diverged=True, **self._waivers(node)) for node in offered]
+            is_named = (
+                self.request.target or is_barred_from_promotion(self.evidence.snapshot, master) or self.members.doubtful
+            )
+            named = (
+                {"target": master.address, "keep_diverged": bool(self._required_overrides(master))} if is_named else {}
+            )
+            return [f"To go on with {master.address}:", self.rerun_command(**named, **self._required_overrides(master))]
+        keeping = [
+            self.rerun_command(target=node.address, keep_diverged=True, **self._required_overrides(node))
+            for node in offered
+        ]
         which = "One of these" if len(offered) > 1 else "This"
         return [
             f"{which} makes its target the master, while nodes with other writes stay held and readable:",
             *keeping,
             "With accept_loss=true in place of keep_diverged they are overwritten.",
-            self.saving([node.address for node in self.evidence.loaded if holds_data(node)]),
+            self.backup_remedy([node.address for node in self.evidence.loaded if holds_data(node)]),
         ]
 
-    def _waivers(self, master: NodeView) -> dict[str, object]:
-        if self._is_minority:
+    def _required_overrides(self, master: NodeView) -> dict[str, object]:
+        """The values of ``accept_loss`` and ``min_sentinels`` that a rerun needs in order to promote this node."""
+        if self._lacks_sentinel_majority:
             return {"min_sentinels": len(self.evidence.snapshot.monitoring_sentinels), "accept_loss": True}
         return {"accept_loss": True} if self._why_stale(master) else {}
 
-    def saving(self, addresses: Collection[Address]) -> str:
+    def backup_remedy(self, addresses: Collection[Address]) -> str:
         commands = [self.redis_cli(address, "BGSAVE") for address in addresses]
         return Remedy("Before that, save their data, and copy the dump files:", *commands) if commands else ""
 
-    def about_kept(self, master: NodeView, kept: Sequence[Address]) -> str:
-        """Both ways on for nodes that are kept beside the master."""
-        waivers = self._waivers(master) if self._is_minority else {}
+    def kept_nodes_remedy(self, master: NodeView, kept: Sequence[Address]) -> str:
+        """The operator's two choices for diverged nodes that have kept their data: promote one, or overwrite them."""
+        waivers = self._required_overrides(master) if self._lacks_sentinel_majority else {}
         return Remedy(
             "To make a held node the master instead:",
-            *(self.rerun(target=address, keep_diverged=True, **waivers) for address in kept),
+            *(self.rerun_command(target=address, keep_diverged=True, **waivers) for address in kept),
             f"To overwrite {joined(kept)}, which ends the hold:",
-            self.rerun(target=master.address, **{**waivers, "accept_loss": True}),
-            self.saving(kept),
+            self.rerun_command(target=master.address, **{**waivers, "accept_loss": True}),
+            self.backup_remedy(kept),
         )
 
     def too_few_replicas(self, master: NodeView, held: Collection[Address]) -> FailoverError | None:
-        """The error for a master that refuses writes even when every node that is not held follows it."""
+        """The error if the nodes that are free to replicate are too few for the master's ``min-replicas-to-write``."""
         free = [node for node in self.evidence.nodes if node.address != master.address and node.address not in held]
         count, needed = max(len(free), replication_of(master).good_replicas or 0), replicas_needed(master)
         if count >= needed:

@@ -17,15 +17,18 @@ from .._model.errors import ServerError
 from .._model.notes import warning
 from .._model.replies import parse_info, parse_master_entry
 from .._model.snapshot import Snapshot
-from .hellos import detour_of, hellos, needs_detour, next_epoch, speaker_for
+from .hellos import detour_address, hello_commands, hello_sender, needs_detour, next_epoch
 
 SCRIPTS_WAIT_S = 15.0
-"""How long a detour waits for the Sentinels' scripts. After 20 s they might call the replica down that they report meanwhile."""
+"""How long to wait for ``client-reconfig-script`` while the Sentinels briefly report a replica as the master.
+
+After 20 s they could mark that replica down.
+"""
 POLL_S = 0.05
 
 
 def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str]:
-    """Make every Sentinel that answers report this master. Return those that do not, each with a sentence."""
+    """Make every reachable Sentinel report this master. Return an error message for each Sentinel that does not."""
     epoch, name, pool = next_epoch(snapshot, job.clock.wall_s()), snapshot.master_name, job.pool
     views = {view.address: view for view in snapshot.monitoring_sentinels}
     for view in views.values():
@@ -34,12 +37,12 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
 
     def tell(address: Address) -> Address:
         view = views[address]
-        reset = [] if speaker_for(snapshot, view) else [("SENTINEL", "RESET", as_pattern(name))]
-        commands = [*away.get(address, ()), *hellos(snapshot, view, master, epoch), *reset]
+        reset = [] if hello_sender(snapshot, view) else [("SENTINEL", "RESET", as_pattern(name))]
+        commands = [*away.get(address, ()), *hello_commands(snapshot, view, master, epoch), *reset]
         host, port = pool.sentinel(address).query_many([*commands, ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)])[-1]
         return Address(str(host), int(port))
 
-    if scripted := _scripted(snapshot):
+    if scripted := _sentinels_with_reconfig_script(snapshot):
         text = f"Sentinel {joined(scripted)} calls its client-reconfig-script only if the master's address changes, and here never as leader"
         job.note(warning(f"{text}. Check that what the script moves, such as a virtual address, leads to {master}"))
     left = {}
@@ -53,12 +56,15 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
     return left
 
 
-def _scripted(snapshot: Snapshot) -> list[Address]:
+def _sentinels_with_reconfig_script(snapshot: Snapshot) -> list[Address]:
     return [view.address for view in snapshot.sentinels if view.master and view.master.client_reconfig_script]
 
 
-def _doubting(job: Job, snapshot: Snapshot, master: Address) -> list[Address]:
-    """The Sentinels that need a detour. They are asked anew, because that depends on seconds."""
+def _sentinels_about_to_fail_over(job: Job, snapshot: Snapshot, master: Address) -> list[Address]:
+    """The Sentinels that are about to fail over the new master.
+
+    They are queried again, since that changes in seconds.
+    """
     same = [view.address for view in snapshot.sentinels if view.master and snapshot.same(view.master.address, master)]
     rows = job.pool.gather(
         same, lambda address: job.pool.sentinel(address).query("SENTINEL", "MASTER", snapshot.master_name)
@@ -71,17 +77,19 @@ def _doubting(job: Job, snapshot: Snapshot, master: Address) -> list[Address]:
 
 
 def _begin_detour(job: Job, snapshot: Snapshot, master: Address, epoch: int) -> dict[Address, list[tuple[object, ...]]]:
-    """Return the hellos that lead Sentinels away, to be sent in one write with those that lead them back.
+    """Prepare to switch Sentinels to another node and back, which stops them from failing over the new master.
 
-    Sentinel runs its scripts in parallel. So where there are any, all Sentinels are led away here, and their scripts end before the way back.
+    Return each Sentinel's commands for the first switch, to be pipelined with those for the second. Sentinel runs its
+    ``client-reconfig-script`` calls in parallel. So if any has a script, the first switch is made here for all, and the
+    scripts are awaited.
     """
-    doubting, detour = _doubting(job, snapshot, master), detour_of(snapshot, master)
+    doubting, detour = _sentinels_about_to_fail_over(job, snapshot, master), detour_address(snapshot, master)
     if not doubting or detour is None:
         return {}
     text = f"Sentinel {joined(doubting)} was about to fail over {master}, and was led to {detour} and back to stop that"
     job.note(warning(f"{text}: scripts and subscribers of +switch-master have heard of both"))
-    away = {view.address: hellos(snapshot, view, detour, epoch) for view in snapshot.monitoring_sentinels}
-    if scripted := _scripted(snapshot):
+    away = {view.address: hello_commands(snapshot, view, detour, epoch) for view in snapshot.monitoring_sentinels}
+    if scripted := _sentinels_with_reconfig_script(snapshot):
         job.pool.gather(away, lambda address: job.pool.sentinel(address).query_many(away[address]))
         _wait_for_scripts(job, scripted)
     return {address: away[address] for address in doubting}

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The decisions of a recovery: which node becomes the master, whose data that puts at stake, and who is held until then.
+"""Decides which node becomes the master, which nodes would lose writes by that, and which must not resync yet.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -20,8 +20,16 @@ from .._model.replies import Position
 from .._model.snapshot import NodeView, Snapshot
 from .evidence import Evidence
 from .history import WRITING_COMMANDS, has_run, replication_of, was_promoted
-from .members import followed, follows, follows_itself, is_established, is_linked, is_reported, loads_a_transfer
-from .settings import is_marked, usual_priority
+from .members import (
+    follows,
+    follows_itself,
+    is_agreed_master,
+    is_linked,
+    is_loading_full_sync,
+    is_reported,
+    master_address_of,
+)
+from .settings import is_marked_for_overwrite, original_priority
 
 
 @dataclass(frozen=True)
@@ -44,7 +52,7 @@ class RecoverRequest:
 
     @property
     def overwrites(self) -> bool:
-        """Whether nodes that may have other writes are to be overwritten."""
+        """Whether the options allow overwriting nodes that may have writes which the target lacks."""
         return self.target is not None and self.accept_loss and not self.keep_diverged
 
     def may_overwrite(self, address: Address) -> bool:
@@ -53,14 +61,14 @@ class RecoverRequest:
 
 @dataclass(frozen=True)
 class Choice:
-    """A node as the master, and what choosing it costs.
+    """A candidate for master, with the nodes that could lose writes if it is promoted.
 
     Attributes:
         master: The target, or else the best node. If nothing shows which that is, only the node that the others are compared with.
         nodes: All nodes that answer.
         lacking: The nodes that may have a write that ``master`` lacks, each with the reason.
-        given_up: The nodes that have no say in the choice: see :func:`given_up`.
-        likely: What suggests ``master``, if no proof does.
+        given_up: The nodes whose data are ignored in the choice: see :func:`given_up`.
+        likely: Why ``master`` probably has the best data, if that cannot be proved. Empty otherwise.
     """
 
     master: NodeView
@@ -75,7 +83,10 @@ class Choice:
 
     @property
     def contested(self) -> list[NodeView]:
-        """The nodes of ``lacking`` on which nobody has decided yet."""
+        """The nodes that may have writes which ``master`` lacks, and so need the operator's decision.
+
+        Nodes that an earlier run set aside with ``keep_diverged`` do not count, unless ``master`` is one of them.
+        """
         has_precedence = not is_kept(self.master)
         return [node for node in self.nodes if node.address in self.lacking and not (has_precedence and is_kept(node))]
 
@@ -85,30 +96,35 @@ class Choice:
 
 
 def given_up(evidence: Evidence) -> frozenset[Address]:
-    """The nodes that a killed run has judged and marked, and a master that loads a snapshot while a replica has outlived it.
+    """The nodes whose data are ignored when the master is chosen.
 
-    A snapshot is usually old, so nobody waits for that master. It is judged when it has loaded.
+    These are nodes that an interrupted run has already marked for overwriting, and a restarted master that is loading
+    an RDB file while one of its replicas kept running. That file is usually older than the replica's data, so the run
+    does not wait for it, and checks that master once it has loaded.
     """
     snapshot, found = evidence.snapshot, set()
     for node in evidence.nodes:
-        if is_marked(node) and follows_itself(snapshot, node):
+        if is_marked_for_overwrite(node) and follows_itself(snapshot, node):
             found.add(node.address)
         # While it loads, INFO shows aof_enabled:0 in any case.
         loads_a_snapshot = node.is_master and is_loading(node) and node.config.get("appendonly") == "no"
-        if loads_a_snapshot and any(_has_outlived(snapshot, replica, node) for replica in evidence.loaded):
+        if loads_a_snapshot and any(_survived_master_restart(snapshot, replica, node) for replica in evidence.loaded):
             found.add(node.address)
     return frozenset(found)
 
 
-def _has_outlived(snapshot: Snapshot, replica: NodeView, master: NodeView) -> bool:
-    """Whether a replica, promoted since or not, still has what it got from a master. One that has restarted, too, has no backlog."""
+def _survived_master_restart(snapshot: Snapshot, replica: NodeView, master: NodeView) -> bool:
+    """Whether a replica kept running, with its data, while its master restarted.
+
+    It may have been promoted since. An active replication backlog shows that it has not restarted too.
+    """
     waits = follows(snapshot, replica, master) or follows_itself(snapshot, replica)
     waits = waits or (was_promoted(replica) and (replica.uptime_s or 0) > (master.uptime_s or 0))
     return waits and holds_data(replica) and replication_of(replica).backlog_active and not is_kept(replica)
 
 
 def candidates(evidence: Evidence) -> list[NodeView]:
-    """The nodes that may become the master without being asked for."""
+    """The nodes that are eligible as the master when the user names no ``target``."""
     return [node for node in evidence.loaded if not why_unfit(evidence, node) and not evidence.is_resyncing(node)]
 
 
@@ -117,30 +133,38 @@ def why_unfit(evidence: Evidence, node: NodeView | None) -> str:
     if node is None:
         return "it does not answer, or is not a node of this deployment"
     master = evidence.master_of(node)
-    if master is not None and not is_loading(master) and (is_linked(node) or loads_a_transfer(node)):
+    if master is not None and not is_loading(master) and (is_linked(node) or is_loading_full_sync(node)):
         return f"it is a replica of the running master {master.address}"
     return ""
 
 
-def choose(evidence: Evidence, request: RecoverRequest, lost: Collection[Address]) -> Choice | None:
-    """The target, or else the node with the newest data; ``None`` if no such node is ready. ``lost`` are the nodes that are given up."""
+def choose(evidence: Evidence, request: RecoverRequest, ignored: Collection[Address]) -> Choice | None:
+    """Choose the requested target, or else the node with the newest data.
+
+    Return ``None`` if no such node is ready. The data of the nodes in ``ignored`` do not count: see :func:`given_up`.
+    """
     able = candidates(evidence)
     if request.target is not None:
         able = [node for node in evidence.loaded if node.address == request.target and not why_unfit(evidence, node)]
     if request.keep_diverged:
         # A mark may come from an accept_loss that the operator has taken back.
-        lost = [node.address for node in evidence.nodes if node.address in lost and is_loading(node)]
-    choices = (with_master(evidence, node, lost) for node in able)
-    return min(choices, key=lambda choice: _rank(evidence.snapshot, choice, request, lost), default=None)
+        ignored = [node.address for node in evidence.nodes if node.address in ignored and is_loading(node)]
+    choices = (evaluate_candidate(evidence, node, ignored) for node in able)
+    return min(
+        choices, key=lambda choice: _candidate_sort_key(evidence.snapshot, choice, request, ignored), default=None
+    )
 
 
-def with_master(evidence: Evidence, master: NodeView, lost: Collection[Address]) -> Choice:
-    """What it costs to make this node the master. If it is empty or was given up itself, every node counts."""
-    counts_all = master.address in lost or not holds_data(master)
+def evaluate_candidate(evidence: Evidence, master: NodeView, ignored: Collection[Address]) -> Choice:
+    """Work out which nodes could lose writes if ``master`` is promoted.
+
+    The nodes in ``ignored`` are exempt, unless ``master`` is empty or is one of them.
+    """
+    counts_all = master.address in ignored or not holds_data(master)
     exempt = frozenset(
         node.address
         for node in evidence.nodes
-        if node.address in lost and not counts_all and (is_loading(node) or is_marked(node))
+        if node.address in ignored and not counts_all and (is_loading(node) or is_marked_for_overwrite(node))
     )
     reasons = {
         node.address: _why_ahead(evidence, master, node)
@@ -152,53 +176,66 @@ def with_master(evidence: Evidence, master: NodeView, lost: Collection[Address])
     return replace(choice, likely=evidence.why_likely(master, choice.contested))
 
 
-def _why_ahead(evidence: Evidence, master: NodeView, lost: NodeView) -> str:
-    """A node that was given up counts again if the history shows that it had more than the master, even before its own writes."""
-    if is_loading(lost) or not evidence.histories.are_related(master, lost) or evidence.covers(master, lost):
+def _why_ahead(evidence: Evidence, master: NodeView, ignored: NodeView) -> str:
+    """Why an otherwise ignored node counts after all: its replication offset is ahead of ``master``.
+
+    Empty if it is not. Writes that it accepted alone after a restart are not counted.
+    """
+    if is_loading(ignored) or not evidence.histories.are_related(master, ignored) or evidence.covers(master, ignored):
         return ""
-    own = replication_of(lost)
-    loaded = Position(own.replid, own.began_at_offset if lost.was_never_followed else own.offset)
+    own = replication_of(ignored)
+    loaded = Position(own.replid, own.began_at_offset if ignored.was_never_followed else own.offset)
     missing_bytes = evidence.histories.bytes_beyond(master, loaded)
     return (
         f"has loaded {missing_bytes} bytes of replication history that {master.address} lacks" if missing_bytes else ""
     )
 
 
-def is_barred(snapshot: Snapshot, node: NodeView) -> bool:
-    """Whether a node has priority 0, of its own or because it is kept. That says nothing about the master that the Sentinels report."""
-    return (usual_priority(node) == 0 or is_kept(node)) and not (node.is_master and is_reported(snapshot, node))
+def is_barred_from_promotion(snapshot: Snapshot, node: NodeView) -> bool:
+    """Whether a node is promoted only as an explicit target: it has priority 0, or ``keep_diverged`` set it aside.
+
+    Never true of the master that the Sentinels report.
+    """
+    return (original_priority(node) == 0 or is_kept(node)) and not (node.is_master and is_reported(snapshot, node))
 
 
-def _rank(snapshot: Snapshot, choice: Choice, request: RecoverRequest, lost: Collection[Address]) -> tuple[object, ...]:
-    """Proved before likely. Among nodes with the same writes: the one that changes least, then one that all can copy, then by priority."""
+def _candidate_sort_key(
+    snapshot: Snapshot, choice: Choice, request: RecoverRequest, ignored: Collection[Address]
+) -> tuple[object, ...]:
+    """Sort key for candidates, best first: proved to have every write, then likely to.
+
+    Ties go to the current master, then to the oldest server version, which all others can replicate from, then to the
+    lowest ``replica-priority``.
+    """
     node = choice.master
     return (
         bool(choice.contested),
         not choice.likely,
         len(choice.contested),
         not holds_data(node) and any(map(holds_data, choice.nodes)),
-        is_barred(snapshot, node),
-        node.address in lost,
+        is_barred_from_promotion(snapshot, node),
+        node.address in ignored,
         str(node.address) not in request.approved[:1],
         not node.is_master,
         not is_reported(snapshot, node),
         sum(other.older_than(node) for other in choice.nodes),
-        usual_priority(node) or 0,
+        original_priority(node) or 0,
         node.address,
     )
 
 
 def endangered(evidence: Evidence) -> list[NodeView]:
-    """The nodes to hold: those whose data a master that they may be made to copy is not known to have.
+    """The nodes that could lose writes in a full sync from their own master or from the one that Sentinel reports.
 
-    If no reported master answers, one copy of each newest state is enough. Sentinel can promote that node, and lead the others to it.
+    If no reported master answers, one node for each most recent dataset is returned. Sentinel can then still promote
+    that node and repoint the others to it.
     """
     snapshot = evidence.snapshot
-    exposed = [node for node in evidence.nodes if _has_own_data(snapshot, node)]
+    exposed = [node for node in evidence.nodes if _has_data_and_no_live_master(snapshot, node)]
     masters = [node for node in evidence.nodes if node.is_master]
     reported = [node for node in masters if is_reported(snapshot, node) or not snapshot.monitoring_sentinels]
     is_master_known = reported and (snapshot.monitoring_sentinels or all(node.reachable for node in snapshot.nodes))
-    newest = [] if is_master_known else _newest(evidence, exposed)
+    newest = [] if is_master_known else _most_recent_nodes(evidence, exposed)
     return [
         node
         for node in exposed
@@ -207,19 +244,25 @@ def endangered(evidence: Evidence) -> list[NodeView]:
     ]
 
 
-def _has_own_data(snapshot: Snapshot, node: NodeView) -> bool:
-    """Whether a node has data, and no living master feeds it. A link to a host that is gone shows as up for a minute."""
-    master = followed(node)
+def _has_data_and_no_live_master(snapshot: Snapshot, node: NodeView) -> bool:
+    """Whether a node has data and is not replicating from a live master.
+
+    ``master_link_status`` alone does not tell: it stays up for a minute after the master's host has died.
+    """
+    master = master_address_of(node)
     if master is not None and is_linked(node) and node_state(snapshot, master).condition != Condition.DEAD:
         return False
-    return (holds_data(node) or is_loading(node)) and not loads_a_transfer(node)
+    return (holds_data(node) or is_loading(node)) and not is_loading_full_sync(node)
 
 
-def _newest(evidence: Evidence, nodes: Sequence[NodeView]) -> list[NodeView]:
-    """Nodes that together have all writes. Of equal replicas, the one that Sentinel would promote (``compareSlavesForPromotion``)."""
+def _most_recent_nodes(evidence: Evidence, nodes: Sequence[NodeView]) -> list[NodeView]:
+    """A minimal subset of ``nodes`` that together has every write.
+
+    Among equal replicas it takes the one that Sentinel would promote (``compareSlavesForPromotion``).
+    """
 
     def order(node: NodeView) -> tuple[object, ...]:
-        priority = usual_priority(node) or 0
+        priority = original_priority(node) or 0
         return (
             not is_held(node),
             not node.is_master,
@@ -236,17 +279,23 @@ def _newest(evidence: Evidence, nodes: Sequence[NodeView]) -> list[NodeView]:
     return newest
 
 
-def outrunning_master(evidence: Evidence, choice: Choice) -> NodeView | None:
-    """The reported master, if held nodes fall behind it: it is likely the best, or takes writes while nothing speaks for another node."""
-    master = next((node for node in evidence.loaded if is_established(evidence.snapshot, node)), None)
+def active_master(evidence: Evidence, choice: Choice) -> NodeView | None:
+    """The master that all Sentinels report, if its new writes should be protected; otherwise ``None``.
+
+    That is so if it is the best candidate, or if no best candidate is known and clients have written to it.
+    """
+    master = next((node for node in evidence.loaded if is_agreed_master(evidence.snapshot, node)), None)
     if choice.certainty == "unknown":
         return master if master is not None and has_run(master, WRITING_COMMANDS) else None
     return master if master is choice.master else None
 
 
-def spare_copies(evidence: Evidence, master: NodeView, held: Sequence[NodeView]) -> list[NodeView]:
-    """The held replicas that may copy this master after all: it has each of their compared keys, and a node that stays held has all their writes."""
-    staying = _newest(evidence, held)
+def redundant_replicas(evidence: Evidence, master: NodeView, held: Sequence[NodeView]) -> list[NodeView]:
+    """The held replicas of ``master`` that can resync without loss.
+
+    The master has each of their compared keys, and another node that stays held has all their writes.
+    """
+    staying = _most_recent_nodes(evidence, held)
     return [
         node
         for node in held

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compares the data of nodes whose replication histories prove nothing. It changes nothing, ends in time, and keeps one batch of keys in memory.
+"""Compares the keys of nodes when replication ids and offsets cannot tell which has the newest data.
+
+The comparison is read-only, has a time limit, and keeps one batch of keys in memory.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -27,9 +29,9 @@ from .compare_scripts import ABSENT, FINGERPRINTS, MISSING, SCAN, verdict
 from .comparison import Comparison, Difference
 
 BUDGET_S = 10.0
-"""How long a comparison may take. Writes may be waiting for it."""
+"""The time limit of a comparison. It is short because clients may be unable to write until it ends."""
 OVERRUN_S = 0.5
-"""How long after the budget a reply is still waited for."""
+"""How long past the time limit the comparison waits for an outstanding reply."""
 EXPIRY_SLACK_MS = 1000
 """A key that expires within this time counts as gone, since the nodes are not read at one instant. Before Redis 7.0 a lifetime is replicated
 as a duration, so expiries may also differ by this much."""
@@ -37,7 +39,7 @@ as a duration, so expiries may also differ by this much."""
 Info = Mapping[str, str]
 _SAVE_COUNTERS = ("rdb_last_save_time", "rdb_saves")
 _CHANGE_COUNTERS = ("run_id", "loading", "rdb_changes_since_last_save", "evicted_keys", *_SAVE_COUNTERS)
-_REFUSALS = {
+_REASONS_BY_ERROR_PATTERN = {
     "NOPERM|ACL|user executing": "the collection's user may not read its keys (docs/permissions.md)",
     "MASTERDOWN": "it serves no data without its master (replica-serve-stale-data no)",
     "[Uu]nknown .*command": "scripts, or a command that reads keys, are disabled or renamed",
@@ -45,15 +47,15 @@ _REFUSALS = {
 
 
 class _OutOfTimeError(Exception):
-    """The budget is spent."""
+    """The comparison has reached its time limit."""
 
 
 class _UnreadableError(Exception):
-    """Some nodes do not answer, or refuse."""
+    """The keys of some nodes cannot be read: they do not answer, or reply with an error."""
 
     def __init__(self, errors: Mapping[Address, ServerError]) -> None:
         super().__init__()
-        self.reasons = {address: _reason(error) for address, error in errors.items()}
+        self.reasons = {address: _unreadable_reason(error) for address, error in errors.items()}
 
 
 def compare(pool: ConnectionPool, clock: Clock, addresses: Sequence[Address], budget_s: float = BUDGET_S) -> Comparison:
@@ -62,7 +64,7 @@ def compare(pool: ConnectionPool, clock: Clock, addresses: Sequence[Address], bu
     unread: dict[Address, str] = {}
     may_repeat = True
     while len(nodes := [address for address in addresses if address not in unread]) > 1:
-        reading = _Reading(pool, clock, nodes, began_s + budget_s)
+        reading = _ComparisonPass(pool, clock, nodes, began_s + budget_s)
         try:
             found = reading.run()
         except _UnreadableError as error:
@@ -75,7 +77,7 @@ def compare(pool: ConnectionPool, clock: Clock, addresses: Sequence[Address], bu
     return Comparison(unread=unread)
 
 
-class _Reading:
+class _ComparisonPass:
     """One pass over the keys of some nodes. A key is counted when the first node that has it is scanned."""
 
     def __init__(self, pool: ConnectionPool, clock: Clock, nodes: Sequence[Address], deadline_s: float) -> None:
@@ -86,17 +88,17 @@ class _Reading:
         self.has_seen_save = False
 
     def run(self) -> Comparison:
-        """Read until all is read or the time is up.
+        """Compare keys until all are done or the deadline passes.
 
         Raises:
-            _UnreadableError: The pass is void, because the keys of a node that has failed were left to its scan.
+            _UnreadableError: A node has failed. The counts are then incomplete, so the pass must be repeated without it.
         """
         after: dict[Address, Info] = {}
         with suppress(_OutOfTimeError):
-            self._before = self._infos()
+            self._before = self._read_info()
             self._compare_functions()
             self._compare_keys()
-            after = self._infos()
+            after = self._read_info()
         self.has_seen_save = any(_has_saved(self._before[node], info) for node, info in after.items())
         total = sum(sum(keys_by_database(info).values()) for info in self._before.values())
         return Comparison(
@@ -107,19 +109,26 @@ class _Reading:
             changed=frozenset(node for node, info in after.items() if _may_have_changed(self._before[node], info)),
         )
 
-    def _infos(self) -> dict[Address, Info]:
-        infos = {node: parse_info(text) for node, text in self._ask(dict.fromkeys(self._nodes, ("INFO",))).items()}
+    def _read_info(self) -> dict[Address, Info]:
+        infos = {
+            node: parse_info(text) for node, text in self._query_nodes(dict.fromkeys(self._nodes, ("INFO",))).items()
+        }
         # A node that has only begun to load shows no keys, and would pass for empty.
         if loading := [node for node, info in infos.items() if info.get("loading") == "1"]:
             raise _UnreadableError({node: ReplyError(str(node), "LOADING", "") for node in loading})
         return dict(infos)
 
     def _compare_functions(self) -> None:
-        """A full sync also overwrites the libraries of functions. Together they count as one key."""
+        """Compare the nodes' Redis Functions, which a full sync also overwrites.
+
+        All libraries together count as one key.
+        """
         having = [node for node in self._nodes if self._before[node].get("number_of_libraries", "0") != "0"]
-        replies = self._ask(dict.fromkeys(having, ("FUNCTION", "LIST", "WITHCODE")))
+        replies = self._query_nodes(dict.fromkeys(having, ("FUNCTION", "LIST", "WITHCODE")))
         codes = {node: sorted(library[-1] for library in libraries) for node, libraries in replies.items()}
-        self._count({node: [hashlib.sha256(ascii(code).encode()).hexdigest()] for node, code in codes.items()}, 1)
+        self._count_differences(
+            {node: [hashlib.sha256(ascii(code).encode()).hexdigest()] for node, code in codes.items()}, 1
+        )
 
     def _compare_keys(self) -> None:
         """Scan all nodes and databases in turns, so that a pass that ends early has seen some of each."""
@@ -129,11 +138,11 @@ class _Reading:
         while scans:
             node, database, cursor = scans.popleft()
             holders = [holder for holder in self._nodes if f"db{database}" in self._before[holder]]
-            cursor, names, now_ms = self._evaluate(SCAN, database, {node: (cursor,)})[node]
+            cursor, names, now_ms = self._run_script(SCAN, database, {node: (cursor,)})[node]
             batch_size = len(names.split())
             left_ms = round(1000 * (self._deadline_s - self._clock.now_s())) + EXPIRY_SLACK_MS
             for earlier in holders[: holders.index(node)]:
-                names = names and self._evaluate(MISSING, database, {earlier: (names, left_ms)})[earlier][0]
+                names = names and self._run_script(MISSING, database, {earlier: (names, left_ms)})[earlier][0]
             self._compare_batch(holders, database, names.split(), int(now_ms) + EXPIRY_SLACK_MS)
             self._scanned += batch_size
             if cursor != "0":
@@ -144,37 +153,42 @@ class _Reading:
         states = dict.fromkeys(holders, "")
         while unfinished := [node for node in holders if len(found[node]) < len(names)]:
             arguments = {
-                node: (" ".join(names[len(found[node]) :]), states[node], horizon_ms, *self._abilities(node, database))
+                node: (
+                    " ".join(names[len(found[node]) :]),
+                    states[node],
+                    horizon_ms,
+                    *self._expiry_flags(node, database),
+                )
                 for node in unfinished
             }
-            for node, (fingerprints, state) in self._evaluate(FINGERPRINTS, database, arguments).items():
+            for node, (fingerprints, state) in self._run_script(FINGERPRINTS, database, arguments).items():
                 found[node] += fingerprints.split()
                 states[node] = state
-        self._count(found, len(names))
+        self._count_differences(found, len(names))
 
-    def _abilities(self, node: Address, database: int) -> tuple[int, int]:
-        """Whether a node has ``PEXPIRETIME``, and whether fields of its hashes expire."""
+    def _expiry_flags(self, node: Address, database: int) -> tuple[int, int]:
+        """Two flags for the fingerprint script: the node has ``PEXPIRETIME``; the database has hash fields with a TTL."""
         info = self._before[node]
         has_field_expiry = re.search(r"(subexpiry|keys_with_volatile_items)=[1-9]", info[f"db{database}"])
-        return int(_is_since_7(info)), int(bool(has_field_expiry))
+        return int(_is_redis_7_or_later(info)), int(bool(has_field_expiry))
 
-    def _count(self, fingerprints: Mapping[Address, Sequence[str]], key_count: int) -> None:
+    def _count_differences(self, fingerprints: Mapping[Address, Sequence[str]], key_count: int) -> None:
         absent = [ABSENT] * key_count
         for pair, counts in self._counts.items():
-            tolerance_ms = 0 if all(_is_since_7(self._before[node]) for node in pair) else EXPIRY_SLACK_MS
+            tolerance_ms = 0 if all(_is_redis_7_or_later(self._before[node]) for node in pair) else EXPIRY_SLACK_MS
             keys = zip(*(fingerprints.get(node, absent) for node in pair))
             counts.update(filter(None, (verdict(here, there, tolerance_ms) for here, there in keys)))
 
-    def _evaluate(
+    def _run_script(
         self, script: str, database: int, arguments: Mapping[Address, tuple[object, ...]]
     ) -> dict[Address, list[str]]:
         commands = {
-            node: ("EVAL_RO" if _is_since_7(self._before[node]) else "EVAL", script, 0, database, *own)
+            node: ("EVAL_RO" if _is_redis_7_or_later(self._before[node]) else "EVAL", script, 0, database, *own)
             for node, own in arguments.items()
         }
-        return self._ask(commands)
+        return self._query_nodes(commands)
 
-    def _ask(self, commands: Mapping[Address, tuple[object, ...]]) -> dict[Address, Any]:
+    def _query_nodes(self, commands: Mapping[Address, tuple[object, ...]]) -> dict[Address, Any]:
         """Send each node its command, all at once, and return the replies."""
         left_s = self._deadline_s - self._clock.now_s()
         if left_s <= 0:
@@ -190,31 +204,42 @@ class _Reading:
         return answers
 
 
-def _is_since_7(info: Info) -> bool:
+def _is_redis_7_or_later(info: Info) -> bool:
     return not info.get("redis_version", "").startswith("6.")
 
 
-def _differ(before: Info, after: Info, names: Sequence[str]) -> bool:
+def _fields_differ(before: Info, after: Info, names: Sequence[str]) -> bool:
     return any(before.get(name) != after.get(name) for name in names)
 
 
 def _has_saved(before: Info, after: Info) -> bool:
-    """Before Redis 7.0 only the count of changes shows a second save within one second."""
+    """Whether a node saved an RDB file between two ``INFO`` replies.
+
+    Before Redis 7.0 there is no ``rdb_saves``, and a second save within one second shows only as a reset of the change
+    counter.
+    """
     changes = "rdb_changes_since_last_save"
-    return _differ(before, after, _SAVE_COUNTERS) or after.get(changes) == "0" != before.get(changes)
+    return _fields_differ(before, after, _SAVE_COUNTERS) or after.get(changes) == "0" != before.get(changes)
 
 
 def _may_have_changed(before: Info, after: Info) -> bool:
-    """Offsets do not tell, since pings and hellos move them. A full sync replaces the data without counting a change."""
-    has_synced = after.get("master_link_status") == "up" and _differ(
+    """Whether a node's data may have changed between two ``INFO`` replies, by writes or by a full sync.
+
+    Replication offsets cannot tell, because pings and Sentinel's hello messages advance them too.
+    """
+    has_synced = after.get("master_link_status") == "up" and _fields_differ(
         before, after, ("master_link_status", "master_replid")
     )
-    return has_synced or _differ(before, after, _CHANGE_COUNTERS)
+    return has_synced or _fields_differ(before, after, _CHANGE_COUNTERS)
 
 
-def _reason(error: ServerError) -> str:
-    """Why a node cannot be read. The server's own words may name a key, so they are left out."""
+def _unreadable_reason(error: ServerError) -> str:
+    """Why a node's keys cannot be read. The server's error text is left out, because it may contain a key name."""
     if not isinstance(error, ReplyError):
         return error.message
-    known = (reason for pattern, reason in _REFUSALS.items() if re.search(pattern, f"{error.prefix} {error.message}"))
+    known = (
+        reason
+        for pattern, reason in _REASONS_BY_ERROR_PATTERN.items()
+        if re.search(pattern, f"{error.prefix} {error.message}")
+    )
     return next(known, f"it answers {error.prefix}")

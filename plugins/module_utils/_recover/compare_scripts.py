@@ -17,7 +17,10 @@ from __future__ import annotations
 ABSENT = "-"
 UNREADABLE = "?"
 OPAQUE = "~"
-"""Begins the fingerprint of a module's type, which is made of its ``DUMP``. Equal values may have different dumps."""
+"""Prefix of the fingerprint of a key whose type comes from a Redis module.
+
+It hashes the ``DUMP``, which may differ for equal values.
+"""
 
 _PRELUDE = """
 local call, sha1, format = redis.call, redis.sha1hex, string.format
@@ -39,7 +42,7 @@ for index, key in ipairs(names) do names[index] = 'k' .. key:gsub('[^&-~]', esca
 return {cursor, table.concat(names, ' '), format('%.0f', now_ms())}
 """
 )
-"""Takes a cursor. Returns the next cursor, some names, and the server's time in milliseconds."""
+"""Lua script for one ``SCAN`` step. Takes a cursor; returns the next cursor, key names, and the server's time in ms."""
 
 MISSING = (
     _PRELUDE
@@ -52,7 +55,7 @@ end
 return {table.concat(missing, ' ')}
 """
 )
-"""Takes names and a lifetime in milliseconds. Returns the names of the keys that the node lacks, or will not have for that long."""
+"""Lua script that takes key names and a time in ms, and returns the keys that are absent or expire within that time."""
 
 FINGERPRINTS = (
     _PRELUDE
@@ -232,12 +235,19 @@ end
 return {table.concat(found, ' '), state and encode(state) or ''}
 """
 )
-"""Takes names, the state of the first key or nothing, a time before which an expiring key counts as absent, and whether the node has
-``PEXPIRETIME`` and fields that expire. Returns the fingerprints of the first keys, as ``DIGEST[@EXPIRY_MS]``, and the state of the next."""
+"""Lua script that hashes the values of keys, and stops after a fixed amount of work.
+
+It takes key names, the state from which to resume the first key (or nothing), a time before which an expiring key
+counts as absent, and two flags: the node has ``PEXPIRETIME``; hash fields have TTLs. It returns ``DIGEST[@EXPIRY_MS]``
+for each finished key, and the state from which to resume the next.
+"""
 
 
 def verdict(here: str, there: str, tolerance_ms: int) -> str:
-    """The field of ``Difference`` that counts a key with these fingerprints. Empty if neither node has the key."""
+    """Classify a key by its fingerprints on two nodes, as the name of a counter of ``Difference``.
+
+    Empty if neither node has the key.
+    """
     if ABSENT in (here, there):
         return "" if here == there else "only_there" if here == ABSENT else "only_here"
     digest, _at, expiry_ms = here.partition("@")

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How the data of some nodes differ, and what that proves. It holds counts only: keys and values are users' data.
+"""The result of comparing the keys of nodes. It has counts only, so that no key name or value reaches the output.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -17,7 +17,9 @@ from .._model.address import Address
 
 @dataclass(frozen=True)
 class Difference:
-    """The keys of two nodes, counted. A key that is about to expire may be counted twice.
+    """How many keys of two nodes are equal, differ, or exist on one only.
+
+    A key that is about to expire may be counted twice.
 
     Attributes:
         only_here: Keys that only the first node has.
@@ -36,11 +38,11 @@ class Difference:
 
 @dataclass(frozen=True)
 class Comparison:
-    """The result of reading some nodes.
+    """The result of comparing the keys of several nodes, pair by pair.
 
     Attributes:
         nodes: The nodes that were read.
-        differences: Each pair of them, in one order.
+        differences: The counts for each pair of nodes. A pair is stored in one order only.
         is_complete: Whether every key of these nodes was read in time.
         covered_percent: How many of their keys were read.
         unread: The nodes that could not be read, each with the reason.
@@ -67,7 +69,10 @@ class Comparison:
         return is_alike and self.is_complete and self.changed.isdisjoint((here, there))
 
     def contains(self, here: Address, there: Address) -> bool:
-        """Whether ``here`` has each key that was read of ``there``, with its value. It is no proof: ``there`` may have deleted the others."""
+        """Whether node ``here`` has every compared key of node ``there``, with the same value.
+
+        That does not prove ``here`` newer: ``there`` may have deleted the keys that it lacks.
+        """
         found = self.between(here, there)
         if found is None or found.only_there or found.different or found.unknown:
             return False
@@ -87,8 +92,8 @@ class Comparison:
         }
 
 
-def lines_of(result: Mapping[str, Any]) -> list[str]:
-    """The result of a comparison as lines of progress."""
+def comparison_lines(result: Mapping[str, Any]) -> list[str]:
+    """Format the result of a comparison as lines for the terminal."""
     lines = [_pair_line(pair) for pair in result["pairs"]]
     if lines and not result["complete"]:
         lines.append(f"only {result['covered_percent']} % of the keys were compared in time, which proves nothing")

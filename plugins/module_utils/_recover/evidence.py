@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is proved about the writes of two nodes, and what is only likely. Followers and addresses are no evidence.
+"""Decides whether one node has every write of another, from replication history and compared keys.
+
+It keeps proof apart from likelihood. A node's address and its number of replicas count for neither.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -28,42 +30,48 @@ from .history import (
     replication_of,
     was_promoted,
 )
-from .members import follows, has_copied, is_established, is_linked, loads_a_transfer
+from .members import follows, has_fully_resynced, is_agreed_master, is_linked, is_loading_full_sync
 
-LOPSIDED = 10
-"""A node is likely the better one if it has this many keys of its own for each key in which the other may be newer."""
+LIKELY_KEY_RATIO = 10
+"""A node is likely newer if its exclusive keys outnumber the other's exclusive or differing keys by this factor."""
 
 
 @dataclass(frozen=True)
 class Compared:
-    """A comparison of data, and what each node said just before it."""
+    """A comparison of keys, with each node's state just before it, by which later changes are detected."""
 
     comparison: Comparison = field(default_factory=Comparison)
     before: Mapping[Address, NodeView] = field(default_factory=dict)
 
     def proves_covered(self, holder: NodeView, other: NodeView) -> bool:
-        """Whether both had equal data, and ``other`` has not changed since. A master may have: it only adds to its writes."""
+        """Whether the comparison proves that ``holder`` has every write of ``other``.
+
+        Their data must have been equal, and unchanged since. Only a ``holder`` that is a master may have accepted
+        further writes.
+        """
         if not self.comparison.proves_equal(holder.address, other.address):
             return False
-        has_run_on = holder.is_master and holder.run_id == self.before[holder.address].run_id
-        return self._is_unchanged(other) and (has_run_on or self._is_unchanged(holder))
+        is_same_master_process = holder.is_master and holder.run_id == self.before[holder.address].run_id
+        return self._is_unchanged(other) and (is_same_master_process or self._is_unchanged(holder))
 
     def _is_unchanged(self, node: NodeView) -> bool:
         signs = ("run_id", "rdb_changes_since_last_save", "rdb_last_save_time", "rdb_saves")
         before = self.before[node.address]
         # A full sync replaces the data without counting a change.
-        return all(node.info.get(sign) == before.info.get(sign) for sign in signs) and not has_copied(before, node)
+        return all(node.info.get(sign) == before.info.get(sign) for sign in signs) and not has_fully_resynced(
+            before, node
+        )
 
 
 @dataclass(frozen=True)
 class Evidence:
-    """All that is known of the writes of some nodes.
+    """The facts from which the master is chosen: the nodes' replication state, and the comparison of their keys.
 
     Attributes:
-        snapshot: What everybody said.
+        snapshot: The state of all Sentinels and nodes.
         nodes: The nodes of this deployment that answer.
-        compared: What their data have shown, if they were read.
-        earlier: What they said before the promotion.
+        compared: The comparison of their keys, if one was made.
+        earlier: Their state before the promotion.
     """
 
     snapshot: Snapshot
@@ -84,7 +92,10 @@ class Evidence:
         return next((node for node in self.nodes if node.is_master and follows(self.snapshot, replica, node)), None)
 
     def why_lacking(self, holder: NodeView, other: NodeView) -> str:
-        """Why ``holder`` may lack a write of ``other``, as words that follow the address of ``other``. Empty if it has them all."""
+        """Why ``holder`` may lack a write of ``other``; empty if it has them all.
+
+        The text continues a sentence that begins with the address of ``other``.
+        """
         if holder is other or (self.master_of(other) is holder and self.is_resyncing(other)):
             return ""
         if is_loading(other):
@@ -94,30 +105,40 @@ class Evidence:
         return "" if self.compared.proves_covered(holder, other) else self.histories.why_lacking(holder, other)
 
     def covers(self, holder: NodeView, other: NodeView) -> bool:
+        """Whether ``holder`` is proved to have every write of ``other``."""
         return not self.why_lacking(holder, other)
 
     def is_resyncing(self, replica: NodeView) -> bool:
-        """Whether a replica without a link has nothing of its own: it has dropped its data, or got them from the master that it follows."""
+        """Whether a disconnected replica is merely resyncing with its running master, and so has no writes to protect.
+
+        It has either flushed its data for the transfer, or got them from that same master.
+        """
         master = self.master_of(replica)
         if master is None or is_loading(master) or is_linked(replica):
             return False
-        if loads_a_transfer(replica) or replication_of(replica).replid == replication_of(master).replid:
+        if is_loading_full_sync(replica) or replication_of(replica).replid == replication_of(master).replid:
             return True
         if is_held(replica) or has_run(replica, ROLE_COMMANDS) or self.histories.are_related(master, replica):
             return False
-        return (master.uptime_s or 0) >= _unlinked_for_s(replica) and self._has_lost_a_replica(master)
+        return (master.uptime_s or 0) >= _link_down_s(replica) and self._has_lost_a_replica(master)
 
     def _has_lost_a_replica(self, master: NodeView) -> bool:
-        """Whether a link to this very process has broken, other than by a hold. A master that has only booted first has lost none."""
+        """Whether a replica has synced from this master since its start, and has disconnected.
+
+        That is so if it has served more syncs than it has connected or held replicas.
+        """
         held = [node for node in self.nodes if is_held(node) and not is_kept(node) and self.master_of(node) is master]
         return sum(master.sync_counters) > len(replication_of(master).attached) + len(held)
 
     def why_likely(self, holder: NodeView, others: Sequence[NodeView]) -> str:
-        """What suggests that ``holder`` has better data than all these nodes. Empty if nothing does."""
-        reasons = [self._why_better(holder, other) for other in others if not self._look_alike(holder, other)]
+        """Why ``holder`` probably has newer data than all of ``others``.
+
+        Empty if the comparison does not suggest that.
+        """
+        reasons = [self._why_better(holder, other) for other in others if not self._compared_keys_match(holder, other)]
         return "; ".join(reasons) if all(reasons) else ""
 
-    def _look_alike(self, holder: NodeView, other: NodeView) -> bool:
+    def _compared_keys_match(self, holder: NodeView, other: NodeView) -> bool:
         found = self.compared.comparison.between(holder.address, other.address)
         is_alike = found is not None and found == Difference(same=found.same)
         return is_alike and key_count(holder) >= key_count(other) and not self.covers(holder=other, other=holder)
@@ -126,20 +147,26 @@ class Evidence:
         found = self.compared.comparison.between(holder.address, other.address)
         if found is None or self.covers(holder=other, other=holder):
             return ""
-        if self._is_in_use(holder) and not other.is_master and not found.only_there:
+        if self._has_client_writes(holder) and not other.is_master and not found.only_there:
             return f"it is the working master, and has every compared key of {other.address}"
         may_have_deleted = has_run(other, DELETING_COMMANDS)
         against = found.only_there + found.different + found.unknown
-        if may_have_deleted or found.only_here < max(1, LOPSIDED * against):
+        if may_have_deleted or found.only_here < max(1, LIKELY_KEY_RATIO * against):
             return ""
         return f"it has {counted(found.only_here, 'key')} that {other.address} lacks or has deleted, against {against} that only that node has or that differ"
 
-    def _is_in_use(self, node: NodeView) -> bool:
-        """Whether the reported master has taken writes of clients. One that was promoted also counts those that it got as a replica."""
-        return is_established(self.snapshot, node) and not was_promoted(node) and has_run(node, WRITING_COMMANDS)
+    def _has_client_writes(self, node: NodeView) -> bool:
+        """Whether clients have written to this node as the master that all Sentinels report.
+
+        False for a promoted node, because its command statistics include the writes that it replicated.
+        """
+        return is_agreed_master(self.snapshot, node) and not was_promoted(node) and has_run(node, WRITING_COMMANDS)
 
 
-def _unlinked_for_s(replica: NodeView) -> int:
-    """For how long a replica has had no link, at least. Redis 6.0 gives the Unix time for a link that was never up."""
+def _link_down_s(replica: NodeView) -> int:
+    """A lower bound for how long a replica's link has been down.
+
+    It is capped at the uptime, because Redis 6.0 reports the Unix time for a link that was never up.
+    """
     down_s, uptime_s = replication_of(replica).link_down_s, replica.uptime_s or 0
     return min(down_s, uptime_s) if down_s >= 0 else uptime_s

@@ -18,7 +18,7 @@ from .._model.profile import keys_by_database
 from .._model.replies import Position, Replication
 from .._model.snapshot import NodeView
 
-ALL = 2**63
+MAX_OFFSET = 2**63
 UNRELATED = -1
 ROLE_COMMANDS = frozenset({"replicaof", "slaveof"})
 DELETING_COMMANDS = frozenset(
@@ -29,7 +29,10 @@ WRITING_COMMANDS = DELETING_COMMANDS | (
     {"set", "setex", "psetex", "setnx", "setrange", "mset", "append", "incr", "incrby", "decr", "decrby"}
     | {"hset", "hmset", "hincrby", "lpush", "rpush", "sadd", "zadd", "xadd"}
 )
-"""The common ones. That a master has run one shows that it is in use; that it has run none proves nothing."""
+"""Common write commands, looked up in ``INFO commandstats``.
+
+The list is incomplete, so a master that has run none of them may still have been written to.
+"""
 
 
 def replication_of(node: NodeView) -> Replication:
@@ -50,7 +53,7 @@ def has_run(node: NodeView, commands: frozenset[str]) -> bool:
 
 
 def was_promoted(node: NodeView) -> bool:
-    """Whether a master got its role by a command, and so did not start as one."""
+    """Whether a node became a master by ``REPLICAOF NO ONE``, rather than starting as one."""
     return node.is_master and has_run(node, ROLE_COMMANDS)
 
 
@@ -64,14 +67,22 @@ def is_unwritten(node: NodeView) -> bool:
         return False
     # CONFIG RESETSTAT clears the count of saves. A diskless synchronization has the duration of a save, and is none.
     started_s = int(info.get("server_time_usec", 0)) // 10**6 - (node.uptime_s or 0)
-    return info.get("rdb_last_bgsave_time_sec") == "-1" or int(info.get("rdb_last_save_time", ALL)) <= started_s + 1
+    return (
+        info.get("rdb_last_bgsave_time_sec") == "-1" or int(info.get("rdb_last_save_time", MAX_OFFSET)) <= started_s + 1
+    )
 
 
 class Histories:
-    """The replication histories of some nodes that have answered. What one node says of two ids holds for all nodes."""
+    """How the replication ids of some nodes descend from each other, by ``master_replid2`` and ``second_repl_offset``.
+
+    A fork that one node reports applies to all nodes with those ids.
+    """
 
     def __init__(self, nodes: Iterable[NodeView], earlier: Iterable[NodeView] = ()) -> None:
-        """``earlier`` has older answers. They still connect two ids that a promotion has made everybody forget."""
+        """Index the forks of replication ids.
+
+        ``earlier`` has the nodes' states before a promotion, with the ``master_replid2`` that it has overwritten.
+        """
         nodes = list(nodes)
         self._forks: dict[str, list[Position]] = {}
         for own in map(replication_of, (*nodes, *earlier)):
@@ -82,9 +93,9 @@ class Histories:
         self._shared: dict[str, dict[str, int]] = {}
 
     def shared_offset(self, one: str, other: str) -> int:
-        """Up to which offset the streams of two ids are known to be the same; ``UNRELATED`` if nothing connects them."""
+        """The offset up to which two replication ids have the same stream; ``UNRELATED`` if no fork connects them."""
         if one not in self._shared:
-            shared, pending = {one: ALL}, [one]
+            shared, pending = {one: MAX_OFFSET}, [one]
             while pending:
                 replid = pending.pop()
                 for fork in self._forks.get(replid, ()):
@@ -98,44 +109,50 @@ class Histories:
         return self.shared_offset(replication_of(one).replid, replication_of(other).replid) != UNRELATED
 
     def bytes_beyond(self, holder: NodeView, position: Position) -> int:
-        """How many bytes up to a position of a related stream ``holder`` lacks."""
+        """How many bytes of the replication stream ``holder`` lacks to reach ``position``."""
         own = replication_of(holder)
         # A master has all of its own stream, also what a replica shows that was asked a moment later.
-        reach = ALL if own.is_master and own.replid == position.replid else own.offset
+        reach = MAX_OFFSET if own.is_master and own.replid == position.replid else own.offset
         return max(0, position.offset - min(reach, self.shared_offset(own.replid, position.replid)))
 
     def why_lacking(self, holder: NodeView, other: NodeView) -> str:
-        """Why ``holder`` may lack a write of ``other``, as words that follow the address of ``other``. Empty if it has them all."""
+        """Why, by replication ids and offsets, ``holder`` may lack a write of ``other``; empty if it has them all.
+
+        The text continues a sentence that begins with the address of ``other``.
+        """
         own, theirs = replication_of(holder), replication_of(other)
         if holder is other or (own.is_master and theirs.link_up and theirs.replid == own.replid):
             return ""
         related = self.are_related(holder, other)
-        if not holds_data(other) and (not holds_data(holder) or (not related and _came_back_empty(other))):
+        if not holds_data(other) and (not holds_data(holder) or (not related and _restarted_empty(other))):
             return ""
         # A replica may have dropped its keys for a transfer. A master with a backlog has deleted them, and its history shows that.
         if not holds_data(holder) and not (related and own.is_master and own.backlog_active):
             return f"has keys, and {holder.address} has none"
         if not related:
             return f"has a replication history that cannot be compared with that of {holder.address}"
-        if missing_bytes := self.bytes_beyond(holder, self._last_write(theirs)):
+        if missing_bytes := self.bytes_beyond(holder, self._last_write_position(theirs)):
             return f"has {missing_bytes} bytes of replication history that {holder.address} lacks"
-        return _why_uncounted(other)
+        return _why_offset_misses_writes(other)
 
-    def _last_write(self, theirs: Replication) -> Position:
-        """The position of a node, without the end of its stream if that is known to have no write."""
+    def _last_write_position(self, theirs: Replication) -> Position:
+        """A node's replication position, less any tail of the stream that is known to have only pings and hello messages."""
         for witness in self._unwritten:
             if witness.replid == theirs.replid and (witness.is_master or theirs.offset <= witness.offset):
                 return Position(theirs.replid, min(theirs.offset, witness.second_offset - 1))
         return theirs.position
 
 
-def _came_back_empty(node: NodeView) -> bool:
-    """Whether a node without keys started so, or has copied one that did. Otherwise it has deleted them, and deletions are writes."""
+def _restarted_empty(node: NodeView) -> bool:
+    """Whether an empty node started empty, or synced from one that did.
+
+    Otherwise clients have deleted its keys, and those deletions are writes to preserve.
+    """
     has_changes = node.is_master and node.info.get("rdb_changes_since_last_save", "0") != "0"
     return replication_of(node).second_offset <= 1 and not (has_changes or has_run(node, WRITING_COMMANDS))
 
 
-def _why_uncounted(node: NodeView) -> str:
+def _why_offset_misses_writes(node: NodeView) -> str:
     """Why a node may have writes that its offset does not count."""
     theirs = replication_of(node)
     if is_unwritten(node):

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Puts holds on nodes, and ends them. ``_model/hold.py`` says what a hold is.
+"""Sets and releases holds.
+
+A held node has an invalid ``masteruser``, so no full sync can overwrite its data: see ``_model/hold.py``.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -22,16 +24,25 @@ from .._model.notes import warning
 from .._model.replies import parse_role
 from .._model.snapshot import NodeView
 from .evidence import Evidence
-from .settings import REWRITE, Order, holding, keeping, postponing_syncs, releasing
+from .settings import (
+    REWRITE,
+    RedisCommand,
+    hold_commands,
+    postpone_sync_commands,
+    prevent_promotion_commands,
+    release_commands,
+)
 
 
-def takes_settings(node: NodeView) -> bool:
-    """Whether a node takes ``CONFIG SET`` now. Before Redis 7.0 it does not while it loads."""
+def accepts_config_set(node: NodeView) -> bool:
+    """Whether a node accepts ``CONFIG SET`` now. Before Redis 7.0 a loading node does not."""
     return not is_loading(node) or node.compatible_version >= (7, 0, 0)
 
 
 def lock(job: Job, nodes: Iterable[NodeView]) -> None:
-    """Keep other runs away. A switchover locks only its master; which node that is may be in doubt, so all are locked.
+    """Take the collection's lock on every node that has loaded, to exclude concurrent runs.
+
+    A switchover locks only the master, but here any node may be taken for the master.
 
     Raises:
         RefusedError: Another run has a lock.
@@ -48,7 +59,7 @@ def lock(job: Job, nodes: Iterable[NodeView]) -> None:
 
 
 class Holds:
-    """The holds of one run.
+    """Sets, releases and tracks the holds that keep nodes from resyncing during one run.
 
     Attributes:
         held: The nodes that were held when they were last seen.
@@ -61,22 +72,26 @@ class Holds:
         self.held: set[Address] = set()
         self.made: set[Address] = set()
         self.failed: dict[Address, str] = {}
-        self._done: set[tuple[str, bool]] = set()
+        self._applied: set[tuple[str, bool]] = set()
 
-    def see(self, nodes: Iterable[NodeView]) -> None:
-        """Take note of what these nodes say now."""
+    def update_from(self, nodes: Iterable[NodeView]) -> None:
+        """Update the set of held nodes from these nodes' current ``masteruser``."""
         for node in nodes:
             (self.held.add if is_held(node) else self.held.discard)(node.address)
 
     def hold(self, evidence: Evidence, nodes: Sequence[NodeView]) -> bool:
-        """Hold these nodes. For one that takes no setting yet, its master serves no full synchronization. Return whether anything was sent.
+        """Keep these nodes from syncing with any master.
 
-        A hold that is there already is renewed once, because a killed run may have left half of it.
+        Return whether any command was sent. If a node rejects ``CONFIG SET`` because it is loading, its master is made
+        to postpone full syncs instead. An existing hold is set again once, because a killed run may have left it
+        incomplete.
         """
-        sources = {master.address: master for master in self.sources(evidence, nodes)}
+        sources = {master.address: master for master in self.masters_to_hold_instead(evidence, nodes)}
         wanted = {**{node.address: node for node in nodes}, **sources}
-        due = {address: node for address, node in wanted.items() if self._is_due(node, address in sources)}
-        for address, answer in self._job.pool.gather(due, lambda at: self._hold(due[at], at in sources)).items():
+        due = {address: node for address, node in wanted.items() if self._needs_hold_commands(node, address in sources)}
+        for address, answer in self._job.pool.gather(
+            due, lambda node: self._hold_node(due[node], node in sources)
+        ).items():
             self.failed.pop(address, None)
             if isinstance(answer, ServerError):
                 self.failed[address] = answer.message
@@ -88,20 +103,23 @@ class Holds:
         return bool(due)
 
     @staticmethod
-    def sources(evidence: Evidence, nodes: Iterable[NodeView]) -> list[NodeView]:
-        """The masters that are held in place of those of these nodes that take no setting."""
-        return [master for node in nodes if not takes_settings(node) and (master := evidence.master_of(node))]
+    def masters_to_hold_instead(evidence: Evidence, nodes: Iterable[NodeView]) -> list[NodeView]:
+        """The masters of those nodes that reject ``CONFIG SET`` while loading.
 
-    def _is_due(self, node: NodeView, is_source: bool) -> bool:
-        is_settled = is_held(node) and (hold_of(node) is None or (node.run_id, is_source) in self._done)
-        return takes_settings(node) and not is_settled
+        They must postpone full syncs instead.
+        """
+        return [master for node in nodes if not accepts_config_set(node) and (master := evidence.master_of(node))]
 
-    def _hold(self, node: NodeView, is_source: bool) -> None:
+    def _needs_hold_commands(self, node: NodeView, is_source: bool) -> bool:
+        is_settled = is_held(node) and (hold_of(node) is None or (node.run_id, is_source) in self._applied)
+        return accepts_config_set(node) and not is_settled
+
+    def _hold_node(self, node: NodeView, is_source: bool) -> None:
         address, client = node.address, self._job.pool.node(node.address)
         if "masteruser" not in node.config or node.master_auth_set is None:
             raise ReplyError(str(address), "ERR", "it does not answer CONFIG GET")
-        orders = [*holding(node), *(postponing_syncs(node) if is_source else [])]
-        role = parse_role(client.query_many([*orders, ("ROLE",)])[-1])
+        commands = [*hold_commands(node), *(postpone_sync_commands(node) if is_source else [])]
+        role = parse_role(client.query_many([*commands, ("ROLE",)])[-1])
         self.held.add(address)
         if not is_held(node):
             self.made.add(address)
@@ -110,33 +128,33 @@ class Holds:
             # It may have logged in already. Only a change of its master ends that attempt.
             away, back = ("REPLICAOF", address.host, CLOSED_PORT), ("REPLICAOF", role.master.host, role.master.port)
             client.query_many([away, back])
-        self._done.add((node.run_id, is_source))
+        self._applied.add((node.run_id, is_source))
         self.save(address, "its hold")
 
     def prevent_promotion(self, node: NodeView) -> None:
-        """Keep Sentinel from promoting a held node on which nobody has decided.
+        """Set ``replica-priority 0`` on a held node, so that Sentinel cannot promote it before the operator has chosen.
 
         Raises:
             ServerError: The node cannot be asked.
         """
         if hold_of(node) is not None and own_priority(node):
             self._job.record(f"{node.address} replica-priority", own_priority(node), 0)
-            self._job.pool.node(node.address).query_many(keeping(node, is_undecided=True))
+            self._job.pool.node(node.address).query_many(prevent_promotion_commands(node, is_undecided=True))
             self.save(node.address, "its hold")
 
-    def releasing(self, node: NodeView) -> list[Order]:
-        """The commands that end the hold of a node, if it has one. Call :meth:`released` when they have run.
+    def release_commands(self, node: NodeView) -> list[RedisCommand]:
+        """The commands that end the hold of a node, if it has one. Call :meth:`record_release` when they have run.
 
         Raises:
             ServerError: The node cannot be asked.
         """
         if hold_of(node) is None:
             return []
-        return releasing(
+        return release_commands(
             node, PLACEHOLDER_AUTH in self._job.pool.node(node.address).query("CONFIG", "GET", "masterauth")
         )
 
-    def released(self, address: Address) -> None:
+    def record_release(self, address: Address) -> None:
         if address in self.held:
             self.held.discard(address)
             self._job.record(f"{address} hold", "held", "none")
@@ -152,13 +170,13 @@ class Holds:
         Raises:
             ServerError: The node cannot be asked.
         """
-        if orders := self.releasing(node):
-            self._job.pool.node(node.address).query_many(orders)
-            self.released(node.address)
+        if commands := self.release_commands(node):
+            self._job.pool.node(node.address).query_many(commands)
+            self.record_release(node.address)
             self.save(node.address, "the end of its hold")
 
     def save(self, address: Address, what: str) -> None:
-        """Let a node rewrite its configuration file, and note it if that is not done."""
+        """Run ``CONFIG REWRITE`` on a node. If that fails or is turned off, note that a restart may undo ``what``."""
         why = "rewrite_config is false"
         if self._job.rewrite_config:
             try:

@@ -1,10 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which of the nodes that were found belong to a broken deployment.
+"""Decides which of the discovered nodes belong to the deployment that is being recovered.
 
-Here an unrelated replication id does not make a stranger: after a power cut every node may have one. Nodes that share a history or a live link form
-a group, and a group is left alone only if something shows that it belongs to somebody else.
+An unrelated replication id does not make a node foreign: after a power cut every node may have one. Nodes that share a
+replication history or a live link form a group, and a group is excluded only on evidence that it belongs to another
+deployment.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -22,17 +23,17 @@ from .._model.hold import is_held
 from .._model.identity import ID_DIGITS, is_foreign
 from .._model.snapshot import NodeView, Snapshot
 from .history import Histories, replication_of
-from .settings import is_marked
+from .settings import is_marked_for_overwrite
 
 
 @dataclass(frozen=True)
 class Members:
-    """The nodes of a snapshot, sorted.
+    """The discovered nodes, classified by whether they belong to this deployment and whether they answer.
 
     Attributes:
         answering: The nodes of this deployment that answer.
         silent: Those that do not.
-        strangers: The nodes that are left alone, each with the reason.
+        strangers: The nodes that were removed or belong to another deployment, each with the reason.
         doubtful: Masters with an unrelated history beside a working master. Only the caller knows whether they are ours, and says so by naming them.
     """
 
@@ -42,8 +43,8 @@ class Members:
     doubtful: tuple[Address, ...]
 
 
-def followed(node: NodeView) -> Address | None:
-    """The address that a node follows; ``None`` for a master, and for a node that does not answer."""
+def master_address_of(node: NodeView) -> Address | None:
+    """The address of a replica's master; ``None`` for a master, and for a node that does not answer."""
     return node.replication.master if node.replication else None
 
 
@@ -52,35 +53,38 @@ def is_linked(node: NodeView) -> bool:
 
 
 def follows_itself(snapshot: Snapshot, node: NodeView) -> bool:
-    """Whether a node is a replica that copies nobody."""
-    master = followed(node)
+    """Whether a node is detached: a replica of its own address, or of a closed port."""
+    master = master_address_of(node)
     return master is not None and (snapshot.same(master, node.address) or master.port == CLOSED_PORT)
 
 
 def follows(snapshot: Snapshot, node: NodeView, master: NodeView) -> bool:
-    return snapshot.same(followed(node), master.address)
+    return snapshot.same(master_address_of(node), master.address)
 
 
-def is_in_place(snapshot: Snapshot, master: NodeView, node: NodeView) -> bool:
-    """Whether a node follows a running master, directly or through another replica."""
+def is_downstream_of(snapshot: Snapshot, master: NodeView, node: NodeView) -> bool:
+    """Whether ``node`` is a replica of the running ``master``, directly or through another replica."""
     is_chained = is_linked(node) and replication_of(node).replid == replication_of(master).replid
     return master.is_master and (follows(snapshot, node, master) or is_chained)
 
 
-def loads_a_transfer(node: NodeView) -> bool:
-    """Whether a replica loads what its master has sent. Nothing brings its former data back."""
+def is_loading_full_sync(node: NodeView) -> bool:
+    """Whether a replica is loading the RDB of a full sync. Its previous data can no longer be saved."""
     return node.info.get("async_loading") == "1" or (is_loading(node) and replication_of(node).sync_in_progress)
 
 
-def has_copied(before: NodeView, now: NodeView) -> bool:
-    """Whether a replica has had a full synchronization between two answers. That leaves it another id, and no earlier one."""
+def has_fully_resynced(before: NodeView, now: NodeView) -> bool:
+    """Whether a replica has done a full sync between two polls.
+
+    That gives it a new replication id, and clears ``master_replid2``.
+    """
     own = replication_of(now)
     has_new_history = own.backlog_active and own.second_offset <= 0 and own.replid != replication_of(before).replid
-    return now.run_id == before.run_id and not now.is_master and (loads_a_transfer(now) or has_new_history)
+    return now.run_id == before.run_id and not now.is_master and (is_loading_full_sync(now) or has_new_history)
 
 
-def is_established(snapshot: Snapshot, node: NodeView) -> bool:
-    """Whether a node is a master that every answering Sentinel reports, without leading a failover."""
+def is_agreed_master(snapshot: Snapshot, node: NodeView) -> bool:
+    """Whether a node is a master that all reachable Sentinels report, with no failover in progress."""
     views = snapshot.monitoring_sentinels
     return bool(node.is_master and views) and all(
         snapshot.same(view.current, node.address) and view.master and not view.master.failover_in_progress
@@ -94,12 +98,15 @@ def is_reported(snapshot: Snapshot, node: NodeView) -> bool:
 
 
 def members_of(snapshot: Snapshot, named: Collection[Address]) -> Members:
-    """Sort the nodes of a snapshot. ``named`` are the addresses that the caller has given."""
+    """Classify a snapshot's nodes as answering, unreachable or foreign.
+
+    ``named`` are the addresses that the user gave.
+    """
     given = {snapshot.identity(address) for address in named}
     listed = {node.address for node in snapshot.nodes if is_reported(snapshot, node) or snapshot.rows(node.address)}
     known = listed | {node.address for node in snapshot.nodes if snapshot.identity(node.address) in given}
     strangers: dict[Address, str] = {}
-    for group in groups_of(snapshot, snapshot.nodes):
+    for group in replication_groups(snapshot, snapshot.nodes):
         if why := _why_foreign(snapshot, group, listed, known):
             strangers.update({node.address: why for node in group})
     for node in snapshot.nodes:
@@ -112,28 +119,41 @@ def members_of(snapshot: Snapshot, named: Collection[Address]) -> Members:
         node
         for node in ours
         if not node.reachable
-        and (node.address in known or any(snapshot.same(followed(member), node.address) for member in answering))
+        and (
+            node.address in known or any(snapshot.same(master_address_of(member), node.address) for member in answering)
+        )
     )
-    return Members(answering, silent, strangers, _doubtful(snapshot, answering, given))
+    return Members(answering, silent, strangers, _possibly_foreign_masters(snapshot, answering, given))
 
 
-def _doubtful(snapshot: Snapshot, answering: Iterable[NodeView], given: Collection[Address]) -> tuple[Address, ...]:
+def _possibly_foreign_masters(
+    snapshot: Snapshot, answering: Iterable[NodeView], given: Collection[Address]
+) -> tuple[Address, ...]:
     master = snapshot.node(snapshot.master_address)
     if deployment_state(snapshot).situation != Situation.WORKING or master is None or master.was_never_followed:
         return ()
     unnamed = [member for member in answering if member.is_master and snapshot.identity(member.address) not in given]
-    return tuple(member.address for member in unnamed if is_foreign(snapshot, member.address) and not is_marked(member))
+    return tuple(
+        member.address
+        for member in unnamed
+        if is_foreign(snapshot, member.address) and not is_marked_for_overwrite(member)
+    )
 
 
-def groups_of(snapshot: Snapshot, nodes: Collection[NodeView], by_replicaof: bool = False) -> list[list[NodeView]]:
-    """The nodes that share a history or a live link. With ``by_replicaof`` a link that is down counts, too, and so does a common master."""
+def replication_groups(
+    snapshot: Snapshot, nodes: Collection[NodeView], by_replicaof: bool = False
+) -> list[list[NodeView]]:
+    """Group the nodes that share a replication history or a live replication link.
+
+    With ``by_replicaof``, a link that is down also joins two nodes, and so does a common master.
+    """
     histories = Histories(node for node in nodes if node.reachable)
 
     def belong_together(one: NodeView, other: NodeView) -> bool:
         pairs = ((one, other), (other, one))
         if any((by_replicaof or is_linked(node)) and follows(snapshot, node, master) for node, master in pairs):
             return True
-        if by_replicaof and snapshot.same(followed(one), followed(other)):
+        if by_replicaof and snapshot.same(master_address_of(one), master_address_of(other)):
             return True
         return one.reachable and other.reachable and histories.are_related(one, other)
 
@@ -165,7 +185,9 @@ def _why_foreign(
 def _why_monitored_elsewhere(snapshot: Snapshot, node: NodeView) -> str:
     for view in snapshot.reachable_sentinels:
         for entry in view.masters:
-            is_there = snapshot.same(entry.address, node.address) or snapshot.same(entry.address, followed(node))
+            is_there = snapshot.same(entry.address, node.address) or snapshot.same(
+                entry.address, master_address_of(node)
+            )
             if entry.name != snapshot.master_name and is_there:
                 return f"{entry.address} is monitored under the name {entry.name}"
     run_ids = {view.run_id for view in snapshot.reachable_sentinels}

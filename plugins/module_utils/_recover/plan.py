@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a recovery has to do, and what forbids it.
+"""Whether a recovery is needed, its preconditions, and whether it can be reported as lossless.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -26,7 +26,7 @@ from .._model.hold import hold_of, is_held, is_kept
 from .._model.snapshot import NodeView, Snapshot, is_loopback
 from .choice import Choice, RecoverRequest
 from .history import replication_of, was_promoted
-from .members import Members, followed, is_established, is_in_place, is_linked, is_reported
+from .members import Members, is_agreed_master, is_downstream_of, is_linked, is_reported, master_address_of
 from .settings import has_leftovers
 
 COMMANDS = (
@@ -36,13 +36,16 @@ COMMANDS = (
 """What a recovery may send to any node, besides ``CONFIG REWRITE``."""
 
 
-def is_needed(snapshot: Snapshot, choice: Choice, request: RecoverRequest) -> bool:
-    """Whether there is anything to do. A node that an earlier run has kept may stay so."""
+def is_recovery_needed(snapshot: Snapshot, choice: Choice, request: RecoverRequest) -> bool:
+    """Whether any node or Sentinel must be changed to make the chosen node the only master.
+
+    A diverged node that an earlier run set aside with ``keep_diverged`` needs no change.
+    """
     master = choice.master
     staying = [] if request.overwrites else [node for node in choice.others if node.address in choice.lacking]
     return (
-        not is_established(snapshot, master)
-        or not all(is_in_place(snapshot, master, node) for node in choice.others)
+        not is_agreed_master(snapshot, master)
+        or not all(is_downstream_of(snapshot, master, node) for node in choice.others)
         or any(map(has_leftovers, choice.nodes))
         or not all(is_kept(node) and own_priority(node) == 0 for node in staying)
         or any(is_held(node) or node.address in choice.lacking for node in choice.nodes if node not in staying)
@@ -50,7 +53,7 @@ def is_needed(snapshot: Snapshot, choice: Choice, request: RecoverRequest) -> bo
 
 
 def no_sentinel(snapshot: Snapshot) -> FailoverError:
-    """The refusal if no Sentinel answers and knows the master."""
+    """The error for when no reachable Sentinel monitors the master."""
     error = refuse(critical([*check_sentinels_reachable(snapshot, 1), *check_master_known(snapshot)]))
     if error.code != "sentinel_unreachable":
         return error
@@ -59,7 +62,10 @@ def no_sentinel(snapshot: Snapshot) -> FailoverError:
 
 
 def why_failing_over(snapshot: Snapshot) -> str:
-    """Which Sentinel leads a failover that is making progress. One whose new master is gone, or that waits for a held replica, makes none."""
+    """A message that names the Sentinel whose failover is in progress; empty if there is none.
+
+    A stuck failover does not count: one whose promoted node is gone, or that waits for a held replica to sync.
+    """
     if deployment_state(snapshot).situation != Situation.FAILING_OVER:
         return ""
     for view in snapshot.monitoring_sentinels:
@@ -73,13 +79,16 @@ def why_failing_over(snapshot: Snapshot) -> str:
 
 
 def why_still_alive(snapshot: Snapshot, members: Members) -> str:
-    """Which master does not answer here, although others hear it. Empty if there is none."""
+    """A message that names each master which the module cannot reach but other servers can. Empty if there is none."""
     found = []
     for node in members.silent:
         is_master = (
             is_reported(snapshot, node)
             or any(row.role_reported == "master" for _view, row in snapshot.rows(node.address))
-            or any(is_linked(other) and snapshot.same(followed(other), node.address) for other in members.answering)
+            or any(
+                is_linked(other) and snapshot.same(master_address_of(other), node.address)
+                for other in members.answering
+            )
         )
         state = node_state(snapshot, node.address)
         if is_master and state.condition == Condition.UNREACHABLE:
@@ -88,7 +97,7 @@ def why_still_alive(snapshot: Snapshot, members: Members) -> str:
 
 
 def why_stalled(snapshot: Snapshot, members: Members) -> str:
-    """Which reported master accepts connections without answering, while no Sentinel sees it down. Empty if there is none."""
+    """A message if the master accepts connections but does not reply, and no Sentinel sees it down. Otherwise empty."""
     for node in members.silent:
         if is_reported(snapshot, node) and is_stalled(snapshot, node.address):
             return (
@@ -97,8 +106,11 @@ def why_stalled(snapshot: Snapshot, members: Members) -> str:
     return ""
 
 
-def require_judgeable(snapshot: Snapshot, members: Members) -> None:
-    """Refuse if a node is alive and cannot be judged."""
+def require_inspectable_nodes(snapshot: Snapshot, members: Members) -> None:
+    """Fail if a running node cannot be inspected.
+
+    It may deny access, be a master that only other servers can reach, or be held by a later release of the collection.
+    """
     if alive := [
         node for node in members.silent if node_state(snapshot, node.address).condition == Condition.NO_ACCESS
     ]:
@@ -110,7 +122,7 @@ def require_judgeable(snapshot: Snapshot, members: Members) -> None:
 
 
 def require_own_nodes(snapshot: Snapshot, members: Members) -> None:
-    """Refuse if all nodes that answer are somebody else's, or the master that the Sentinels report is."""
+    """Fail if no node of this deployment answers, or the master that the Sentinels report belongs to another one."""
     if not snapshot.monitoring_sentinels and not members.answering:
         raise no_sentinel(snapshot)
     if members.strangers and not members.answering:
@@ -123,7 +135,7 @@ def require_own_nodes(snapshot: Snapshot, members: Members) -> None:
 
 
 def require_reachable(snapshot: Snapshot, master: NodeView) -> None:
-    """Refuse a master that is known only by an address which other hosts cannot use."""
+    """Fail if the chosen master is known only by a loopback address, while the Sentinels use real ones."""
     reported = [view.current for view in snapshot.monitoring_sentinels if view.current]
     if is_loopback(master.address.host) and not any(is_loopback(address.host) for address in reported):
         raise failure(
@@ -134,7 +146,10 @@ def require_reachable(snapshot: Snapshot, master: NodeView) -> None:
 
 
 def require_commands(choice: Choice, rewrite_config: bool) -> None:
-    """Refuse if a node does not permit a command. One above ``maxmemory`` refuses only the trial, which is a transaction."""
+    """Fail if a node denies a command that the recovery needs.
+
+    A node above ``maxmemory`` is skipped: permissions are probed inside ``MULTI``, where it rejects every command.
+    """
     wanted = (*COMMANDS, *(["CONFIG REWRITE"] if rewrite_config else []))
     tried = [node for node in choice.nodes if not is_loading(node) and not is_out_of_memory(node.refused.values())]
     if failed := [check for node in tried for check in command_checks(node, wanted, "a node")]:
@@ -142,15 +157,16 @@ def require_commands(choice: Choice, rewrite_config: bool) -> None:
 
 
 def why_diverged(overwritten: Collection[Address], kept: Collection[Address]) -> str:
-    """What becomes of the nodes that may have other writes. Empty if there are none."""
+    """A message that says which diverged nodes are overwritten, and which keep their data. Empty if there are none."""
     fates = [f"the data of {joined(overwritten)} are overwritten, as accept_loss permits"] if overwritten else []
     return "; ".join(fates + ([f"writes that the master lacks may be on {joined(kept)}"] if kept else []))
 
 
 def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> str:
-    """Why an acknowledged write may be missing afterwards, beyond :func:`why_diverged`. Empty only after a complete handover.
+    """Why the recovery may lose acknowledged writes even if no node has diverged.
 
-    Anywhere else a master has died, restarted or been overwritten, and no server shows what it had acknowledged last.
+    Empty only if it merely announces a switchover that the nodes have completed. In every other case a master has died,
+    restarted or been overwritten, and no server shows what it acknowledged last.
     """
     master = choice.master
     if choice.given_up:

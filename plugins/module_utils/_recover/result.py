@@ -15,42 +15,47 @@ from .._checks.node_state import is_loading
 from .._model.hold import is_held
 from .._model.outcome import Outcome
 from .._model.snapshot import NodeView
-from .advice import Advice, held_start
+from .advice import Advice, hold_config_lines
 from .choice import Choice
 from .evidence import Evidence
 from .history import key_count, replication_of
-from .members import Members, followed, loads_a_transfer
+from .members import Members, is_loading_full_sync, master_address_of
 
-_UNKNOWN_IF_SILENT = (
+_NULL_KEYS_OF_UNREACHABLE_NODE = (
     *("follows", "replid", "replid2", "offset", "second_offset", "key_count", "uptime_s"),
     *("covered", "held", "save_command"),
 )
-_OF_THE_CHOSEN = {
+_MASTER_DETAIL_BY_CERTAINTY = {
     "proved": "is the best choice",
     "likely": "is likely the best choice",
     "unknown": "is only the node that the others are compared with",
 }
 
 
-def nothing_found() -> dict[str, Any]:
-    """The keys that only ``recover`` returns, before anything is known."""
+def empty_result() -> dict[str, Any]:
+    """The result keys that are specific to ``recover``, with their initial values."""
     unknown = ("old_master", "new_master", "lossless", "lossless_reason", "certainty", "suggested_target", "comparison")
     lists = ("nodes", "table", "discarded", "silent", "held", "kept", "endangered")
     return {"outcome": str(Outcome.REFUSED), **{key: [] for key in lists}, **dict.fromkeys(unknown)}
 
 
-def rows_of(advice: Advice, choice: Choice | None) -> list[dict[str, Any]]:
-    """A row for each node of the deployment."""
+def node_rows(advice: Advice, choice: Choice | None) -> list[dict[str, Any]]:
+    """The result key ``nodes``: a row for each node of the deployment."""
     silent = [
-        {"address": str(node.address), "role": "silent", **dict.fromkeys(_UNKNOWN_IF_SILENT), "detail": node.error}
+        {
+            "address": str(node.address),
+            "role": "silent",
+            **dict.fromkeys(_NULL_KEYS_OF_UNREACHABLE_NODE),
+            "detail": node.error,
+        }
         for node in advice.members.silent
     ]
-    return [*(_row(advice, choice, node) for node in advice.evidence.nodes), *silent]
+    return [*(_node_row(advice, choice, node) for node in advice.evidence.nodes), *silent]
 
 
-def _row(advice: Advice, choice: Choice | None, node: NodeView) -> dict[str, Any]:
-    own, master = replication_of(node), followed(node)
-    covered, detail = _verdict(advice.evidence, choice, node) if choice else (None, "is not judged")
+def _node_row(advice: Advice, choice: Choice | None, node: NodeView) -> dict[str, Any]:
+    own, master = replication_of(node), master_address_of(node)
+    covered, detail = _write_coverage(advice.evidence, choice, node) if choice else (None, "is not judged")
     if choice and node.address == advice.request.target:
         detail = "is the target"
     return {
@@ -70,21 +75,23 @@ def _row(advice: Advice, choice: Choice | None, node: NodeView) -> dict[str, Any
     }
 
 
-def _verdict(evidence: Evidence, choice: Choice, node: NodeView) -> tuple[bool, str]:
-    """Whether the chosen node has all writes of this one, and why."""
+def _write_coverage(evidence: Evidence, choice: Choice, node: NodeView) -> tuple[bool, str]:
+    """Whether the chosen master has every write of ``node``, and the explanation for the table of nodes."""
     if node is choice.master:
-        return True, _OF_THE_CHOSEN[choice.certainty]
+        return True, _MASTER_DETAIL_BY_CERTAINTY[choice.certainty]
     if node.address in choice.lacking:
         return False, choice.lacking[node.address]
     if node.address in choice.given_up:
         return False, "is judged when it has loaded" if is_loading(node) else "was given up by an interrupted run"
     if evidence.is_resyncing(node):
-        return True, "has dropped its data for those of its master" if loads_a_transfer(node) else "is resynchronizing"
+        return True, "has dropped its data for those of its master" if is_loading_full_sync(
+            node
+        ) else "is resynchronizing"
     return True, f"{choice.master.address} has all its writes"
 
 
-def line_of(row: Mapping[str, Any]) -> str:
-    """A row as one line, with the ids cut short."""
+def node_line(row: Mapping[str, Any]) -> str:
+    """Format a node's result row as one line, with abbreviated replication ids."""
     if row["replid"] is None:
         return f"{row['address']}  silent   {row['detail']}"
     earlier = f" (until {row['second_offset'] - 1}: {row['replid2'][:8]})" if row["replid2"] else ""
@@ -93,9 +100,12 @@ def line_of(row: Mapping[str, Any]) -> str:
 
 
 def silent_rows(members: Members, master: NodeView) -> list[dict[str, str]]:
-    """The nodes that could return as masters. No server shows what its file says, so that is every silent one."""
+    """The result key ``silent``: for each unreachable node, how to keep it from restarting as a second master.
+
+    All are listed, because the role in their configuration files is not known.
+    """
     advice = (
         f"Before it starts, put `replicaof {master.address.host} {master.address.port}` into its configuration file, or it may return as a second master."
-        f" To keep writes that only it has, also append {held_start(master)}."
+        f" To keep writes that only it has, also append {hold_config_lines(master)}."
     )
     return [{"address": str(node.address), "advice": advice} for node in members.silent]

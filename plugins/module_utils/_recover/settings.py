@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The settings that a recovery changes on a node, and the commands that set and restore them. Each changed value carries the usual one.
+"""Builds the ``CONFIG SET`` commands with which a recovery fences, marks and holds a node, and undoes that.
+
+Each changed value encodes the original one, so a later run can restore it without a state file.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -12,21 +14,25 @@ from .._checks.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS, OVERRIDE_PRIORI
 from .._model.hold import PLACEHOLDER_AUTH, Hold, hold_of
 from .._model.snapshot import NodeView
 
-Order = tuple[object, ...]
+RedisCommand = tuple[object, ...]
 REWRITE = ("CONFIG", "REWRITE")
 MIN_REPLICAS, MAX_LAG, PRIORITY = "min-replicas-to-write", "min-replicas-max-lag", "replica-priority"
 DISKLESS, SYNC_DELAY = "repl-diskless-sync", "repl-diskless-sync-delay"
 SETTINGS = (MIN_REPLICAS, MAX_LAG, PRIORITY, DISKLESS, SYNC_DELAY, "masteruser", "appendonly", "replica-read-only")
-"""What a recovery reads of every node, also of one that loads."""
+"""The settings that a recovery reads from every node, including those that are loading."""
 POSTPONED_S = 1_000_000_000
-"""Added to ``repl-diskless-sync-delay`` of a master that must serve no full synchronization; twice if ``repl-diskless-sync`` was off."""
+"""Added to a master's ``repl-diskless-sync-delay`` to postpone full syncs indefinitely.
+
+It is added twice to record that ``repl-diskless-sync`` was off.
+"""
 
 
-def _set(name: str, value: object) -> Order:
+def _config_set(name: str, value: object) -> RedisCommand:
     return ("CONFIG", "SET", name, value)
 
 
-def _without_fence(node: NodeView) -> tuple[tuple[str, int], ...]:
+def _unfenced_settings(node: NodeView) -> tuple[tuple[str, int], ...]:
+    """A node's original ``min-replicas-*`` settings, without what a fence has added. Empty if they were not read."""
     count, lag = node.number(MIN_REPLICAS), node.number(MAX_LAG)
     if count is None or lag is None:
         return ()
@@ -34,13 +40,13 @@ def _without_fence(node: NodeView) -> tuple[tuple[str, int], ...]:
 
 
 def replicas_needed(node: NodeView) -> int:
-    """How many replicas a node needs to take writes, without our fence."""
-    usual = dict(_without_fence(node))
+    """A node's original ``min-replicas-to-write``; 0 if ``min-replicas-max-lag`` turns that check off."""
+    usual = dict(_unfenced_settings(node))
     return usual[MIN_REPLICAS] if usual.get(MAX_LAG) else 0
 
 
-def usual_priority(node: NodeView) -> int | None:
-    """The ``replica-priority`` of a node without what a run has done to it; ``None`` if it is not known."""
+def original_priority(node: NodeView) -> int | None:
+    """A node's ``replica-priority`` before any run of the collection changed it; ``None`` if it is not known."""
     hold, priority = hold_of(node), own_priority(node)
     if hold is not None and hold.priority is not None:
         return hold.priority
@@ -48,7 +54,7 @@ def usual_priority(node: NodeView) -> int | None:
 
 
 def is_fenced(node: NodeView) -> bool:
-    return any(node.number(name) != value for name, value in _without_fence(node))
+    return any(node.number(name) != value for name, value in _unfenced_settings(node))
 
 
 def _has_raised_priority(node: NodeView) -> bool:
@@ -56,8 +62,11 @@ def _has_raised_priority(node: NodeView) -> bool:
     return priority != without_override(priority)
 
 
-def is_marked(node: NodeView) -> bool:
-    """Whether a recovery has given a node up: it is fenced and has a raised priority, which no switchover does to one node."""
+def is_marked_for_overwrite(node: NodeView) -> bool:
+    """Whether a recovery has marked this node as safe to overwrite.
+
+    The mark is a fence together with a raised ``replica-priority``, which a switchover never puts on the same node.
+    """
     return is_fenced(node) and _has_raised_priority(node)
 
 
@@ -70,63 +79,79 @@ def has_leftovers(node: NodeView) -> bool:
     return is_fenced(node) or _has_raised_priority(node)
 
 
-def fencing(node: NodeView) -> list[Order]:
-    """Make a master refuse writes. A pause would expire after a kill, and the next run would find new writes."""
+def fence_commands(node: NodeView) -> list[RedisCommand]:
+    """The commands that make a master refuse writes, by raising ``min-replicas-to-write``.
+
+    ``CLIENT PAUSE`` would expire if the run is killed, and let the nodes diverge further.
+    """
     added = {MIN_REPLICAS: FENCE_MIN_REPLICAS, MAX_LAG: FENCE_MAX_LAG}
-    return [_set(name, value + added[name]) for name, value in _without_fence(node)]
+    return [_config_set(name, value + added[name]) for name, value in _unfenced_settings(node)]
 
 
-def unfencing(node: NodeView) -> list[Order]:
-    return [_set(name, value) for name, value in _without_fence(node)]
+def unfence_commands(node: NodeView) -> list[RedisCommand]:
+    return [_config_set(name, value) for name, value in _unfenced_settings(node)]
 
 
-def marking(node: NodeView) -> list[Order]:
-    """See :func:`is_marked`. A node with priority 0 or a cordon takes no mark."""
+def mark_commands(node: NodeView) -> list[RedisCommand]:
+    """The commands that mark a node as safe to overwrite. Empty for a node that has priority 0 or is cordoned."""
     priority = own_priority(node) or 0
-    return [*fencing(node), _set(PRIORITY, priority + OVERRIDE_PRIORITY)] if 0 < priority < OVERRIDE_PRIORITY else []
+    return (
+        [*fence_commands(node), _config_set(PRIORITY, priority + OVERRIDE_PRIORITY)]
+        if 0 < priority < OVERRIDE_PRIORITY
+        else []
+    )
 
 
-def restoring(node: NodeView) -> list[Order]:
-    """Remove a fence and a mark."""
+def restore_commands(node: NodeView) -> list[RedisCommand]:
+    """The commands that restore a node's original ``min-replicas-*`` settings and ``replica-priority``."""
     priority = own_priority(node)
-    return [*unfencing(node), *([_set(PRIORITY, without_override(priority))] if priority else [])]
+    return [*unfence_commands(node), *([_config_set(PRIORITY, without_override(priority))] if priority else [])]
 
 
-def own_hold(node: NodeView) -> Hold:
-    """The hold that a node has, or would get."""
+def current_or_new_hold(node: NodeView) -> Hold:
+    """The node's current hold, or else a new one that remembers its ``masteruser``."""
     return hold_of(node) or Hold(node.config.get("masteruser", ""))
 
 
-def holding(node: NodeView) -> list[Order]:
-    """Keep a node from logging in to any master. Its own ``masterauth`` is never overwritten."""
-    placeholder = [_set("masterauth", PLACEHOLDER_AUTH)] if node.master_auth_set is False else []
-    return [_set("masteruser", own_hold(node).marker), *placeholder]
+def hold_commands(node: NodeView) -> list[RedisCommand]:
+    """The commands that keep a node from authenticating to any master. An existing ``masterauth`` is never changed."""
+    placeholder = [_config_set("masterauth", PLACEHOLDER_AUTH)] if node.master_auth_set is False else []
+    return [_config_set("masteruser", current_or_new_hold(node).marker), *placeholder]
 
 
-def keeping(node: NodeView, is_undecided: bool = False) -> list[Order]:
-    """Keep Sentinel from promoting a held node."""
-    return [_set("masteruser", Hold(own_hold(node).user, usual_priority(node), is_undecided).marker), _set(PRIORITY, 0)]
-
-
-def releasing(node: NodeView, has_placeholder: bool) -> list[Order]:
-    """End a hold. The marker goes last, so that nothing is left without it."""
-    hold = own_hold(node)
+def prevent_promotion_commands(node: NodeView, is_undecided: bool = False) -> list[RedisCommand]:
+    """The commands that give a held node ``replica-priority 0``, and store its original priority in ``masteruser``."""
     return [
-        *(_serving_syncs(node) if postpones_syncs(node) else []),
-        *([_set(PRIORITY, hold.priority)] if hold.priority is not None else []),
-        *([_set("masterauth", "")] if has_placeholder else []),
-        _set("masteruser", hold.user),
+        _config_set("masteruser", Hold(current_or_new_hold(node).user, original_priority(node), is_undecided).marker),
+        _config_set(PRIORITY, 0),
     ]
 
 
-def postponing_syncs(master: NodeView) -> list[Order]:
-    """Let replicas wait for a full synchronization until the master's own hold ends. Its writes and its links go on."""
+def release_commands(node: NodeView, has_placeholder: bool) -> list[RedisCommand]:
+    """The commands that let a held node replicate again.
+
+    ``masteruser`` is restored last, so that the next run still recognises a half-released node.
+    """
+    hold = current_or_new_hold(node)
+    return [
+        *(_resume_sync_commands(node) if postpones_syncs(node) else []),
+        *([_config_set(PRIORITY, hold.priority)] if hold.priority is not None else []),
+        *([_config_set("masterauth", "")] if has_placeholder else []),
+        _config_set("masteruser", hold.user),
+    ]
+
+
+def postpone_sync_commands(master: NodeView) -> list[RedisCommand]:
+    """The commands that make a master postpone full syncs until it is released.
+
+    Writes and connected replicas are not affected.
+    """
     delay_s = master.number(SYNC_DELAY) or 0
     if not postpones_syncs(master):
         delay_s += POSTPONED_S * (1 if master.config.get(DISKLESS) == "yes" else 2)
-    return [_set(SYNC_DELAY, delay_s), _set(DISKLESS, "yes")]
+    return [_config_set(SYNC_DELAY, delay_s), _config_set(DISKLESS, "yes")]
 
 
-def _serving_syncs(master: NodeView) -> list[Order]:
+def _resume_sync_commands(master: NodeView) -> list[RedisCommand]:
     times, delay_s = divmod(master.number(SYNC_DELAY) or 0, POSTPONED_S)
-    return [_set(DISKLESS, "yes" if times == 1 else "no"), _set(SYNC_DELAY, delay_s)]
+    return [_config_set(DISKLESS, "yes" if times == 1 else "no"), _config_set(SYNC_DELAY, delay_s)]

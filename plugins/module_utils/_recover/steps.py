@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The steps of a recovery, in their order. No node is told to copy the new master before it is known what that overwrites.
+"""Executes a recovery: detach, fence, demote, promote, announce to the Sentinels, and repoint the replicas.
+
+No node may sync from the new master before the run has checked which writes it would lose.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -15,7 +17,7 @@ from typing import Any
 from .._checks.markers import own_priority
 from .._checks.node_state import is_loading, node_state
 from .._checks.result import joined
-from .._client.clients import closing_blocked_workers
+from .._client.clients import kill_blocked_commands
 from .._client.connection import KILL_CLIENTS, NO_FILE, raise_first_error
 from .._client.job import Job
 from .._client.polling import polling_loop
@@ -27,21 +29,34 @@ from .._model.notes import UNWRITABLE_REMEDY
 from .._model.snapshot import NodeView, Snapshot
 from .advice import Advice
 from .announce import announce
-from .choice import Choice, choose, endangered, with_master
+from .choice import Choice, choose, endangered, evaluate_candidate
 from .history import replication_of
-from .holds import Holds, lock, takes_settings
-from .members import followed, follows_itself, is_established, is_in_place, is_linked, is_reported
+from .holds import Holds, accepts_config_set, lock
+from .members import follows_itself, is_agreed_master, is_downstream_of, is_linked, is_reported, master_address_of
 from .plan import why_failing_over
-from .settings import REWRITE, Order, fencing, has_leftovers, is_marked, keeping, marking, restoring, unfencing
-from .survey import ask_again
+from .settings import (
+    REWRITE,
+    RedisCommand,
+    fence_commands,
+    has_leftovers,
+    is_marked_for_overwrite,
+    mark_commands,
+    prevent_promotion_commands,
+    restore_commands,
+    unfence_commands,
+)
+from .survey import refresh_snapshot
 
-ROUNDS = 3
-"""How often the masters are demoted and the choice is made again. It takes more than once only if a write slips through a fence."""
+MAX_DEMOTION_ROUNDS = 3
+"""Maximum rounds of choosing the master and demoting the others.
+
+The choice changes only if a write gets past a fence.
+"""
 
 
 @dataclass
 class Recovery:
-    """One recovery that has passed its checks.
+    """Executes a recovery whose preconditions are met, and records its progress.
 
     Attributes:
         advice: The state in which the choice was made, and the request.
@@ -49,7 +64,7 @@ class Recovery:
         should_stop: Says whether the run was cancelled. That ends only the wait for the other nodes.
         is_committed: Whether the promotion may have been sent. From then on nothing is undone.
         has_changed_roles: Whether a node was told to follow another.
-        left: What is left to do, by the server that it concerns.
+        unfinished: The servers that are not fully reconfigured, each with a message.
         kept: The nodes that stay held, because they may have writes that the master lacks; each with the reason.
         overwritten: The nodes that ``accept_loss`` lets be overwritten, each with the reason.
     """
@@ -61,17 +76,17 @@ class Recovery:
     should_stop: Callable[[], bool]
     is_committed: bool = False
     has_changed_roles: bool = False
-    left: dict[Address, str] = field(default_factory=dict)
+    unfinished: dict[Address, str] = field(default_factory=dict)
     kept: dict[Address, str] = field(default_factory=dict)
     overwritten: dict[Address, str] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         self._request, self._evidence = self.advice.request, self.advice.evidence
-        self._lost = self.choice.given_up
-        self._misreported = {node.address for node in self.choice.nodes if is_reported(self._snapshot, node)}
-        self._following: set[Address] = set()
-        self._judged: set[str] = set()
-        self._undo: dict[Address, list[Order]] = {}
+        self._given_up = self.choice.given_up
+        self._reported_as_master = {node.address for node in self.choice.nodes if is_reported(self._snapshot, node)}
+        self._repointed: set[Address] = set()
+        self._run_ids_cleared_to_sync: set[str] = set()
+        self._undo: dict[Address, list[RedisCommand]] = {}
 
     @property
     def _snapshot(self) -> Snapshot:
@@ -91,114 +106,131 @@ class Recovery:
                 self.holds.hold(
                     self._evidence, [node for node in endangered(self._evidence) if node is self.choice.master]
                 )
-            self._hold(self._at_stake(self.choice))
+            self._hold_or_fail(self._nodes_to_preserve(self.choice))
             self._detach_replicas()
-            self._fence()
-            self._demote()
-            self._mark_judged()
+            self._fence_masters()
+            self._demote_other_masters()
+            self._mark_cleared_nodes()
         except (FailoverError, ServerError):
             self._roll_back()
             raise
         self._promote()
-        if not is_established(self._snapshot, self.choice.master):
-            self.left.update(announce(self.job, self._snapshot, self.choice.master.address))
-        self._follow()
+        if not is_agreed_master(self._snapshot, self.choice.master):
+            self.unfinished.update(announce(self.job, self._snapshot, self.choice.master.address))
+        self._repoint_and_wait()
 
-    def _at_stake(self, choice: Choice) -> list[NodeView]:
-        """The nodes that may have other writes, and must not be overwritten."""
+    def _nodes_to_preserve(self, choice: Choice) -> list[NodeView]:
+        """The nodes that may have writes which the chosen master lacks, and that the user has not agreed to overwrite."""
         return [
             node
             for node in choice.others
             if (node.address in choice.lacking or (node.address in choice.given_up and is_loading(node)))
-            and node.run_id not in self._judged
+            and node.run_id not in self._run_ids_cleared_to_sync
             and not self._request.may_overwrite(node.address)
         ]
 
-    def _hold(self, nodes: Sequence[NodeView]) -> None:
+    def _hold_or_fail(self, nodes: Sequence[NodeView]) -> None:
         self.holds.hold(self._evidence, nodes)
         if failed := [node.address for node in nodes if node.address in self.holds.failed]:
             text = "; ".join(f"{address} could not be held ({self.holds.failed[address]})" for address in failed)
             raise failure("recovery_unfinished" if self.is_committed else "contact_lost", text)
 
     def _detach_replicas(self) -> None:
-        """Keep the replicas that have no running master from copying a worse node."""
+        """Detach the replicas whose master is down or loading, so that they cannot resync from a node with older data."""
 
-        def is_fed(node: NodeView) -> bool:
+        def has_live_master(node: NodeView) -> bool:
             master = self._evidence.master_of(node)
             return master is not None and is_linked(node) and not is_loading(master)
 
-        self._park("detach", [node for node in self._astray() if not node.is_master and not is_fed(node)])
+        self._detach(
+            "detach", [node for node in self._nodes_to_detach() if not node.is_master and not has_live_master(node)]
+        )
 
-    def _fence(self) -> None:
-        """Stop writes on every master, also on one that loads. A chosen master goes on if no other takes writes."""
+    def _fence_masters(self) -> None:
+        """Block writes on all masters.
+
+        The chosen master stays writable if there is no other, or all others are loading.
+        """
         masters = [node for node in self.choice.others if node.is_master]
         if self.choice.master.is_master and not all(map(is_loading, masters)):
             masters.append(self.choice.master)
         for node in masters:
-            if takes_settings(node):
-                self._undo[node.address] = unfencing(node)
+            if accepts_config_set(node):
+                self._undo[node.address] = unfence_commands(node)
                 self.job.say("fence", f"{node.address} refuses writes")
             else:
                 self.job.note(f"{node.address} could not be made to refuse writes while it loads")
-        self._send({node.address: fencing(node) for node in masters if takes_settings(node)})
+        self._send({node.address: fence_commands(node) for node in masters if accepts_config_set(node)})
 
-    def _demote(self) -> None:
-        """Decide on fresh offsets, and take the others off their roles without letting them copy.
+    def _demote_other_masters(self) -> None:
+        """Repeat the choice with fresh offsets, then demote or detach the other nodes without letting them resync.
 
-        Before Redis 7.0 a script writes in spite of the fence. So the decision stands only when it is made with no other master left.
+        Before Redis 7.0 a Lua script can write despite the fence, so the choice is final only once no other master is
+        left.
         """
-        for _round in range(ROUNDS):
-            self._decide_again()
-            self._hold(self._at_stake(self.choice))
-            astray = self._astray()
-            if not astray:
+        for _round in range(MAX_DEMOTION_ROUNDS):
+            self._choose_again()
+            self._hold_or_fail(self._nodes_to_preserve(self.choice))
+            to_detach = self._nodes_to_detach()
+            if not to_detach:
                 return
-            for node in astray:
-                self._undo.setdefault(node.address, []).insert(0, _replicaof(followed(node)))
-            self._park("demote", astray)
+            for node in to_detach:
+                self._undo.setdefault(node.address, []).insert(0, _replicaof(master_address_of(node)))
+            self._detach("demote", to_detach)
         raise failure(
-            "failover_started", f"somebody else is changing the roles of {joined(node.address for node in astray)}"
+            "failover_started", f"somebody else is changing the roles of {joined(node.address for node in to_detach)}"
         )
 
-    def _ask_again(self) -> list[NodeView]:
-        """Renew the evidence. Return the nodes that no longer answer."""
-        snapshot, nodes = ask_again(self.job.pool, self._snapshot, self.choice.nodes)
+    def _refresh(self) -> list[NodeView]:
+        """Query all nodes and Sentinels again. Return the nodes that no longer answer."""
+        snapshot, nodes = refresh_snapshot(self.job.pool, self._snapshot, self.choice.nodes)
         self._evidence = replace(self._evidence, snapshot=snapshot, nodes=[node for node in nodes if node.reachable])
-        self.holds.see(self._evidence.nodes)
+        self.holds.update_from(self._evidence.nodes)
         return [node for node in nodes if not node.reachable]
 
-    def _decide_again(self) -> None:
-        if silent := self._ask_again():
+    def _choose_again(self) -> None:
+        if silent := self._refresh():
             raise failure("contact_lost", "; ".join(f"{node.address}: {node.error}" for node in silent))
         if not self._snapshot.monitoring_sentinels:
             raise failure("contact_lost", "no Sentinel answers any more")
         if why := why_failing_over(self._snapshot):
             raise failure("failover_started", why, remedy="Wait until it has finished, and rerun.")
-        choice = choose(self._evidence, self._request, self._lost)
+        choice = choose(self._evidence, self._request, self._given_up)
         if choice is None:
             raise failure("target_unfit", f"{self.choice.master.address} has restarted, or has copied a master")
         self.choice, self.advice = choice, replace(self.advice, evidence=self._evidence)
         if refusal := self.advice.refusal(choice):
             raise refusal
 
-    def _mark_judged(self) -> None:
-        """A promotion makes a node forget its earlier id. After a kill, only the mark would show that the nodes of that id were judged."""
-        master, at_stake = self.choice.master, self._at_stake(self.choice)
-        judged = [node for node in self.choice.others if not is_loading(node) and node not in at_stake]
-        self._judged = {node.run_id for node in judged}
+    def _mark_cleared_nodes(self) -> None:
+        """Record which nodes may sync from the new master, and mark those with another replication id in their settings.
+
+        The promotion overwrites the new master's ``master_replid2``. If this run is then killed, the next could not
+        relate those nodes to the master, and would take them for diverged.
+        """
+        master, to_preserve = self.choice.master, self._nodes_to_preserve(self.choice)
+        cleared = [node for node in self.choice.others if not is_loading(node) and node not in to_preserve]
+        self._run_ids_cleared_to_sync = {node.run_id for node in cleared}
         nodes = [
             node
-            for node in ([] if master.is_master else judged)
-            if holds_data(node) and not is_marked(node) and replication_of(node).replid != replication_of(master).replid
+            for node in ([] if master.is_master else cleared)
+            if holds_data(node)
+            and not is_marked_for_overwrite(node)
+            and replication_of(node).replid != replication_of(master).replid
         ]
         for node in nodes:
-            self._undo.setdefault(node.address, []).extend(restoring(node))
-        self._send({node.address: marking(node) for node in nodes})
+            self._undo.setdefault(node.address, []).extend(restore_commands(node))
+        self._send({node.address: mark_commands(node) for node in nodes})
 
     def _roll_back(self) -> None:
-        """Give the masters their roles and their writes back. Replicas that were detached stay so: they may have the best copy."""
+        """Restore the demoted masters and lift their fences.
+
+        Detached replicas stay detached, because they may have the newest data.
+        """
         pool = self.job.pool
-        for address, answer in pool.gather(self._undo, lambda at: pool.node(at).query_many(self._undo[at])).items():
+        for address, answer in pool.gather(
+            self._undo, lambda node: pool.node(node).query_many(self._undo[node])
+        ).items():
             if isinstance(answer, ServerError):
                 self.job.note(f"{address} may still refuse writes ({answer.message}): rerun to restore it")
             elif address in self.holds.held:
@@ -210,40 +242,48 @@ class Recovery:
             )
 
     def _promote(self) -> None:
-        """The master's own hold stays until the Sentinels know it, since one of them may still send it to another node."""
+        """Promote the chosen node and lift its fence.
+
+        Its hold stays until the Sentinels report it, since one of them could still make it a replica of another node.
+        """
         master = self.choice.master
         self._evidence = replace(self._evidence, earlier=self._evidence.loaded)
         for address, why in self.choice.lacking.items():
             (self.overwritten if self._request.may_overwrite(address) else self.kept)[address] = why
         if not master.is_master:
-            self.job.record(str(master.address), _role(master), "master")
+            self.job.record(str(master.address), _describe_role(master), "master")
         self.is_committed = True
-        self._assign({master.address: [*([] if master.is_master else [_replicaof(None)]), *self._restoring(master)]})
+        self._send_and_rewrite_config(
+            {master.address: [*([] if master.is_master else [_replicaof(None)]), *self._cleanup_commands(master)]}
+        )
         self.job.say("promote", f"{master.address} is the only master")
 
-    def _follow(self) -> None:
-        """Lead every other node to the master, a loading one as soon as it takes commands, and wait until they have its data."""
+    def _repoint_and_wait(self) -> None:
+        """Repoint all other nodes to the new master, a loading one once it has loaded, and wait until they are in sync."""
         pending: list[NodeView] = []
         for _waited_s in polling_loop(self.job.clock, _poll_interval_s, deadline_s=self.job.deadline_s):
-            choice = self._look_at_the_others()
+            choice = self._poll_after_promotion()
             late = [node for node in choice.others if node.is_master and not is_loading(node)]
-            self._park("demote", late)
-            self._judged -= {node.run_id for node in late}
-            at_stake = self._at_stake(choice)
-            self._hold(at_stake)
-            self._judge(choice, at_stake)
-            self._lead(choice)
-            if not self.holds.sources(self._evidence, at_stake):
+            self._detach("demote", late)
+            self._run_ids_cleared_to_sync -= {node.run_id for node in late}
+            to_preserve = self._nodes_to_preserve(choice)
+            self._hold_or_fail(to_preserve)
+            self._keep_or_clear_replicas(choice, to_preserve)
+            self._repoint_replicas(choice)
+            if not self.holds.masters_to_hold_instead(self._evidence, to_preserve):
                 self.holds.release(choice.master)
-            pending = [node for node in choice.others if not self._has_arrived(choice.master, node)]
+            pending = [node for node in choice.others if not self._is_in_final_state(choice.master, node)]
             if not pending or self.should_stop():
                 break
         for node in pending:
-            self.left[node.address] = f"{node.address} {node_state(self._snapshot, node.address).cause}"
+            self.unfinished[node.address] = f"{node.address} {node_state(self._snapshot, node.address).cause}"
 
-    def _look_at_the_others(self) -> Choice:
-        """Ask everybody again. End the run if the master has crashed, or if the Sentinels have moved on."""
-        chosen, silent = self.choice.master, self._ask_again()
+    def _poll_after_promotion(self) -> Choice:
+        """Query all servers, and work out again which nodes have writes that the new master lacks.
+
+        Fail if the new master has stopped, restarted or been demoted, or if a Sentinel has begun another failover.
+        """
+        chosen, silent = self.choice.master, self._refresh()
         master = next((node for node in self._evidence.nodes if node.run_id == chosen.run_id), None)
         if master is None or not master.is_master:
             raise failure(
@@ -251,114 +291,128 @@ class Recovery:
             )
         for view in self._snapshot.monitoring_sentinels:
             is_moving = view.master is not None and view.master.failover_in_progress
-            if view.address not in self.left and (is_moving or not self._snapshot.same(view.current, master.address)):
+            if view.address not in self.unfinished and (
+                is_moving or not self._snapshot.same(view.current, master.address)
+            ):
                 raise failure("recovery_unfinished", f"Sentinel {view.address} has begun another failover")
         for node in silent:
-            if node.address in self._following:
+            if node.address in self._repointed:
                 # A node that discards much data for a full synchronization may be silent for seconds.
                 self.job.note(f"{node.address} was told to follow, and did not answer afterwards")
             else:
-                self.left[node.address] = f"{node.address} stopped answering before it could be told to follow"
-        # Nobody is given up any more: a node that has loaded, restarted or been a master since the decision is judged now.
-        return with_master(self._evidence, master, ())
+                self.unfinished[node.address] = f"{node.address} stopped answering before it could be told to follow"
+        # No node is ignored any more: one that has loaded, restarted or been a master since the choice is checked now.
+        return evaluate_candidate(self._evidence, master, ())
 
-    def _judge(self, choice: Choice, at_stake: Sequence[NodeView]) -> None:
-        """Sort the replicas that were not judged before the promotion."""
+    def _keep_or_clear_replicas(self, choice: Choice, to_preserve: Sequence[NodeView]) -> None:
+        """Decide for each replica not cleared before the promotion whether it keeps its data or syncs from the master."""
         for node in choice.others:
-            if node in at_stake:
+            if node in to_preserve:
                 self.kept[node.address] = choice.lacking[node.address]
-            elif not (node.is_master or is_loading(node) or node.run_id in self._judged):
-                self._judged.add(node.run_id)
+            elif not (node.is_master or is_loading(node) or node.run_id in self._run_ids_cleared_to_sync):
+                self._run_ids_cleared_to_sync.add(node.run_id)
                 self.kept.pop(node.address, None)
                 if node.address in choice.lacking:
                     self.overwritten[node.address] = choice.lacking[node.address]
 
-    def _has_arrived(self, master: NodeView, node: NodeView) -> bool:
+    def _is_in_final_state(self, master: NodeView, node: NodeView) -> bool:
+        """Whether a node is in sync with the master or, if it keeps its diverged data, points to it with priority 0."""
         if node.address in self.kept:
-            return _is_set_aside(node) and is_in_place(self._snapshot, master, node)
-        return not is_loading(node) and is_linked(node) and is_in_place(self._snapshot, master, node)
+            return _is_kept_with_priority_zero(node) and is_downstream_of(self._snapshot, master, node)
+        return not is_loading(node) and is_linked(node) and is_downstream_of(self._snapshot, master, node)
 
-    def _lead(self, choice: Choice) -> None:
-        """Point the replicas to the master. One that is kept is pointed there, too, as Sentinel would do; its hold keeps it from copying."""
-        replicas = [node for node in choice.others if not node.is_master and takes_settings(node)]
+    def _repoint_replicas(self, choice: Choice) -> None:
+        """Send the replicas ``REPLICAOF`` with the new master, and release their holds.
+
+        A diverged node that keeps its data is repointed too, as Sentinel would do, but stays held and so cannot sync.
+        """
+        replicas = [node for node in choice.others if not node.is_master and accepts_config_set(node)]
         ready = [node for node in replicas if not is_loading(node)]
-        orders = {node.address: self._following_orders(choice.master, node) for node in ready}
+        pipelines = {node.address: self._repoint_commands(choice.master, node) for node in ready}
         released = [node for node in ready if is_held(node) and node.address not in self.kept]
         for node in released:
-            orders[node.address] += self.holds.releasing(node)
+            pipelines[node.address] += self.holds.release_commands(node)
         for node in replicas:
-            if node.address in self.kept and not _is_set_aside(node):
-                orders.setdefault(node.address, []).extend(keeping(node))
+            if node.address in self.kept and not _is_kept_with_priority_zero(node):
+                pipelines.setdefault(node.address, []).extend(prevent_promotion_commands(node))
                 self.job.record(f"{node.address} hold", "held", "kept beside the master")
-        self._assign({address: commands for address, commands in orders.items() if commands})
+        self._send_and_rewrite_config({address: commands for address, commands in pipelines.items() if commands})
         for node in released:
-            self.holds.released(node.address)
-        self._misreported -= {node.address for node in ready}
-        self._following |= {node.address for node in ready}
+            self.holds.record_release(node.address)
+        self._reported_as_master -= {node.address for node in ready}
+        self._repointed |= {node.address for node in ready}
 
-    def _following_orders(self, master: NodeView, node: NodeView) -> list[Order]:
-        if node.address not in self._following:
+    def _repoint_commands(self, master: NodeView, node: NodeView) -> list[RedisCommand]:
+        if node.address not in self._repointed:
             # It may have been silent for a moment.
-            self.left.pop(node.address, None)
+            self.unfinished.pop(node.address, None)
         # Clients that wait at a former master look for the new one only when they are disconnected.
-        if is_in_place(self._snapshot, master, node):
-            return [*(KILL_CLIENTS if node.address in self._misreported else ()), *self._restoring(node)]
-        self.job.record(str(node.address), _role(node), f"replica of {master.address}")
+        if is_downstream_of(self._snapshot, master, node):
+            return [*(KILL_CLIENTS if node.address in self._reported_as_master else ()), *self._cleanup_commands(node)]
+        self.job.record(str(node.address), _describe_role(node), f"replica of {master.address}")
         fate = "stays held beside" if node.address in self.kept else "follows"
         self.job.say("follow", f"{node.address} {fate} {master.address}")
-        return [_replicaof(master.address), *KILL_CLIENTS, *self._restoring(node)]
+        return [_replicaof(master.address), *KILL_CLIENTS, *self._cleanup_commands(node)]
 
-    def _restoring(self, node: NodeView) -> list[Order]:
+    def _cleanup_commands(self, node: NodeView) -> list[RedisCommand]:
         if not has_leftovers(node):
             return []
         self.job.record(f"{node.address} settings", "fenced or passed over", "as usual")
-        return restoring(node)
+        return restore_commands(node)
 
-    def _astray(self) -> list[NodeView]:
-        """The nodes that take writes or may copy somebody, and should not. A node that loads takes no REPLICAOF."""
+    def _nodes_to_detach(self) -> list[NodeView]:
+        """The masters other than the chosen one, and the replicas that could sync from a wrong node.
+
+        Loading nodes are left out, because they reject ``REPLICAOF``.
+        """
         snapshot, master = self._snapshot, self.choice.master
         return [
             node
             for node in self._evidence.loaded
             if not (node is master and master.is_master)
-            and not (follows_itself(snapshot, node) or is_in_place(snapshot, master, node))
+            and not (follows_itself(snapshot, node) or is_downstream_of(snapshot, master, node))
         ]
 
-    def _park(self, step: str, nodes: Iterable[NodeView]) -> None:
-        """Let nodes follow themselves: they keep their data and their history, and refuse writes."""
-        orders: dict[Address, list[Order]] = {}
+    def _detach(self, step: str, nodes: Iterable[NodeView]) -> None:
+        """Make each node a replica of itself: it keeps its data and its replication id, and refuses writes."""
+        pipelines: dict[Address, list[RedisCommand]] = {}
         for node in nodes:
             port = CLOSED_PORT if self.job.pool.options.node_access.tls else node.address.port
-            workers = closing_blocked_workers(self.job.pool.node(node.address)) if node.is_master else []
-            orders[node.address] = [*workers, ("REPLICAOF", node.address.host, port)]
+            workers = kill_blocked_commands(self.job.pool.node(node.address)) if node.is_master else []
+            pipelines[node.address] = [*workers, ("REPLICAOF", node.address.host, port)]
             self.has_changed_roles = True
-            self.job.record(str(node.address), _role(node), "follows itself")
+            self.job.record(str(node.address), _describe_role(node), "follows itself")
             self.job.say(step, f"{node.address} follows itself, and keeps its data")
-        self._send(orders)
+        self._send(pipelines)
 
-    def _assign(self, orders: Mapping[Address, list[Order]]) -> None:
-        """Give nodes their final roles and settings, and save both. It is one write, so that a kill leaves no role unsaved."""
+    def _send_and_rewrite_config(self, pipelines: Mapping[Address, list[RedisCommand]]) -> None:
+        """Send each node its commands, followed by ``CONFIG REWRITE`` if ``rewrite_config`` is set.
+
+        Both go in one pipeline, so that a killed run leaves no role unsaved.
+        """
         saving = [REWRITE] if self.job.rewrite_config else []
-        for address, replies in self._send({at: [*commands, *saving] for at, commands in orders.items()}).items():
+        for address, replies in self._send(
+            {node: [*commands, *saving] for node, commands in pipelines.items()}
+        ).items():
             error = replies[-1] if saving else None
             if isinstance(error, ReplyError) and NO_FILE in error.message:
                 self.job.note(f"{address} has no configuration file: after a restart it does not know its role")
             elif isinstance(error, ReplyError):
-                self.left[address] = f"{address} could not save its role ({error.message}). {UNWRITABLE_REMEDY}"
+                self.unfinished[address] = f"{address} could not save its role ({error.message}). {UNWRITABLE_REMEDY}"
 
-    def _send(self, orders: Mapping[Address, list[Order]]) -> dict[Address, list[Any]]:
-        """Send commands to nodes in parallel, and return the replies. All of them may be repeated.
+    def _send(self, pipelines: Mapping[Address, list[RedisCommand]]) -> dict[Address, list[Any]]:
+        """Send commands to nodes in parallel, and return the replies. The commands must be idempotent.
 
         Raises:
             ServerError: A node does not answer, or refuses a command other than ``CONFIG REWRITE``.
         """
 
         def send(address: Address) -> list[Any]:
-            replies = self.job.pool.node(address).query_many(orders[address], keep_errors=True)
-            raise_first_error(reply for command, reply in zip(orders[address], replies) if command != REWRITE)
+            replies = self.job.pool.node(address).query_many(pipelines[address], keep_errors=True)
+            raise_first_error(reply for command, reply in zip(pipelines[address], replies) if command != REWRITE)
             return replies
 
-        answers = self.job.pool.gather([address for address in orders if orders[address]], send)
+        answers = self.job.pool.gather([address for address in pipelines if pipelines[address]], send)
         for answer in answers.values():
             if isinstance(answer, ServerError):
                 raise answer
@@ -366,17 +420,21 @@ class Recovery:
 
 
 def _poll_interval_s(waited_s: float) -> float:
-    """It stays short: a master that could not be fenced takes writes from the end of its loading until the next poll."""
+    """The poll interval while the nodes are repointed, at most 0.1 s.
+
+    It is short because an old master that could not be fenced accepts writes from the end of its loading until the next
+    poll.
+    """
     return min(0.1, 0.005 + waited_s / 4)
 
 
-def _role(node: NodeView) -> str:
-    return "master" if node.is_master else f"replica of {followed(node)}"
+def _describe_role(node: NodeView) -> str:
+    return "master" if node.is_master else f"replica of {master_address_of(node)}"
 
 
-def _replicaof(master: Address | None) -> Order:
+def _replicaof(master: Address | None) -> RedisCommand:
     return ("REPLICAOF", master.host, master.port) if master else ("REPLICAOF", "NO", "ONE")
 
 
-def _is_set_aside(node: NodeView) -> bool:
+def _is_kept_with_priority_zero(node: NodeView) -> bool:
     return is_kept(node) and own_priority(node) == 0

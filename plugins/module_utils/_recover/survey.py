@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds and asks the nodes of a broken deployment: those that the Sentinels list, those that the caller names, and those that these lead to.
+"""Discovers and queries the data nodes of a broken deployment.
+
+It starts from the nodes that the Sentinels list or the user names, and follows their ``INFO replication``.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -26,7 +28,7 @@ from .._model.replies import parse_info, parse_master_entry
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .choice import RecoverRequest
 from .history import ROLE_COMMANDS
-from .members import followed, is_linked
+from .members import is_linked, master_address_of
 from .plan import no_sentinel
 from .settings import SETTINGS
 
@@ -41,38 +43,41 @@ def survey(pool: ConnectionPool, request: RecoverRequest) -> tuple[Snapshot, lis
     listed = take_snapshot(
         pool, request.master_name, PROBED_COMMANDS, hosts=[place.host for place in given], listen=False
     )
-    reported = _model_address(listed, request)
+    reported = _reference_address(listed, request)
     # A host on which the Sentinels list a node needs no guess at its port.
     given = [
         place
         for place in given
         if place.port or not any(listed.on_host(node.address, (place.host,)) for node in listed.nodes)
     ]
-    named = [_as_sentinel_would(pool, reported, place) for place in given]
+    named = [_normalize_address(pool, reported, place) for place in given]
     nodes, asked = (
         list(listed.nodes),
         {pool.endpoint(place) for node in listed.nodes for place in listed.aliases(node.address)},
     )
     while True:
-        leads = (_as_sentinel_would(pool, reported, place) for place in _leads(nodes))
+        leads = (_normalize_address(pool, reported, place) for place in _replication_peers(nodes))
         further = {pool.endpoint(place): place for place in (*leads, *named) if pool.endpoint(place) not in asked}
         if not further:
             break
         asked |= further.keys()
         require_few_servers(request.master_name, replicas=len(asked) - 1)
         answers = pool.gather(further.values(), lambda address: ask_node(pool.node(address)))
-        nodes += [_view(address, answer) for address, answer in answers.items()]
+        nodes += [_node_view(address, answer) for address, answer in answers.items()]
     answering = {node.address: node for node in nodes if node.reachable}
     read = pool.gather(answering, lambda address: _with_details(pool, answering[address]))
-    nodes = [_view(node.address, read.get(node.address, node)) for node in nodes]
+    nodes = [_node_view(node.address, read.get(node.address, node)) for node in nodes]
     also = [*named, *([request.target] if request.target else [])]
     sentinels = listed.sentinels if len(nodes) == len(listed.nodes) else _with_all_masters(pool, listed)
     whole = snapshot_of(pool, request.master_name, sentinels, nodes, also, listed.hosts)
     return replace(whole, identities={**whole.identities, **listed.identities}), named
 
 
-def _model_address(listed: Snapshot, request: RecoverRequest) -> Address:
-    """The address from which other nodes take their port and their spelling."""
+def _reference_address(listed: Snapshot, request: RecoverRequest) -> Address:
+    """The address that supplies the default port, and decides between host names and IP addresses.
+
+    It is the master that a Sentinel reports or, if all Sentinels are down, the first of ``nodes`` with a port.
+    """
     addresses = [view.master.address for view in listed.monitoring_sentinels if view.master]
     if all(view.error_code == "unreachable" for view in listed.sentinels):
         addresses = [address for address in request.nodes if address.port]
@@ -82,7 +87,9 @@ def _model_address(listed: Snapshot, request: RecoverRequest) -> Address:
 
 
 def _with_all_masters(pool: ConnectionPool, listed: Snapshot) -> tuple[SentinelView, ...]:
-    """The Sentinels with every master that they monitor. A snapshot keeps only those on its own nodes, and a further node may be another's.
+    """The Sentinels' views, extended by ``SENTINEL MASTERS``.
+
+    The full list shows whether a newly discovered node belongs to another master name.
 
     Raises:
         ServerError: A Sentinel does not list its masters.
@@ -95,24 +102,30 @@ def _with_all_masters(pool: ConnectionPool, listed: Snapshot) -> tuple[SentinelV
     return tuple(views)
 
 
-def _as_sentinel_would(pool: ConnectionPool, reported: Address, address: Address) -> Address:
-    """An address with the master's port if it has none. A Sentinel that monitors an IP address may not resolve host names."""
+def _normalize_address(pool: ConnectionPool, reported: Address, address: Address) -> Address:
+    """Default the port to the master's, and resolve the host name if Sentinel monitors the master by IP address.
+
+    Such a Sentinel may not accept host names.
+    """
     return Address(address.host if is_name(reported) else pool.resolve(address.host), address.port or reported.port)
 
 
-def _leads(nodes: Iterable[NodeView]) -> list[Address]:
-    """The masters and replicas that these nodes name."""
-    found = [followed(node) for node in nodes]
+def _replication_peers(nodes: Iterable[NodeView]) -> list[Address]:
+    """The addresses of the masters and replicas in these nodes' ``INFO replication``."""
+    found = [master_address_of(node) for node in nodes]
     found += [place.address for node in nodes if node.replication for place in node.replication.attached]
     return [address for address in found if address is not None and address.port > CLOSED_PORT]
 
 
-def _view(address: Address, answer: NodeView | ServerError) -> NodeView:
+def _node_view(address: Address, answer: NodeView | ServerError) -> NodeView:
     return NodeView(address, *error_fields(answer)) if isinstance(answer, ServerError) else answer
 
 
 def _with_details(pool: ConnectionPool, node: NodeView) -> NodeView:
-    """Add what a snapshot leaves out: the settings of nodes that load or look foreign, and whether a replica was told whom to follow."""
+    """Add to a node's view its settings and, for a disconnected replica, whether it has run ``REPLICAOF``.
+
+    An ordinary snapshot omits the settings of nodes that are loading or seem to belong to another deployment.
+    """
     client = pool.node(node.address)
     if node.profile is None:
         node = ask_settings(client, node, PROBED_COMMANDS)
@@ -131,14 +144,16 @@ def _with_settings(pool: ConnectionPool, node: NodeView) -> NodeView:
     return node
 
 
-def has_one_loaded(pool: ConnectionPool, nodes: Iterable[NodeView]) -> bool:
-    """Whether one of these nodes no longer says that it loads."""
+def any_finished_loading(pool: ConnectionPool, nodes: Iterable[NodeView]) -> bool:
+    """Whether any of these nodes has finished loading its dataset, or has stopped answering."""
     answers = pool.gather([node.address for node in nodes], lambda address: ask_node(pool.node(address)))
     return any(isinstance(answer, ServerError) or not is_loading(answer) for answer in answers.values())
 
 
-def ask_again(pool: ConnectionPool, snapshot: Snapshot, nodes: Sequence[NodeView]) -> tuple[Snapshot, list[NodeView]]:
-    """What these nodes and the Sentinels say now. Servers that were silent are not asked."""
+def refresh_snapshot(
+    pool: ConnectionPool, snapshot: Snapshot, nodes: Sequence[NodeView]
+) -> tuple[Snapshot, list[NodeView]]:
+    """Query these nodes and the reachable Sentinels again. Return the new snapshot and the nodes' new views."""
     before = {node.address: node for node in nodes}
 
     def ask(address: Address) -> NodeView | SentinelView:
@@ -154,7 +169,9 @@ def ask_again(pool: ConnectionPool, snapshot: Snapshot, nodes: Sequence[NodeView
         for view in snapshot.sentinels
         if not isinstance(answer := answers.get(view.address, view), NodeView)
     )
-    fresh = [_view(address, answer) for address in before if not isinstance(answer := answers[address], SentinelView)]
+    fresh = [
+        _node_view(address, answer) for address in before if not isinstance(answer := answers[address], SentinelView)
+    ]
     others = [node for node in snapshot.nodes if node.address not in before]
     now = snapshot_of(pool, snapshot.master_name, sentinels, [*fresh, *others], (), snapshot.hosts)
     return replace(now, identities={**now.identities, **snapshot.identities}), fresh

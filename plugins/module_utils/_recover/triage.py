@@ -1,7 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What comes before the choice: look at the nodes, hold those in danger, wait for those that load, and compare their data.
+"""The first phase of a recovery, which protects the data until a master can be chosen.
+
+It queries the nodes, holds those that a full sync would overwrite (see ``_model/hold.py``), waits for those that are
+loading, and compares their keys.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -23,75 +26,82 @@ from .._model.identity import holds_data
 from .._model.notes import warning
 from .._model.snapshot import NodeView
 from .advice import Advice
-from .choice import Choice, RecoverRequest, choose, endangered, given_up, outrunning_master, spare_copies, why_unfit
+from .choice import Choice, RecoverRequest, active_master, choose, endangered, given_up, redundant_replicas, why_unfit
 from .compare import compare
 from .evidence import Compared, Evidence
-from .holds import Holds, lock, takes_settings
-from .members import followed, groups_of, has_copied, is_linked, is_reported, members_of
-from .plan import require_judgeable, require_own_nodes, why_failing_over, why_stalled, why_still_alive
-from .settings import fencing, is_fenced, postpones_syncs, unfencing
-from .survey import ask_again, has_one_loaded, survey
+from .holds import Holds, accepts_config_set, lock
+from .members import has_fully_resynced, is_linked, is_reported, master_address_of, members_of, replication_groups
+from .plan import require_inspectable_nodes, require_own_nodes, why_failing_over, why_stalled, why_still_alive
+from .settings import fence_commands, is_fenced, postpones_syncs, unfence_commands
+from .survey import any_finished_loading, refresh_snapshot, survey
 
 POLL_S = 0.25
 LOADING_POLL_S = 0.02
-"""Before Redis 7.0 a node can be held or fenced only when it has loaded, and then there is no time to lose."""
+"""Poll interval for a loading node.
+
+It is short because before Redis 7.0 the node rejects ``CONFIG SET`` while loading, and can resync or accept writes
+right afterwards.
+"""
 PROGRESS_S = 2.0
-HEARD_WAIT_S = 3.5
-"""How long to wait while others still hear a master that is silent here. Its host may have died a moment ago."""
+UNREACHABLE_MASTER_WAIT_S = 3.5
+"""How long to wait for a master that the module cannot reach while Sentinels or replicas still see it up.
+
+They may not have noticed yet that its host has died.
+"""
 
 
 class Triage:
-    """The latest state of a deployment, and the protection of its data. In check mode it only looks.
+    """Tracks the state of a deployment, and keeps its nodes from being overwritten. Read-only in check mode.
 
     Raises:
-        RefusedError: The options lead to no deployment that may be touched.
+        RefusedError: No Sentinel knows the master, and ``nodes`` cannot stand in for them.
     """
 
     def __init__(self, job: Job, request: RecoverRequest, should_stop: Callable[[], bool]) -> None:
         self.should_stop = should_stop
         self.job, self.request, self.holds = job, request, Holds(job)
         self._fenced: set[Address] = set()
-        self._about_to_copy: dict[Address, NodeView] = {}
+        self._at_risk_of_resync: dict[Address, NodeView] = {}
         self.overwritten: list[Address] = []
-        """The replicas that copied a master before they could be held."""
+        """The replicas that lost their data in a full sync before this run could prevent it."""
         self._survey()
 
     def _survey(self) -> None:
         snapshot, named = survey(self.job.pool, self.request)
         self.members = members_of(snapshot, named)
         self.evidence = Evidence(snapshot, self.members.answering)
-        self.holds.see(self.evidence.nodes)
-        self.watch_copies(self.evidence)
+        self.holds.update_from(self.evidence.nodes)
+        self.detect_overwrites(self.evidence)
         for address, why in self.members.strangers.items():
             self.job.note(f"{address} is left alone, because {why}")
 
     def refresh(self) -> None:
-        """Ask the servers again that have answered."""
-        snapshot, nodes = ask_again(self.job.pool, self.evidence.snapshot, self.evidence.nodes)
+        """Query again the nodes and Sentinels that answered last time."""
+        snapshot, nodes = refresh_snapshot(self.job.pool, self.evidence.snapshot, self.evidence.nodes)
         answering = tuple(node for node in nodes if node.reachable)
         silent = (*self.members.silent, *(node for node in nodes if not node.reachable))
         self.members = replace(self.members, answering=answering, silent=silent)
         self.evidence = replace(self.evidence, snapshot=snapshot, nodes=answering)
-        self.holds.see(answering)
-        self.watch_copies(self.evidence)
+        self.holds.update_from(answering)
+        self.detect_overwrites(self.evidence)
 
-    def watch_copies(self, evidence: Evidence) -> None:
-        """Warn of each replica that had data which its master lacked at the last look, and has copied that master since."""
+    def detect_overwrites(self, evidence: Evidence) -> None:
+        """Warn of each replica that has done a full sync since the last poll, and so lost writes that its master lacked."""
         for node in evidence.nodes:
-            before = self._about_to_copy.get(node.address)
-            if before is not None and has_copied(before, node) and node.address not in self.overwritten:
+            before = self._at_risk_of_resync.get(node.address)
+            if before is not None and has_fully_resynced(before, node) and node.address not in self.overwritten:
                 self.overwritten.append(node.address)
-                text = f"{node.address} copied {followed(before)} before it could be held: writes that only it had are lost"
+                text = f"{node.address} copied {master_address_of(before)} before it could be held: writes that only it had are lost"
                 self.job.note(warning(text))
-        self._about_to_copy = {
+        self._at_risk_of_resync = {
             node.address: node
             for node in endangered(evidence)
             if not evidence.covers(evidence.master_of(node) or node, node)
         }
 
-    def stop_watching(self) -> None:
-        """From a promotion on, replicas copy because they were judged."""
-        self._about_to_copy = {}
+    def stop_detecting_overwrites(self) -> None:
+        """Stop reporting full syncs as data loss. After the promotion they are intended."""
+        self._at_risk_of_resync = {}
 
     @property
     def advice(self) -> Advice:
@@ -103,8 +113,11 @@ class Triage:
     def choice(self) -> Choice | None:
         return choose(self.evidence, self.request, given_up(self.evidence))
 
-    def require_good_input(self) -> None:
-        """Refuse options that fit no node of this deployment, and find the node that ``target`` means. A host alone must have one node."""
+    def validate_request(self) -> None:
+        """Check that the nodes belong to this deployment, and resolve ``target`` to one that can be promoted.
+
+        A target without a port must be a host with exactly one node.
+        """
         snapshot, nodes, target = self.evidence.snapshot, self.evidence.nodes, self.request.target
         require_own_nodes(snapshot, self.members)
         if target is None:
@@ -125,27 +138,31 @@ class Triage:
             raise failure("target_unfit", f"the target {target} cannot be made the master: {why}")
         self.request = replace(self.request, target=there[0].address)
 
-    def unrelated(self) -> list[Address]:
-        """Without a Sentinel, the nodes of which nothing shows that they belong together: all, unless just one group has several."""
+    def unrelated_nodes(self) -> list[Address]:
+        """The nodes that may belong to another deployment, when no Sentinel answers to settle that.
+
+        Nodes are grouped by replication id and ``replicaof``. A group is trusted if it is the only one, or the only one
+        with several nodes. All other nodes are returned.
+        """
         snapshot, nodes = self.evidence.snapshot, self.evidence.nodes
-        groups = [] if snapshot.monitoring_sentinels else groups_of(snapshot, nodes, by_replicaof=True)
+        groups = [] if snapshot.monitoring_sentinels else replication_groups(snapshot, nodes, by_replicaof=True)
         linked = [group for group in groups if len(group) > 1 or len(groups) == 1]
         return [node.address for group in groups if [group] != linked for node in group]
 
     def endangered(self) -> list[NodeView]:
-        """The nodes that should be held now."""
-        unrelated = self.unrelated()
+        """The nodes of this deployment that could lose writes in a full sync, and so need a hold."""
+        unrelated = self.unrelated_nodes()
         own = replace(self.evidence, nodes=[node for node in self.evidence.nodes if node.address not in unrelated])
         return endangered(own)
 
     def protect(self, nodes: Sequence[NodeView]) -> None:
-        """Hold these nodes, and end holds that only keep a replica from the reported master which has all its writes.
+        """Hold these nodes so that they cannot resync, and release held replicas whose writes the current master has.
 
         Raises:
             RefusedError: Another run is at work.
         """
         evidence = self.evidence
-        needed = [*nodes, *self.holds.sources(evidence, nodes)]
+        needed = [*nodes, *self.holds.masters_to_hold_instead(evidence, nodes)]
         needless = [node for node in evidence.loaded if node not in needed and self._is_needlessly_held(node)]
         if self.job.check_mode or not (nodes or needless):
             return
@@ -158,21 +175,26 @@ class Triage:
             self.refresh()
 
     def protect_new_writes(self) -> list[NodeView]:
-        """Keep the holds from endangering what a working master takes from now on. Return the replicas that were released to copy it.
+        """Keep Sentinel from promoting a stale held replica while the current master accepts writes.
+
+        Held nodes get ``replica-priority 0``. Those whose data another held node also has may be released instead, so
+        that the master has a replica again. Return the released ones.
 
         Raises:
             RefusedError: Another run is at work.
         """
         evidence = self.evidence
         choice = choose(evidence, replace(self.request, target=None), given_up(evidence))
-        master = outrunning_master(evidence, choice) if choice else None
+        master = active_master(evidence, choice) if choice else None
         held = [node for node in evidence.loaded if is_held(node) and not is_kept(node) and node is not master]
         if master is None or not held or self.job.check_mode:
             return []
         lock(self.job, evidence.nodes)
         may_release = choice and choice.likely and self.request.target is None and not self.holds.failed
         spare = [
-            node for node in spare_copies(evidence, master, held) if may_release and node.address in self.holds.made
+            node
+            for node in redundant_replicas(evidence, master, held)
+            if may_release and node.address in self.holds.made
         ]
         for node in held:
             try:
@@ -199,15 +221,17 @@ class Triage:
         return all(evidence.covers(master, node) for master in (*reported, evidence.master_of(node) or node))
 
     def wait(self) -> None:
-        """Wait for a failover that makes progress, a master that may be alive, and nodes that load. Meanwhile nothing is overwritten.
+        """Wait for a running Sentinel failover, for an unreachable master that may be alive, and for loading nodes.
+
+        Nodes whose data are at risk are held meanwhile.
 
         Raises:
-            RefusedError: The failover goes on, or a node is alive and cannot be judged.
+            RefusedError: The failover is still running, or a node is alive but cannot be queried.
         """
         job, said, said_at_s = self.job, "", -PROGRESS_S
-        for attempt, waited_s in enumerate(polling_loop(job.clock, self._pause_s, deadline_s=job.deadline_s)):
+        for attempt, waited_s in enumerate(polling_loop(job.clock, self._next_poll_delay_s, deadline_s=job.deadline_s)):
             if attempt:
-                self.require_no_stop()
+                self.raise_if_cancelled()
                 self._survey()
                 require_own_nodes(self.evidence.snapshot, self.members)
             stalled = why_stalled(self.evidence.snapshot, self.members)
@@ -221,30 +245,37 @@ class Triage:
             raise failure("failover_started", moving, remedy="Wait until it has finished, and rerun.")
         if stalled:
             raise failure("master_heard", stalled, remedy="Rerun when it answers or Sentinel sees it down, or stop it.")
-        require_judgeable(self.evidence.snapshot, self.members)
+        require_inspectable_nodes(self.evidence.snapshot, self.members)
 
-    def require_no_stop(self) -> None:
-        """End a cancelled run as a refusal, which keeps the holds and lifts the fences."""
+    def raise_if_cancelled(self) -> None:
+        """Fail with ``interrupted`` if the run was cancelled.
+
+        As after any refusal, holds stay and fences are lifted.
+        """
         if self.should_stop():
             raise failure("interrupted", "the run was cancelled")
 
-    def _pause_s(self, _waited_s: float) -> float:
-        """Waiting for nodes that load has its own pause, which ends when one has loaded."""
+    def _next_poll_delay_s(self, _waited_s: float) -> float:
+        """The time to sleep before the next poll.
+
+        While nodes are loading, this method does the waiting itself and returns 0, so that the poll comes as soon as
+        one has loaded.
+        """
         loading = [node for node in self.evidence.nodes if is_loading(node)]
         for _polled_s in polling_loop(self.job.clock, LOADING_POLL_S, POLL_S) if loading else ():
-            if has_one_loaded(self.job.pool, loading):
+            if any_finished_loading(self.job.pool, loading):
                 break
         return 0.0 if loading else POLL_S
 
-    def _outstanding(self) -> list[NodeView]:
-        """The endangered nodes that have more than some other node. The rest lose nothing, whichever node Sentinel promotes."""
+    def _endangered_by_failover(self) -> list[NodeView]:
+        """The nodes that could lose writes in Sentinel's failover, because it may promote a node that is behind them."""
         evidence = self.evidence
         return [node for node in self.endangered() if not all(evidence.covers(other, node) for other in evidence.nodes)]
 
     def _wait_for_failover(self) -> str:
         if not any(view.master and view.master.failover_in_progress for view in self.evidence.snapshot.sentinels):
             return ""
-        nodes = self._outstanding()
+        nodes = self._endangered_by_failover()
         if self.job.check_mode and not all(map(is_held, nodes)):
             # To wait would be to watch them being overwritten.
             return ""
@@ -253,13 +284,16 @@ class Triage:
 
     def _wait_for_master(self, stalled: str, waited_s: float) -> str:
         why = stalled or why_still_alive(self.evidence.snapshot, self.members)
-        if not why or (waited_s >= HEARD_WAIT_S and (self.job.check_mode or not stalled)):
+        if not why or (waited_s >= UNREACHABLE_MASTER_WAIT_S and (self.job.check_mode or not stalled)):
             return ""
-        self.protect(self.endangered_beside_a_living_master())
+        self.protect(self.endangered_without_link())
         return why
 
-    def endangered_beside_a_living_master(self) -> list[NodeView]:
-        """The endangered nodes, without the replicas that are linked to a master that is only silent."""
+    def endangered_without_link(self) -> list[NodeView]:
+        """The nodes whose data are at risk, except replicas whose link is up.
+
+        Used when the master is unreachable from here but may be alive, so that its replicas must go on replicating.
+        """
         return [node for node in self.endangered() if not (node.replication and node.replication.link_up)]
 
     def _wait_for_loading(self) -> str:
@@ -275,17 +309,27 @@ class Triage:
         )
 
     def _fence_restarted_masters(self) -> None:
-        """A master that loads, or came back empty, would take writes that the better node lacks. Then no node would have them all."""
+        """Block writes on masters that are loading or have restarted empty.
+
+        Otherwise they would diverge from the node with the newest data, and no node would have every write.
+        """
         for node in self.evidence.nodes:
             has_restarted = node.is_master and (is_loading(node) or not holds_data(node))
-            if has_restarted and takes_settings(node) and not is_fenced(node) and node.address not in self.unrelated():
+            if (
+                has_restarted
+                and accepts_config_set(node)
+                and not is_fenced(node)
+                and node.address not in self.unrelated_nodes()
+            ):
                 with suppress(ServerError):
-                    self.job.pool.node(node.address).query_many(fencing(node))
+                    self.job.pool.node(node.address).query_many(fence_commands(node))
                     self._fenced.add(node.address)
                     self.job.say("fence", f"{node.address} refuses writes until the nodes have loaded")
 
     def lift_fences(self) -> None:
-        """Let the masters that this run has fenced take writes again, and a sole master that a killed run has fenced.
+        """Allow writes again on the masters that this run has fenced.
+
+        A fence left by a killed run is lifted too, if that node is the only master.
 
         Raises:
             RefusedError: Another run is at work.
@@ -299,7 +343,7 @@ class Triage:
                 if node in left_over:
                     lock(self.job, self.evidence.nodes)
                     self.job.record(f"{node.address} settings", "fenced", "as usual")
-                self.job.pool.node(node.address).query_many(unfencing(node))
+                self.job.pool.node(node.address).query_many(unfence_commands(node))
                 self.holds.save(node.address, "the end of its fence")
             except ServerError as error:
                 self.job.note(warning(f"{node.address} may still refuse writes ({error.message}): rerun to restore it"))
@@ -308,7 +352,7 @@ class Triage:
         self._fenced.clear()
 
     def compare(self) -> None:
-        """Read the data of the nodes, after those in danger are held."""
+        """Hold the nodes whose data are at risk, then compare the keys of all nodes that have finished loading."""
         self.protect(self.endangered())
         before = {node.address: node for node in self.evidence.loaded}
         self.job.say("compare", f"the histories prove nothing, so the data of {joined(before)} are compared")

@@ -12,7 +12,7 @@ import contextlib
 from collections.abc import Sequence
 
 from ..._checks.commands import may
-from ..._client.clients import closing, other_connections
+from ..._client.clients import kill_commands, other_connections
 from ..._client.connection import KILL_CLIENTS, Client
 from ..._client.lock import LOCK_NAME
 from ..._client.pool import Message
@@ -39,16 +39,16 @@ A client that asked a Sentinel right before that moment may be about to send a w
 """
 NEW_CONNECTION_AGE_S = 1
 QUIET_POLLS = 3
-LISTING_S = 3.0
-"""How long a busy node may take to list thousands of connections, once no write waits for it."""
+CLIENT_LIST_TIMEOUT_S = 3.0
+"""The timeout of ``CLIENT LIST`` after the write pause. A busy node may have thousands of connections."""
 FEW_CONNECTIONS = 100
-"""Up to this many are all listed under the fence, which also finds those that have just connected."""
+"""With at most this many connections, ``CLIENT LIST`` runs unfiltered during the write pause, and so finds new ones."""
 
 
 class FencedClients:
     """Lists the connections of a fenced master, and prepares the commands that close some with the demotion.
 
-    Make it before writes stop: it picks the connections to ask for, because a listing of thousands would lengthen the write pause.
+    Create it before writes are paused: it selects the connection ids to list, because a listing of thousands would lengthen the write pause.
     """
 
     def __init__(self, run: Run, plan: Plan, fence: Fence) -> None:
@@ -58,20 +58,20 @@ class FencedClients:
         node = run.snapshot.node(fence.address)
         self._may_list_by_id = node is not None and node.compatible_version >= (6, 2, 0)
 
-    def question(self) -> Message[str] | None:
-        """The listing to send under the fence. ``None`` if no connection can need closing."""
+    def client_list_request(self) -> Message[str] | None:
+        """The ``CLIENT LIST`` to send while writes are paused. ``None`` if no connection can need closing."""
         if not self._release.closes_blocked or not (self._ids or self._fence.blocked_clients):
             return None
-        return self._listing("ID", *self._ids) if self._lists_by_id else self._listing()
+        return self._client_list_message("ID", *self._ids) if self._lists_by_id else self._client_list_message()
 
     def early_release(self, listing: str | ServerError) -> EarlyRelease:
-        """What the demotion does, given the answer to ``question``. Without an answer it closes nothing."""
+        """Build the demotion's ``CLIENT KILL`` commands from the reply to ``CLIENT LIST``; none if that failed."""
         release, fence = self._release, self._fence
-        rows = [] if isinstance(listing, ServerError) else self._with_latecomers(self._rows(listing))
+        rows = [] if isinstance(listing, ServerError) else self._with_newly_blocked(self._parse_listing(listing))
         to_close = release.to_close(rows)
         is_cut = isinstance(listing, ServerError) or 0 < release.most_closed < fence.blocked_clients
         return EarlyRelease(
-            commands=tuple(closing(to_close, release.cost.in_one_command)),
+            commands=tuple(kill_commands(to_close, release.cost.in_one_command)),
             closed=len(to_close),
             workers_left=fence.blocked_clients - len(to_close) if is_cut and not release.workers_left else 0,
             holds_pause=release.holds_pause(1000 * (self._run.clock.now_s() - fence.raised_at_s)),
@@ -82,22 +82,22 @@ class FencedClients:
         knows_enough = len(self._ids) >= min(self._fence.blocked_clients, self._release.most_closed)
         return self._may_list_by_id and knows_enough and len(self._run.clients) > FEW_CONNECTIONS
 
-    def _with_latecomers(self, rows: Sequence[ClientRow]) -> Sequence[ClientRow]:
-        """List all connections if ``rows`` lack a worker that was blocked at the fence."""
+    def _with_newly_blocked(self, rows: Sequence[ClientRow]) -> Sequence[ClientRow]:
+        """Return ``rows``, or a full ``CLIENT LIST`` if the master has more blocked clients than ``rows`` shows."""
         is_missing = sum(row.is_blocked for row in rows) < self._fence.blocked_clients <= self._release.most_closed
         # After an attempt in vain, the lease may have no room for a further round trip.
         if not (is_missing and self._lists_by_id) or self._run.record.earlier_pause_ms:
             return rows
-        (listing,) = self._run.pool.exchange({self._fence.address: self._listing()}).values()
-        return rows if isinstance(listing, ServerError) else self._rows(listing)
+        (listing,) = self._run.pool.exchange({self._fence.address: self._client_list_message()}).values()
+        return rows if isinstance(listing, ServerError) else self._parse_listing(listing)
 
-    def _rows(self, listing: str) -> Sequence[ClientRow]:
+    def _parse_listing(self, listing: str) -> Sequence[ClientRow]:
         if self._release.closes_resenders:
             return with_libraries(parse_client_list(listing), self._run.request.client_libraries)
         # Parsing takes longer than listing, and a connection without flags is not blocked.
         return parse_client_list("\n".join(line for line in listing.splitlines() if " flags=N " not in line))
 
-    def _listing(self, *filters: object) -> Message[str]:
+    def _client_list_message(self, *filters: object) -> Message[str]:
         client = self._run.pool.node(self._fence.address)
         return Message(client, [("CLIENT", "LIST", *filters)], lambda replies: str(replies[0]), FAST_ANSWER_S)
 
@@ -112,11 +112,14 @@ def close_connections(run: Run, client: Client) -> None:
     rows = _wait_until_safe_to_close(run, client)
     client.execute_many_once([*KILL_CLIENTS])
     if run.same_now(client.address, run.record.old_master):
-        _expect_back(run, client, rows)
+        _watch_for_reconnects(run, client, rows)
 
 
-def _expect_back(run: Run, client: Client, rows: Sequence[ClientRow]) -> None:
-    """Begin to watch for clients that come back to the old master. ``rows`` are the connections that it had."""
+def _watch_for_reconnects(run: Run, client: Client, rows: Sequence[ClientRow]) -> None:
+    """Start watching for clients that reconnect to the old master.
+
+    ``rows`` are its connections before they were closed.
+    """
     known = run.snapshot.node(client.address)
     try:
         refusals, _is_master = read_refusals(client)
@@ -132,22 +135,28 @@ def _expect_back(run: Run, client: Client, rows: Sequence[ClientRow]) -> None:
 
 
 def watch_old_master(run: Run, old_master: Address) -> None:
-    """Watch for stranded clients at an old master whose connections Sentinel has closed, if this run may close them again."""
+    """Start watching for clients that reconnect to the old master after Sentinel has disconnected them.
+
+    Does nothing without the permission to list and kill clients.
+    """
     if run.stranded is None and may(run.snapshot.node(old_master), ("CLIENT ID", "CLIENT LIST", "CLIENT KILL")):
         client = run.pool.node(old_master)
         # The run reports a node that does not answer.
         with contextlib.suppress(ServerError):
-            _expect_back(run, client, other_connections(client, ANSWER_S)[1])
+            _watch_for_reconnects(run, client, other_connections(client, ANSWER_S)[1])
 
 
-def send_away_if_due(run: Run) -> None:
-    """Close the connections of stranded clients, if it is time. Call this in every wait after the move."""
+def disconnect_stranded_if_due(run: Run) -> None:
+    """Disconnect clients that still write to the old master, if the next poll is due.
+
+    Call this in every wait loop after the switchover.
+    """
     if run.stranded is not None:
         run.stranded.poll_if_due(run.pool.node(run.stranded.address))
 
 
 def wait_until_clients_left(run: Run) -> bool:
-    """Send stranded clients away until none comes back. Return whether this run has waited for that."""
+    """Keep disconnecting clients that write to the old master until none reconnects. Return whether this run waited."""
     stranded = run.stranded
     if stranded is None:
         return False
@@ -163,7 +172,7 @@ def wait_until_clients_left(run: Run) -> bool:
     return is_pending
 
 
-def notice_arrivals(run: Run, old_master: Address, master: Address) -> None:
+def record_client_arrivals(run: Run, old_master: Address, master: Address) -> None:
     """Record which of the old master's clients have connected to the new one by now, and which are still refused."""
     if not run.record.clients or run.refused_clients is None:
         return
@@ -192,7 +201,7 @@ def _wait_until_safe_to_close(run: Run, client: Client) -> list[ClientRow]:
     deadline_s = run.clock.now_s() + MOST_DISCONNECT_WAIT_S
     quiet_polls = 0
     for _wait in run.polling_loop(DISCONNECT_POLL_S, deadline_s=deadline_s):
-        own, rows = other_connections(client, LISTING_S)
+        own, rows = other_connections(client, CLIENT_LIST_TIMEOUT_S)
         quiet_polls = 0 if any(_is_new_client(row, own) for row in rows) else quiet_polls + 1
         if quiet_polls >= QUIET_POLLS and not any(map(may_split_transaction, rows)):
             break

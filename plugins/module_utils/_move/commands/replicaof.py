@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ..._checks.commands import is_asked
-from ..._client.clients import closing_blocked_workers
+from ..._client.clients import kill_blocked_commands
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ServerError
@@ -88,7 +88,7 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
     node = run.snapshot.node(address)
     old = node is not None and node.compatible_version < (6, 2, 0)
     client = run.pool.node(address)
-    closing = closing_blocked_workers(client)
+    closing = kill_blocked_commands(client)
     before = replication(run, address) if old else None
     *_closed, info, _ok = client.transact(*closing, ("INFO", "replication"), ("REPLICAOF", master.host, master.port))
     own = parse_replication(parse_info(info))

@@ -44,7 +44,7 @@ def catch_up(run: Run, plan: Plan, fence: Fence, clients: FencedClients) -> tupl
         if plan.release.wait_ms:
             run.clock.sleep(plan.release.wait_ms / 1000)
         while True:
-            poll, late, listed = _poll_and_ask_candidates(run, plan, fence, clients.question())
+            poll, late, listed = _poll_and_ask_candidates(run, plan, fence, clients.client_list_request())
             _require_calm(run, plan, fence, poll)
             if not late:
                 return poll, clients.early_release(listed)

@@ -17,7 +17,7 @@ from ..._model.steps import FOLLOW
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..commands.config_files import save_role
-from ..commands.disconnect_clients import send_away_if_due
+from ..commands.disconnect_clients import disconnect_stranded_if_due
 from ..commands.replicaof import let_follow, let_follow_anew, not_to_follow
 from ..context import Run, each
 from ..queries.nodes import FAST_ANSWER_S, replication, role, why_not_following
@@ -109,5 +109,5 @@ def _wait_linked(run: Run, address: Address, master: Address, deadline_s: float)
         if not missing or not run.same_now(answer.master, master) or role(run, master) == "replica":
             return
         ask_again_if_refusing(run, master)
-        send_away_if_due(run)
+        disconnect_stranded_if_due(run)
         wait.pending = each({address: missing})

@@ -21,7 +21,7 @@ from ..._model.steps import SETTLE
 from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.plan import Action, Plan
 from ..commands.config_files import NOT_REWRITTEN, save_other_roles
-from ..commands.disconnect_clients import send_away_if_due, wait_until_clients_left, watch_old_master
+from ..commands.disconnect_clients import disconnect_stranded_if_due, wait_until_clients_left, watch_old_master
 from ..commands.replica_priority import PriorityOverrides
 from ..commands.replicaof import let_follow_anew
 from ..context import Run, each
@@ -198,7 +198,7 @@ def _wait_settled(
         _notice_split(run, master, waiting, poll, epoch)
         _promote_again(run, master, waiting, poll)
         _repoint_unled_replicas(run, plan, master, waiting, poll)
-        send_away_if_due(run)
+        disconnect_stranded_if_due(run)
         sentinels = unsettled_sentinels(run, poll, master, epoch)
         nodes = waiting.unsettled(master)
         if not sentinels and waiting.demoted is None and run.record.agreed_at_s is None:

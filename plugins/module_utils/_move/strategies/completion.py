@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Action, Plan
-from ..commands.disconnect_clients import notice_arrivals
+from ..commands.disconnect_clients import record_client_arrivals
 from ..commands.replica_priority import PriorityOverrides
 from ..context import Run
 from ..faults.crash import spare_last_copy
@@ -40,4 +40,4 @@ def complete(
         disconnect_clients(run, plan, promotion.master)
         follow_in_turn(run, plan, costly, promotion.master, deadline_s)
     settle(run, plan, raised, deadline_s)
-    notice_arrivals(run, plan.old_master, run.record.new_master or promotion.master)
+    record_client_arrivals(run, plan.old_master, run.record.new_master or promotion.master)

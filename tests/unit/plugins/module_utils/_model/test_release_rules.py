@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clients import closing
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clients import kill_commands
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.libraries import (
     parse_library_rules,
     with_libraries,
@@ -65,8 +65,8 @@ def test_too_many_writers_that_resend_get_a_warning() -> None:
 
 
 def test_one_command_closes_many_connections_and_none_is_sent_for_nobody() -> None:
-    assert closing([WORKER, IDLE], in_one_command=True) == [("CLIENT", "KILL", "ID", 1, 2)]
-    assert closing([], in_one_command=True) == []
+    assert kill_commands([WORKER, IDLE], in_one_command=True) == [("CLIENT", "KILL", "ID", 1, 2)]
+    assert kill_commands([], in_one_command=True) == []
 
 
 @pytest.mark.parametrize(

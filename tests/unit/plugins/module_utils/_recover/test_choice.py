@@ -13,7 +13,11 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_master_entry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import SentinelView, Snapshot
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice import endangered, given_up, with_master
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice import (
+    endangered,
+    evaluate_candidate,
+    given_up,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import Comparison, Difference
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.evidence import Compared, Evidence
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.history import is_unwritten
@@ -87,12 +91,12 @@ COUNTS_AGAIN = {
 
 @pytest.mark.parametrize(("first", "master", "lost", "expected"), COUNTS_AGAIN.values(), ids=COUNTS_AGAIN)
 def test_when_a_node_that_was_given_up_counts_again(first, master, lost, expected):
-    assert (A in with_master(evidence(first, master), master, lost).lacking) is expected
+    assert (A in evaluate_candidate(evidence(first, master), master, lost).lacking) is expected
 
 
 def test_one_kept_node_has_no_precedence_over_another():
     one, other = node(B, A, config=KEPT), node(C, A, config=KEPT, **UNRELATED)
-    assert with_master(evidence(one, other), one, ()).contested == [other]
+    assert evaluate_candidate(evidence(one, other), one, ()).contested == [other]
 
 
 HAS_SERVED = node(A, sync_full=1)

@@ -18,7 +18,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.compare
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import (
     Comparison,
     Difference,
-    lines_of,
+    comparison_lines,
 )
 from unit.scripted import ScriptedFleet
 
@@ -70,14 +70,14 @@ def test_a_superset_is_evidence_and_only_equal_data_are_proof() -> None:
     assert (found.between(A, B), found.between(B, A)) == (Difference(0, 8, 0, 12), Difference(8, 0, 0, 12))
     assert (found.contains(B, A), found.contains(A, B)) == (True, False)
     assert [pair["equal"] for pair in found.as_result()["pairs"]] == [False, True, False]
-    assert len(lines_of(found.as_result())) == 3
+    assert len(comparison_lines(found.as_result())) == 3
 
 
 def test_beyond_the_budget_nothing_is_proved() -> None:
     found = compared(Node(keys(0, 500)), Node(keys(0, 500)), budget_s=1)
     assert 0 < found.covered_percent < 50
     assert not found.proves_equal(A, B)
-    assert f"{found.covered_percent} %" in lines_of(found.as_result())[-1]
+    assert f"{found.covered_percent} %" in comparison_lines(found.as_result())[-1]
     assert not compared(Node(keys(0, 5)), Node(keys(5, 9)), budget_s=0).contains(A, B)
 
 
