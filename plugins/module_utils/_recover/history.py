@@ -23,8 +23,12 @@ UNRELATED = -1
 ROLE_COMMANDS = frozenset({"replicaof", "slaveof"})
 DELETING_COMMANDS = frozenset(
     {"del", "unlink", "getdel", "flushdb", "flushall", "rename", "hdel", "srem", "spop", "zrem", "zpopmin", "lrem"}
-    | {"lpop", "rpop", "blpop", "brpop", "lmove", "blmove", "rpoplpush", "brpoplpush"}
+    | {"lpop", "rpop", "blpop", "brpop", "lmove", "blmove", "rpoplpush", "brpoplpush", "lmpop", "blmpop", "ltrim"}
+    | {"zpopmax", "bzpopmin", "bzpopmax", "zmpop", "bzmpop", "zremrangebyscore", "zremrangebyrank", "zremrangebylex"}
+    | {"renamenx", "move", "migrate", "swapdb", "smove", "hgetdel", "delex", "delifeq", "json.del", "json.forget"}
+    | {"expire", "pexpire", "expireat", "pexpireat", "getex", "hexpire", "hpexpire", "hexpireat", "hpexpireat"}
 )
+"""Commands that can remove a key. A list, set or hash goes with its last element."""
 WRITING_COMMANDS = DELETING_COMMANDS | (
     {"set", "setex", "psetex", "setnx", "setrange", "mset", "append", "incr", "incrby", "decr", "decrby"}
     | {"hset", "hmset", "hincrby", "lpush", "rpush", "sadd", "zadd", "xadd"}

@@ -561,13 +561,14 @@ def test_a_replica_merely_resynchronizes_only_if_its_master_has_served_it(doubt)
     assert (result["outcome"], result["held"]) == (("refused", [B]) if doubt else ("unchanged", []))
 
 
-def test_a_master_that_has_deleted_its_keys_is_not_taken_for_restarted():
+@pytest.mark.parametrize("command", ["del", "ltrim", "bzpopmin", "zremrangebyscore", "expire"])
+def test_a_master_that_has_deleted_its_keys_is_not_taken_for_restarted(command):
     model = Model()
     model.write(0, "first")
     model.kill(1)
     model.start(1, False, "append-only")
     model.node(0).keys = model.node(2).keys = set()
-    model.node(0).commands.add("del")
+    model.node(0).commands.add(command)
     model.save(0)
     result = model.recover(accept_loss=True)
     assert (result["error"], result["suggested_target"]) == ("target_needed", None)
