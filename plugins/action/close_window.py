@@ -103,8 +103,8 @@ class ActionModule(WindowAction):
         return [other.settle(seen, self.servers(seen), recorded) for other in others]
 
     def _failback_command(self, verdict: Verdict) -> str:
-        is_single = self._has_one_master and len(origins(verdict.to_undo)) == 1
-        return "" if verdict.window.is_one_way else self.failback(verdict.to_undo, is_single)
+        is_single = self._has_one_master and len(origins(verdict.moves_to_fail_back)) == 1
+        return "" if verdict.window.is_one_way else self.failback(verdict.moves_to_fail_back, is_single)
 
     def _result_with_failback(self, verdict: Verdict) -> dict[str, Any]:
         """The result of a single-master run, with the playbook's failback command in place of the module's; empty for other runs."""

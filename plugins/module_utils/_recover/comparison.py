@@ -68,16 +68,6 @@ class Comparison:
         is_alike = found is not None and found == Difference(same=found.same)
         return is_alike and self.is_complete and self.changed.isdisjoint((here, there))
 
-    def contains(self, here: Address, there: Address) -> bool:
-        """Whether node ``here`` has every compared key of node ``there``, with the same value.
-
-        That does not prove ``here`` newer: ``there`` may have deleted the keys that it lacks.
-        """
-        found = self.between(here, there)
-        if found is None or found.only_there or found.different or found.unknown:
-            return False
-        return self.is_complete or found != Difference()
-
     def as_result(self) -> dict[str, Any]:
         pairs = [
             {"here": str(here), "there": str(there), **asdict(found), "equal": self.proves_equal(here, there)}

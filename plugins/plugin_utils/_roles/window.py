@@ -77,7 +77,7 @@ class Verdict:
         return (*self.earlier, *self.own)
 
     @property
-    def to_undo(self) -> list[Move]:
+    def moves_to_fail_back(self) -> list[Move]:
         """The moves that a failback undoes. One of an interrupted run counts only if this window has not moved that master on."""
         moved = {move.name for move in self.own if move.moved}
         return [*(move for move in self.earlier if move.name not in moved), *self.own]

@@ -137,7 +137,6 @@ def test_each_key_of_each_database_is_counted_once(nodes: list[Process]) -> None
         Difference(1000, 50),
         Difference(1151, 0, 0, 50),
     ]
-    assert found.contains(at(b), at(c))
 
 
 def test_a_large_key_is_read_in_pieces_and_a_huge_element_not_at_all(nodes: list[Process]) -> None:

@@ -68,7 +68,6 @@ def compared(*nodes: Node | None, budget_s: float = 10) -> Comparison:
 def test_a_superset_is_evidence_and_only_equal_data_are_proof() -> None:
     found = compared(Node(keys(0, 12)), Node(keys(0, 20)), Node(keys(0, 12)))
     assert (found.between(A, B), found.between(B, A)) == (Difference(0, 8, 0, 12), Difference(8, 0, 0, 12))
-    assert (found.contains(B, A), found.contains(A, B)) == (True, False)
     assert [pair["equal"] for pair in found.as_result()["pairs"]] == [False, True, False]
     assert len(comparison_lines(found.as_result())) == 3
 
@@ -78,13 +77,13 @@ def test_beyond_the_budget_nothing_is_proved() -> None:
     assert 0 < found.covered_percent < 50
     assert not found.proves_equal(A, B)
     assert f"{found.covered_percent} %" in comparison_lines(found.as_result())[-1]
-    assert not compared(Node(keys(0, 5)), Node(keys(5, 9)), budget_s=0).contains(A, B)
+    assert not compared(Node(keys(0, 5)), Node(keys(5, 9)), budget_s=0).proves_equal(A, B)
 
 
 def test_a_comparison_that_ends_early_has_seen_keys_of_each_node() -> None:
     found = compared(Node(keys(0, 500)), Node(keys(500, 1000)), budget_s=1)
-    assert not found.contains(A, B)
-    assert not found.contains(B, A)
+    assert found.differences[A, B].only_here
+    assert found.differences[A, B].only_there
 
 
 @pytest.mark.parametrize("later", [{"run_id": "new"}, {"rdb_changes_since_last_save": 1}, {"master_link_status": "up"}])
