@@ -69,7 +69,10 @@ SET_UPS = {
     "batches": own_play(serial=2),
     "another strategy": SetUp(f"ANSIBLE_STRATEGY=free {PLAYBOOK}failover -e target=redis2"),
     "a delegate": SetUp(f"{PLAYBOOK}failover -e target=redis2", variables={"redis_ha_delegate_to": "redis3"}),
-    "a limit to the controller": SetUp(f"{PLAYBOOK}failover --limit localhost -e target=redis2"),
+    "a limit to the controller": SetUp(
+        f"{PLAYBOOK}failover -i site/controller.yml --limit localhost -e target=redis2",
+        files={"controller.yml": {"all": {"hosts": {"localhost": {"ansible_connection": "local"}}}}},
+    ),
     "check mode": SetUp(f"{PLAYBOOK}failover --check", master="redis1"),
     "a refusal": SetUp(f"{PLAYBOOK}failover -e expected_master=$SECOND_NODE", master="redis1", status=2),
     "drain": SetUp(f"{PLAYBOOK}drain -e drain_hosts=redis1,redis3 -e token={FOREIGN}"),
