@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every public name of every release is still there."""
+"""Every public name and default of every release is still there."""
 
 from __future__ import annotations
 
@@ -9,6 +9,9 @@ import pytest
 from tools.surface import ROOT, surface
 
 from lab.releases import RELEASES, kept
+
+MAY_GO = (" internal", " required")
+"""An internal plugin may become public, and a required option optional."""
 
 
 @pytest.fixture(scope="module")
@@ -32,7 +35,14 @@ def private() -> set[str]:
 def test_no_name_of_a_release_is_gone(release: str, today: set[str], private: set[str]) -> None:
     free = (*(f"{plugin} " for plugin in private), *(f"group all has {plugin.split()[1]} " for plugin in private))
     gone = set(kept(release, "surface.txt").splitlines()) - today
-    assert sorted(line for line in gone if not f"{line} ".startswith(free) and not line.endswith(" internal")) == []
+    assert sorted(line for line in gone if not f"{line} ".startswith(free) and not line.endswith(MAY_GO)) == []
+
+
+@pytest.mark.parametrize("release", RELEASES)
+def test_no_option_has_become_required(release: str, today: set[str], private: set[str]) -> None:
+    released = set(kept(release, "surface.txt").splitlines())
+    owners = {line: " ".join(line.split()[:2]) for line in today - released if line.endswith(" required")}
+    assert [line for line, owner in owners.items() if f"{owner} exists" in released and owner not in private] == []
 
 
 def test_a_plugin_that_was_ever_public_is_not_private(private: set[str]) -> None:
@@ -49,7 +59,10 @@ def test_names_of_every_kind_are_kept() -> None:
         "phases_ms await_tick",
         "error give_back_failed",
         "check no_tilt",
+        "module failover option strategy default 'auto'",
         "role failover option failover_align",
+        "role failover sets failover_result",
+        "role failover exports redis_ha_failover",
         "playbook failover variable align",
         "filter report result _value.headline",
         "survey workflow variable align",

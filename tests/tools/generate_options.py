@@ -16,7 +16,7 @@ from functools import partial
 from pathlib import Path
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import OPTIONS, Option
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.move_options import MOVE_OPTIONS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.move_options import MOVE_OPTIONS, MoveOption
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -82,10 +82,14 @@ def _if_left_out(option: Option) -> list[str]:
     return [f"If omitted{' or empty' * option.can_be_empty}, {', then '.join(sources)}."] if sources else []
 
 
+def _documented_rules(option: MoveOption) -> dict[str, object]:
+    return option.spec() | ({"version_added": option.version_added} if option.version_added else {})
+
+
 def move_options() -> Iterator[str]:
     """The documentation of the modules that move masters."""
     for name, option in MOVE_OPTIONS.items():
-        yield from _entry(name, [option.summary, *option.details], option.spec())
+        yield from _entry(name, [option.summary, *option.details], _documented_rules(option))
 
 
 def move_variables(role: str) -> Iterator[str]:
@@ -94,7 +98,7 @@ def move_variables(role: str) -> Iterator[str]:
         if name == "not_after":
             continue
         option = MOVE_OPTIONS[name]
-        rules = {key: value for key, value in option.spec().items() if value != []}
+        rules = {key: value for key, value in _documented_rules(option).items() if value != []}
         notes = ["Accepts a comma-separated string."] * (option.type == "list")
         if option.type == "int" and option.default is None:
             rules["default"] = 0

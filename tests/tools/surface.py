@@ -3,7 +3,7 @@
 
 """Write down what users can rely on in a release: `surface.py COMMIT`. The result is kept in tests/releases/COMMIT.
 
-surface.txt has one public name on each line. examples.json has its examples. Both are read from the files of the commit: none of its
+surface.txt has one public name or default on each line. examples.json has its examples. Both are read from the files of the commit: none of its
 code runs. Other tests hold the documentation of modules and roles against what these really take and return.
 """
 
@@ -36,6 +36,7 @@ SHORT_NAME = re.compile(r"^\w+: (?:>-\s+)?\"?\{\{ (\w+) \| default\(", re.MULTIL
 """How the first releases took a variable of a role by a shorter name, in the files of playbooks/vars."""
 GENERATED_SHORT_NAME = re.compile(r'}}" # -e (\w+)$', re.MULTILINE)
 STEP = re.compile(r"\b(?:_phase|Step)\(\s*\"(\w+)\"")
+ARTIFACT = re.compile(r"C\((redis_ha_\w+)\)")
 INTERNAL = "[INTERNAL]"
 COMMAND = re.compile(r"ansible localhost |ansible-playbook redis_ha\.sentinel\.")
 NEEDS_MORE = re.compile(
@@ -59,11 +60,15 @@ def _texts(path: Path) -> dict[str, str]:
 
 
 def _options(options: Mapping[str, Any] | None, above: str = "") -> Iterator[str]:
-    """Each name of each option, its choices, and the environment variables that stand in for it."""
+    """Each name of each option, its default, its choices, and the environment variables that stand in for it."""
     for first, rules in (options or {}).items():
         described = re.findall(r"E\((\w+)\)", str(rules.get("description")))
         for name in (first, *rules.get("aliases", ())):
             yield f"option {above}{name}"
+            if rules.get("required"):
+                yield f"option {above}{name} required"
+            if (default := rules.get("default")) not in (None, "", [], {}):
+                yield f"option {above}{name} default {default!r}"
             yield from (f"option {above}{name} choice {choice}" for choice in rules.get("choices", ()))
             for variable in (*described, *(entry["name"] for entry in rules.get("env", ()))):
                 yield f"option {above}{name} environment {variable}"
@@ -116,11 +121,30 @@ def plugins(tree: Path) -> Iterator[str]:
         yield from (f"group {group} has {member}" for member in (*members, *others))
 
 
+def _set_variables(tasks: Iterable[Mapping[str, Any]]) -> Iterator[str]:
+    for task in tasks:
+        yield from (task.get("register", ""), *task.get("ansible.builtin.set_fact", ()))
+        for part in ("block", "rescue", "always"):
+            yield from _set_variables(task.get(part, ()))
+
+
+def _result_variables(role: Path) -> set[str]:
+    """The variables that a role sets, and that its documentation names."""
+    tasks = (task for file in role.glob("tasks/**/*.yml") for task in _yaml(file.read_text()) or ())
+    derived = (name for file in role.glob("vars/*.yml") for name in _yaml(file.read_text()) or ())
+    pages = (role / "meta/argument_specs.yml", *role.glob("README.md"), *role.parents[1].glob("docs/*.md"))
+    documented = {name for page in pages for name in re.findall(rf"\b{role.name}_\w+", page.read_text())}
+    return {*_set_variables(tasks), *derived} & documented
+
+
 def roles(tree: Path) -> Iterator[str]:
-    """The roles and their variables."""
+    """The roles, the variables that they take and set, and the artifacts that they export."""
     for path in tree.glob("roles/*/meta/argument_specs.yml"):
+        role = path.parents[1]
         options = _yaml(path.read_text())["argument_specs"]["main"]["options"]
-        yield from (f"role {path.parents[1].name} {line}" for line in ("exists", *_options(options)))
+        results = (f"sets {name}" for name in _result_variables(role))
+        artifacts = (f"exports {name}" for name in ARTIFACT.findall(str(options.get(f"{role.name}_set_stats"))))
+        yield from (f"role {role.name} {line}" for line in ("exists", *_options(options), *results, *artifacts))
 
 
 def playbooks(tree: Path) -> Iterator[str]:

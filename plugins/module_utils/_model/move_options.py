@@ -32,6 +32,7 @@ class MoveOption:
         unit: The suffix of its field in ``Request``.
         is_shared: Whether it describes the deployment, so that ``redis_ha_NAME`` sets it for all roles.
         is_for_failback: Whether the failback of a move takes over its value.
+        version_added: The release that added it, if that is later than 1.0.0.
     """
 
     type: str
@@ -43,6 +44,7 @@ class MoveOption:
     unit: str = ""
     is_shared: bool = False
     is_for_failback: bool = True
+    version_added: str = ""
 
     def spec(self) -> dict[str, Any]:
         """The option's entry in an Ansible argument spec."""
